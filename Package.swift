@@ -18,7 +18,8 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String) 
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies + ["Repository"], exclude: exclude, swiftSettings: settings)
+    .testTarget(
+        name: name, dependencies: dependencies + ["Repository", "Waiting"], exclude: exclude, swiftSettings: settings)
 }
 
 /// The targets of one layer. Each is in a subfolder of its name.
@@ -57,6 +58,7 @@ let base = folder(
         .systemLibrary(name: "CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
         .systemLibrary(name: "CMemory"),
         .systemLibrary(name: "CEditLine", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
+        .systemLibrary(name: "CMD4C", pkgConfig: "md4c", providers: [.apt(["libmd4c-dev"])]),
         .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
@@ -72,6 +74,7 @@ let base = folder(
         module("InputFiles", []),
         module("Localization", []),
         module("Timeouts", []),
+        module("Semaphores", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
@@ -96,7 +99,7 @@ let engine = folder(
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
-        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque]),
+        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque, heap]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
@@ -134,17 +137,18 @@ let social = folder(
         .target(
             name: "WebResources",
             exclude: [
-                "Assets", "Languages", "Sample", "Templates", "common-passwords.txt", "openapi.json",
+                "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt", "openapi.json",
                 "sample-people.json", "sample-posts.json",
             ]),
-        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
+        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"]),
         module("WebPush", ["OutgoingHTTP", crypto]),
-        module("RichText", ["WebBasics"]),
+        module("RichText", ["CMD4C", "WebBasics"]),
         module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", cryptoExtras]),
         module(
             "Microblog",
             [
-                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
+                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Semaphores",
+                "Sodium", "Blobs",
                 "Pictures",
                 "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap, crypto, cryptoExtras,
             ]),
@@ -180,13 +184,14 @@ let web = folder(
             "MicroblogHTTP",
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "Blobs", "RichText", "Pictures",
+                "Semaphores", "Blobs", "RichText", "Pictures",
                 "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
             ]),
         module(
             "TupleAPI",
             [
-                "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPServer",
+                "Semaphores", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
+                "HTTPServer",
                 hummingbird,
                 httpTypes, nioCore,
             ]),
@@ -248,7 +253,10 @@ let verification = folder(
         module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
         module(
             "Simulation",
-            ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
+            [
+                "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs",
+                "ReferenceModel", deque,
+            ]),
         module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
     ])
 
@@ -300,6 +308,7 @@ let baseTests = folder(
         tests("InputFilesTests", ["InputFiles"]),
         tests("LocalizationTests", ["Localization"]),
         tests("TimeoutsTests", ["Timeouts"]),
+        tests("SemaphoresTests", ["Semaphores"]),
         tests("WebBasicsTests", ["WebBasics"]),
         tests("SodiumTests", ["Sodium"]),
         tests("ZeroMQTests", ["ZeroMQ"]),
@@ -370,7 +379,7 @@ let socialTests = folder(
             "MicroblogTests",
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
-                "Blobs",
+                "Blobs", "ByteCoding",
                 "Pictures",
                 "TupleJSON", "TupleSpace", "Sodium",
             ]),
@@ -426,7 +435,7 @@ let webTests = folder(
             [
                 "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
                 "Federation",
-                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts",
+                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium", "WebBasics",
             ]),
         tests(
             "LegacyClientsTests",
@@ -455,7 +464,8 @@ let verificationTests = folder(
     "Tests/Verification",
     [
         tests("ReferenceModelTests", ["ReferenceModel", "TupleSpace", "ByteCoding"]),
-        tests("SimulationTests", ["Simulation", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
+        tests(
+            "SimulationTests", ["Simulation", "Blobs", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
         tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests("ChaosTests", ["chaos-clients"]),
         tests(
@@ -472,7 +482,8 @@ let verificationTests = folder(
 
 let otherTests: [Target] = [
     program("client-player", ["StarlingClient", "TupleSpace", "TupleJSON"], path: "Tests/Clients/swift"),
-    module("TupleStoreConformance", ["TupleSpace"], path: "Tests/Support/TupleStoreConformance"),
+    module("Waiting", [], path: "Tests/Support/Waiting"),
+    module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
     module("Repository", [], path: "Tests/Support/Repository"),
     module("TestPlan", [], path: "Tests/Support/TestPlan"),
     module(
@@ -484,7 +495,8 @@ let otherTests: [Target] = [
     module(
         "TestGateway",
         [
-            "Repository", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP", "Microblog", "Federation",
+            "Repository", "Waiting", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP", "Microblog",
+            "Federation",
             "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ", logging,
             nioCore,
             nioPosix, "WebBasics",
@@ -505,7 +517,7 @@ let otherTests: [Target] = [
             "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
             "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
             "Browser/browsing.py", "Browser/outages.py", "Browser/second_factors.py", "Browser/club.py",
-            "Browser/people.py",
+            "Browser/people.py", "Browser/composing.py", "Browser/place.py", "Browser/reading.py", "Browser/viewer.py",
             "Federation/peer.py",
             "Federation/being_followed.py",
             "Federation/following.py", "Federation/moving.py",

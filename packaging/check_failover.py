@@ -56,7 +56,7 @@ def check_silence(way: str, internet: Internet, silent: Machine, others: list[Ma
 def check_last_survivor(way: str, internet: Internet, silent: Machine, survivor: Machine) -> None:
     """Without a majority, no server is ready. The survivor still serves readers."""
     calls = internet.visit_without(silent)
-    survivor.run("! curl -skf https://localhost/readyz")
+    survivor.run("! curl -skf https://localhost/health")
     # Resolvers need longer if two of three name servers are silent.
     if not all(call.status == "200" for call in calls[-8:]):
         sys.exit(f"{way}: visitors do not reach the last machine: {calls}")
@@ -103,7 +103,7 @@ def check_members(internet: Internet, a: Machine, b: Machine, c: Machine, d: Mac
     d.run(join_lines(a.run("starling cluster invite d"))[0] + " --yes")
     for machine in (a, b, c, d):
         internet.expect(f"@{machine.address} {NAME} NS", {f"{name}.ns.{NAME}." for name in "abd"})
-    expect(a, "starling failover check", f"an NS record leads to {c.address}, which is no member", code=1)
+    expect(a, "starling failover check", f"an NS record leads to {c.address}, which is not a member", code=1)
     moved = f"{NETWORK}.5"
     a.run(f"starling cluster move d={moved}:7440")
     d.run(f"ip address add {moved}/24 dev eth0 && starling setup --yes --address {moved}")

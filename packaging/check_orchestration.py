@@ -1,5 +1,7 @@
 """Runs the servers of compose.yaml and kubernetes.yaml in namespaces without a route out. No container engine is needed.
 
+It controls the DNS and the order of the starts, which check_containers.py leaves to podman.
+
 sudo python3 packaging/check_orchestration.py .build/release/starling
 """
 
@@ -18,13 +20,8 @@ from http import HTTPStatus
 from pathlib import Path
 
 import workloads
-from machines import isolate, run
+from machines import isolate, require, run
 from pods import SCRATCH, Network, Pod
-
-
-def require(holds: bool, problem: str) -> None:
-    if not holds:
-        sys.exit(problem)
 
 
 def identities(pods: Sequence[Pod]) -> tuple[str, dict[str, str]]:
@@ -156,7 +153,7 @@ def check_lost_majority(pods: list[Pod]) -> None:
     require_waiting(empty, "does not answer")
     survivor.start()
     require_waiting(empty, "has data, but no leader")
-    require(not survivor.is_ready(), "the survivor found a majority")
+    require(not survivor.passes("7480/writez"), "the survivor found a majority")
     for pod in pods:
         pod.stop()
     data = survivor.volume / "data"
@@ -179,7 +176,10 @@ def check_life(pods: list[Pod]) -> None:
     stop(pods[:1], loses_volumes=True)
     pods[0].start()
     pods[0].wait("ready", pods[0].is_ready)
-    stop(pods, loses_volumes=True)
+    stop(pods)
+    # Empty servers that found the site's backups would wait for a restore.
+    for pod in pods:
+        pod.lose_all_volumes()
     check_orders(pods)
 
 

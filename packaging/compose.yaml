@@ -29,34 +29,47 @@ x-server: &server
 x-settings: &settings
   STARLING_CLUSTER_SERVERS: starling-a${COMPOSE_PROFILES:+,starling-b,starling-c}
   STARLING_CLUSTER_SECRET: ${STARLING_CLUSTER_SECRET:?make one with openssl rand -hex 32, and write it into .env}
+  STARLING_FORMER_CLUSTER_SECRET: ${STARLING_FORMER_CLUSTER_SECRET:-}
   STARLING_PUBLIC_ADDRESS: ${STARLING_PUBLIC_ADDRESS:-}
   STARLING_TRUSTED_PROXIES: ${STARLING_TRUSTED_PROXIES:-}
-  STARLING_BACKUPS: /var/lib/starling/backups
+  STARLING_BACKUPS: /var/backups/starling
   # Commands in the container find the cluster by these files, which the server writes.
   STARLING_CLIENT_FILE: /var/lib/starling/data/client.json
   STARLING_OPERATOR_FILE: /var/lib/starling/data/plan.json
+  # The announced ports are those of the host. In a container, the pages are always at this one.
+  STARLING_WEB: http://localhost:7480
 
 # Only this machine reaches the ports, because everybody may read and write until the first account exists.
 services:
   starling-a:
     <<: *server
-    environment: {<<: *settings, STARLING_NAME: starling-a}
+    environment: {<<: *settings, STARLING_NAME: starling-a, STARLING_ANNOUNCE_HTTP: "localhost:7480"}
     ports: ["127.0.0.1:7480:7480"]
-    volumes: ["a:/var/lib/starling"]
+    volumes:
+      - {type: volume, source: a, target: /var/lib/starling}
+      - {type: volume, source: backups, target: /var/backups/starling}
   starling-b:
     <<: *server
     profiles: [three]
-    environment: {<<: *settings, STARLING_NAME: starling-b}
+    environment: {<<: *settings, STARLING_NAME: starling-b, STARLING_ANNOUNCE_HTTP: "localhost:7481"}
     ports: ["127.0.0.1:7481:7480"]
-    volumes: ["b:/var/lib/starling"]
+    volumes:
+      - {type: volume, source: b, target: /var/lib/starling}
+      - {type: volume, source: backups, target: /var/backups/starling}
   starling-c:
     <<: *server
     profiles: [three]
-    environment: {<<: *settings, STARLING_NAME: starling-c}
+    environment: {<<: *settings, STARLING_NAME: starling-c, STARLING_ANNOUNCE_HTTP: "localhost:7482"}
     ports: ["127.0.0.1:7482:7480"]
-    volumes: ["c:/var/lib/starling"]
+    volumes:
+      - {type: volume, source: c, target: /var/lib/starling}
+      - {type: volume, source: backups, target: /var/backups/starling}
 
+# Keep these names: with others, an existing site would start on empty volumes.
+# The mounts need the long syntax, because Docker Compose reads "a:/var/lib/starling" as a path on a Windows drive.
 volumes:
   a:
   b:
   c:
+  # All servers share it, so each can restore the backups that another has made.
+  backups:

@@ -1,19 +1,22 @@
 """Builds the container file on a root that debootstrap made, and runs a server in it. Needs root, and buildah, but no engine."""
 
+import hashlib
 import json
+import shutil
 import subprocess
 import time
 from pathlib import Path
 
 from clean_root import base
 
-STORAGE = Path(".build/package/containers")
+STORAGE = Path(".build/package/images")
+CONTAINERFILE = Path("packaging/Containerfile")
 IMAGE, DEBIAN = "starling", "localhost/debian:trixie"
 
 
 def buildah(*words: str | Path, network: bool = True) -> str:
     alone = [] if network else ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
-    command = [*alone, "buildah", "--root", STORAGE.absolute(), "--storage-driver", "vfs", *words]
+    command = [*alone, "buildah", "--root", STORAGE.absolute(), "--storage-driver", "overlay", *words]
     result = subprocess.run(command, check=False, text=True, capture_output=True)
     if result.returncode != 0:
         raise SystemExit(f"buildah {words[0]} fails:\n{result.stdout[-3000:]}{result.stderr[-3000:]}")
@@ -50,20 +53,36 @@ def quoted(words: list[str]) -> str:
     return " ".join("'" + word.replace("'", "'\\''") + "'" for word in words)
 
 
-def check(package: Path) -> None:
-    began = time.monotonic()
+def build(package: Path) -> None:
+    """Builds the image, unless the storage has one from the same package and container file."""
+    label = f"sources={hashlib.sha256(package.read_bytes() + CONTAINERFILE.read_bytes()).hexdigest()}"
+    if buildah("images", "--quiet", "--filter", f"label={label}"):
+        return
     make_base()
     folder = package.parent / "context"
-    folder.mkdir(exist_ok=True)
-    (folder / package.name).unlink(missing_ok=True)
+    # The container file installs every package in the folder.
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
     (folder / package.name).hardlink_to(package)
     options = ["--isolation", "chroot", "--format", "docker", "--build-arg", f"DEBIAN={DEBIAN}", "-t", IMAGE]
-    buildah("build", *options, "-f", "packaging/Containerfile", folder)
+    buildah("build", *options, "--label", label, "-f", CONTAINERFILE, folder)
+    buildah("rmi", "--prune")
+
+
+def save(package: Path, file: Path) -> None:
+    """Writes the image into a file that `docker load` and `podman load` read."""
+    build(package)
+    buildah("push", IMAGE, f"docker-archive:{file}:{IMAGE}:latest")
+
+
+def check(package: Path) -> None:
+    began = time.monotonic()
+    build(package)
     config = json.loads(buildah("inspect", "--type", "image", IMAGE))["Docker"]["config"]
     health = config["Healthcheck"]["Test"]
     container = buildah("from", "--pull-never", IMAGE)
     try:
-        story = STORY.format(command=quoted(config["Cmd"]), health=quoted(health[1:]))
+        story = STORY.format(command=quoted(config["Entrypoint"] + config["Cmd"]), health=quoted(health[1:]))
         said = buildah("run", "--isolation", "chroot", container, "--", "bash", "-ec", story, network=False)
     finally:
         buildah("rm", container)

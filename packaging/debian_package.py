@@ -11,7 +11,7 @@ from pathlib import Path
 import libvips
 from contents import Program, fill, install, output
 
-LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libqrencode4, libsqlite3-0, zlib1g, libxml2, libcurl4"
+LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libqrencode4, libmd4c0, libsqlite3-0, zlib1g, libxml2, libcurl4"
 # For libvips.
 FORMATS = "libpng16-16, libwebp7, libwebpdemux2, libwebpmux3, libheif1, libcgif0"
 PICTURES = f"{FORMATS}, libglib2.0-0, libexpat1, libexif12, liblcms2-2, libimagequant0"

@@ -86,7 +86,7 @@ spec:
             # The site's address and the network of your ingress, such as https://starling.example and 10.244.0.0/16.
             - {name: STARLING_PUBLIC_ADDRESS, value: ""}
             - {name: STARLING_TRUSTED_PROXIES, value: ""}
-            - {name: STARLING_BACKUPS, value: /var/lib/starling/backups}
+            - {name: STARLING_BACKUPS, value: /var/backups/starling}
             # Commands in the container find the cluster by these files, which the server writes.
             - {name: STARLING_CLIENT_FILE, value: /var/lib/starling/data/client.json}
             - {name: STARLING_OPERATOR_FILE, value: /var/lib/starling/data/plan.json}
@@ -99,6 +99,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 6
+          # A ready server has its share of the data, and serves readers even while the cluster cannot commit.
+          # Do not probe /writez: it fails at all servers at once, which would leave the service without endpoints.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
@@ -119,6 +121,7 @@ spec:
               drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/starling}
+            - {name: backups, mountPath: /var/backups/starling}
             - {name: secret, mountPath: /run/starling, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -126,10 +129,18 @@ spec:
           secret: {secretName: starling}
         - name: tmp
           emptyDir: {}
+  # Kubernetes refuses to change these in an existing StatefulSet. The manual says how to upgrade from 0.2.0, which had only the first.
   volumeClaimTemplates:
     - metadata:
         name: data
       spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 20Gi}
+    - metadata:
+        name: backups
+      spec:
+        # If the data is on the nodes' own disks, add a storageClassName whose volumes outlive a node.
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}

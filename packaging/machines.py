@@ -90,6 +90,11 @@ def run(*words: str | Path) -> None:
         sys.exit(f"{words[0]} fails:\n{result.stdout[-3000:]}")
 
 
+def require(holds: bool, problem: str) -> None:
+    if not holds:
+        sys.exit(problem)
+
+
 def make_bridge() -> None:
     run("mount", "--make-rprivate", "/")
     run("ip", "link", "set", "lo", "up")

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from machines import NETWORK, make_bridge, run
-from workloads import SEARCH_DOMAIN, Workload
+from workloads import HOME, SEARCH_DOMAIN, Workload
 
 SCRATCH = Path(".build/package/pods").absolute()
 
@@ -33,7 +33,7 @@ class Network:
         # Otherwise the bridge would change its hardware address as pods come and go.
         run("ip", "link", "set", "bridge", "address", "02:00:00:00:00:fe")
         (SCRATCH / "resolv.conf").write_text(f"nameserver {NETWORK}.254\nsearch {SEARCH_DOMAIN}\noptions ndots:5\n", encoding="ascii")
-        for folder in ("/run", "/var/lib"):
+        for folder in ("/run", "/var/lib", "/var/backups"):
             run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         # With systemd-resolved, the file is a link into /run.
         resolver = Path("/etc/resolv.conf").resolve()
@@ -69,24 +69,35 @@ class Pod:
 
     def __init__(self, network: Network, workload: Workload) -> None:
         self.network, self.workload = network, workload
-        self.volume = SCRATCH / workload.name
+        self.mounts = {path: SCRATCH / name for path, name in workload.volumes.items()}
+        self.volume = self.mounts[HOME]
         self.log = SCRATCH / f"{workload.name}.log"
         self.address = self.link = ""
-        self.lose_volume()
+        self.make_volumes()
+
+    def make_volumes(self) -> None:
+        for volume in self.mounts.values():
+            (volume / "lost+found").mkdir(parents=True, exist_ok=True)
+            os.chown(volume, self.workload.user, self.workload.user)
 
     def lose_volume(self) -> None:
-        shutil.rmtree(self.volume, ignore_errors=True)
-        (self.volume / "lost+found").mkdir(parents=True)
-        os.chown(self.volume, self.workload.user, self.workload.user)
+        """Empties the volume with the data. The backups stay."""
+        shutil.rmtree(self.volume)
+        self.make_volumes()
+
+    def lose_all_volumes(self) -> None:
+        for volume in self.mounts.values():
+            shutil.rmtree(volume)
+        self.make_volumes()
 
     def has_data(self) -> bool:
         return any(path.is_file() for path in self.volume.rglob("*"))
 
     def as_user(self, command: list[str]) -> list[str]:
         work = self.workload
-        variables = {"PATH": "/run/bin:/usr/bin:/bin", "HOME": work.volume, **work.environment}
+        variables = {"PATH": "/run/bin:/usr/bin:/bin", "HOME": HOME, **work.environment}
         user = ["setpriv", f"--reuid={work.user}", f"--regid={work.user}", "--clear-groups", "--no-new-privs", "--bounding-set=-all"]
-        return [*user, "env", "-i", "-C", work.volume, *(f"{name}={value}" for name, value in variables.items()), *command]
+        return [*user, "env", "-i", "-C", HOME, *(f"{name}={value}" for name, value in variables.items()), *command]
 
     def start(self) -> None:
         """Returns when the liveness probe passes. Only then does the DNS learn the name, because real ones lag, too."""
@@ -96,7 +107,7 @@ class Pod:
         run("ip", "link", "add", self.link, "type", "veth", "peer", "name", "eth0", "netns", self.link)
         run("ip", "link", "set", self.link, "master", "bridge", "up")
         steps = ["ip link set lo up", f"ip address add {self.address}/24 dev eth0", "ip link set eth0 up"]
-        steps += [f"mount --mkdir --bind {shlex.quote(str(self.volume))} {work.volume}"]
+        steps += [f"mount --mkdir --bind {shlex.quote(str(volume))} {path}" for path, volume in self.mounts.items()]
         steps += [f"mount -t tmpfs tmpfs {path}" for path in work.scratch]
         steps += [f"mount --mkdir -t tmpfs tmpfs {Path(path).parent}; echo {text} > {path}" for path, text in work.files.items()]
         steps += ["mount -o remount,bind,ro /", 'exec "$@"']

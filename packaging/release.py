@@ -40,7 +40,7 @@ def check_commit(version: str) -> str:
     return commit
 
 
-def make(program: Program, commit: str, check: bool) -> Path:
+def make(program: Program, commit: str, check: bool, image: bool) -> Path:
     if program.commit != commit:
         raise SystemExit(f"{program.path} is of commit {program.commit}, and this is {commit}. Build it anew: {BUILD}")
     folder = Path(".build/release-files", program.version)
@@ -51,6 +51,10 @@ def make(program: Program, commit: str, check: bool) -> Path:
     subprocess.run(["git", "archive", f"--prefix={sources}/", "-o", folder / f"{sources}-sources.tar.gz", "HEAD"], check=True)
     for name in ("Containerfile", "compose.yaml", "kubernetes.yaml"):
         shutil.copyfile(f"packaging/{name}", folder / name)
+    if image:
+        container.save(package, folder / f"{sources}-image.tar")
+        # Building the image leaves its input beside the package.
+        shutil.rmtree(folder / "context", ignore_errors=True)
     (folder / "NOTES.md").write_text(notes(), encoding="utf-8")
     sums = [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())]
     (folder / "SHA256SUMS").write_text("".join(sums), encoding="utf-8")
@@ -66,6 +70,7 @@ def main() -> None:
     parser.add_argument("--number", metavar="1.2.3", help="only write the next release's number to the program and all packages")
     parser.add_argument("--program", type=Path, help="a program that was built from this commit; without it a release build is made")
     parser.add_argument("--check", action="store_true", help="try everything in clean systems; needs root")
+    parser.add_argument("--image", action="store_true", help="also make the container image, as a file; needs root")
     arguments = parser.parse_args()
     if arguments.number:
         release_number.advance(arguments.number)
@@ -75,7 +80,7 @@ def main() -> None:
     if not arguments.program:
         subprocess.run(["script/bootstrap", "package"], check=True)
         subprocess.run(BUILD.split(), check=True)
-    folder = make(Program.at(arguments.program or Path(".build/release/starling")), commit, arguments.check)
+    folder = make(Program.at(arguments.program or Path(".build/release/starling")), commit, arguments.check, arguments.image)
     for file in sorted(folder.iterdir()):
         print(f"{file.stat().st_size / 1e6:8.1f} MB  {file}")
 

@@ -1,6 +1,9 @@
 """Reads compose.yaml and kubernetes.yaml: the commands, names, mounts and probes that an engine would use."""
 
-import re
+import json
+import os
+import shutil
+import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -8,6 +11,9 @@ import yaml  # type: ignore[import-untyped]
 
 FOLDER = Path(__file__).parent
 SEARCH_DOMAIN = "default.svc.cluster.local"
+HOME = "/var/lib/starling"
+# script/bootstrap installs Docker Compose here if the machine has none, or only version 1.
+OWN_COMPOSE = Path(".build/docker-compose/bin/docker-compose").absolute()
 
 
 @dataclass
@@ -17,46 +23,47 @@ class Workload:
     host: str
     command: list[str]
     environment: dict[str, str]
-    # The path of the persistent volume, and those of the temporary ones.
-    volume: str
+    # The names of the persistent volumes by their paths, and the paths of the temporary ones.
+    volumes: dict[str, str]
     scratch: list[str]
     grace_seconds: int
     # A probe is the port and path of an HTTP request, or a command in the container.
     readiness: str | list[str]
     liveness: str = "7480/livez"
-    user: int = 999
+    user: int = 10001
     files: dict[str, str] = field(default_factory=dict)
     before_stop: list[str] = field(default_factory=list)
 
 
-def interpolate(text: str, variables: dict[str, str]) -> str:
-    def value(match: re.Match[str]) -> str:
-        name, operator, word = match.groups()
-        if operator == "?":
-            return variables[name]
-        if operator == "+":
-            return word if variables.get(name) else ""
-        return variables.get(name) or word
-
-    return re.sub(r"\$\{(\w+):([-+?])([^}]*)\}", value, text)
+def compose_program() -> str:
+    found = shutil.which(OWN_COMPOSE) or shutil.which("docker-compose")
+    if not found:
+        raise SystemExit("docker-compose is missing: run script/bootstrap verify")
+    return found
 
 
 def compose(**variables: str) -> list[Workload]:
-    """The variables are those of the file `.env`."""
-    services = yaml.safe_load((FOLDER / "compose.yaml").read_text(encoding="utf-8"))["services"]
+    """The services as Docker Compose reads them. The variables are those of the file `.env`."""
+    command = [compose_program(), "--file", str(FOLDER / "compose.yaml"), "--env-file", os.devnull, "config", "--format", "json"]
+    result = subprocess.run(command, env={"PATH": os.defpath, **variables}, check=False, text=True, capture_output=True)
+    if result.returncode != 0:
+        raise SystemExit(f"docker-compose cannot read compose.yaml:\n{result.stderr}")
+    services = json.loads(result.stdout)["services"]
+    for mount in (mount for service in services.values() for mount in service["volumes"]):
+        if not mount.get("source") or not mount["target"].startswith("/"):
+            raise SystemExit(f"docker-compose finds a mount without a named volume or an absolute path in compose.yaml: {mount}")
     return [
         Workload(
             name=name,
             host=name,
             command=service["command"],
-            environment={key: interpolate(value, variables) for key, value in service["environment"].items()},
-            volume=service["volumes"][0].split(":")[1],
+            environment=service["environment"],
+            volumes={mount["target"]: mount["source"] for mount in service["volumes"]},
             scratch=service["tmpfs"],
             grace_seconds=int(service["stop_grace_period"].removesuffix("s")),
             readiness=service["healthcheck"]["test"][1:],
         )
-        for name, service in services.items()
-        if "profiles" not in service or variables.get("COMPOSE_PROFILES") in service["profiles"]
+        for name, service in sorted(services.items())
     ]
 
 
@@ -70,6 +77,7 @@ def kubernetes(secret: str) -> list[Workload]:
     container = pod["containers"][0]
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
     mounts = {mount["name"]: mount["mountPath"] for mount in container["volumeMounts"]}
+    claims = [claim["metadata"]["name"] for claim in servers["volumeClaimTemplates"]]
 
     def probe(kind: str) -> str:
         request = container[kind]["httpGet"]
@@ -87,7 +95,7 @@ def kubernetes(secret: str) -> list[Workload]:
             host=f"{name}.{servers['serviceName']}.{SEARCH_DOMAIN}",
             command=container["command"],
             environment=environment({"metadata.name": name}),
-            volume=mounts[servers["volumeClaimTemplates"][0]["metadata"]["name"]],
+            volumes={mounts[claim]: f"{claim}-{name}" for claim in claims},
             scratch=[mounts[volume["name"]] for volume in pod["volumes"] if "emptyDir" in volume],
             grace_seconds=pod["terminationGracePeriodSeconds"],
             readiness=probe("readinessProbe"),

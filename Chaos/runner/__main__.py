@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import faults
+from lasting import LastingFaults
 from network import Network
 from recovery import RecoveryCheck
 from servers import GUEST, Servers
@@ -36,6 +37,11 @@ def options() -> argparse.Namespace:
     parser.add_argument("--transport", choices=("zeromq", "http"), default="zeromq", help="between the servers")
     parser.add_argument(
         "--recovery", type=float, metavar="SECONDS", help="no random faults: only measure the recovery from links that are slow for so long"
+    )
+    parser.add_argument(
+        "--lasting",
+        action="store_true",
+        help="no random faults: only check that writes succeed while links, disks or a caller hold them up",
     )
     parser.add_argument("--keep", action="store_true", help="keep logs and history, which are kept anyway if something is wrong")
     return parser.parse_args()
@@ -131,14 +137,14 @@ def play(chosen: argparse.Namespace, network: Network, directory: Path) -> tuple
         servers.close()
 
 
-def check_recovery(chosen: argparse.Namespace, network: Network, directory: Path) -> bool:
+def check_measured(chosen: argparse.Namespace, network: Network, directory: Path) -> bool:
     servers = Servers(Path(chosen.program).absolute(), network, NAMES, directory, say, chosen.transport)
     try:
         servers.prepare()
         for name in NAMES:
             servers.start(name)
         servers.wait_ready()
-        problems = RecoveryCheck(servers, say).run(chosen.recovery)
+        problems = LastingFaults(servers, say).run() if chosen.lasting else RecoveryCheck(servers, say).run(chosen.recovery)
     finally:
         servers.close()
     for problem in problems:
@@ -175,7 +181,7 @@ def main() -> None:
     isGood = False
     try:
         with Network([*NAMES, GUEST, "clients"]) as network:
-            isGood = (check_history if chosen.recovery is None else check_recovery)(chosen, network, directory)
+            isGood = (check_history if chosen.recovery is None and not chosen.lasting else check_measured)(chosen, network, directory)
     finally:
         if isGood and not chosen.keep:
             shutil.rmtree(directory, ignore_errors=True)

@@ -186,6 +186,30 @@ class FullDisk(Fault):
         self.servers.disks[self.name].empty()
 
 
+class SlowDisks(Fault):
+    def begin(self) -> str:
+        self.names = self.servers.names if self.random.random() < 0.5 else [self.leader_or_any()]
+        milliseconds = self.random.choice([400, 800])
+        for name in self.names:
+            self.servers.set_sync_delay(name, milliseconds)
+        return f"syncs of {milliseconds} ms at {', '.join(self.names)}"
+
+    def end(self) -> None:
+        for name in self.names:
+            self.servers.set_sync_delay(name, 0)
+
+
+class SlowUplink(Fault):
+    def begin(self) -> str:
+        self.name = self.leader_or_any()
+        self.lasts = self.random.uniform(5, 8)
+        self.network.slow_down(self.name, 0.3, only="uplink")
+        return f"an uplink of 300 kbit/s at {self.name}"
+
+    def end(self) -> None:
+        self.network.speed_up(self.name)
+
+
 class ClockJump(Fault):
     def begin(self) -> str:
         self.name = self.leader_or_any() if self.random.random() < 0.6 else self.any()[0]
@@ -237,6 +261,8 @@ ALL: list[type[Fault]] = [
     Bridge,
     SlowLinks,
     LinksThatHeal,
+    SlowUplink,
+    SlowDisks,
     FullDisk,
     ClockJump,
     Transfer,

@@ -4,7 +4,7 @@ import os
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Self
+from typing import Literal, Self
 
 PREFIX = f"starling{os.getpid() % 100_000}"
 BRIDGE = f"sb{os.getpid() % 100_000}"
@@ -77,10 +77,11 @@ class Network:
         number = self.hosts.index(host)
         return [(host, f"w{number}"), ("switch", f"v{number}")]
 
-    def slow_down(self, host: str, megabits: float) -> bool:
+    def slow_down(self, host: str, megabits: float, only: Literal["uplink", "downlink"] | None = None) -> bool:
         """Lets no more than this in or out in a second, each behind a queue of up to 0.4 s. False if this kernel cannot."""
+        ends = [end for end, direction in zip(self.ends(host), ("uplink", "downlink"), strict=True) if only in {None, direction}]
         shape = ["tbf", "rate", f"{megabits * 1000:.0f}kbit", "burst", "16kb", "latency", "400ms"]
-        results = [self.inside(at, "tc", "qdisc", "replace", "dev", device, "root", *shape, check=False) for at, device in self.ends(host)]
+        results = [self.inside(at, "tc", "qdisc", "replace", "dev", device, "root", *shape, check=False) for at, device in ends]
         return all(result.returncode == 0 for result in results)
 
     def speed_up(self, host: str) -> None:

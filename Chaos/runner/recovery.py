@@ -27,17 +27,17 @@ class Write:
 
 
 class SteadyLoad:
-    """20 writes a second, shared among the servers. Each writer runs on its server's host, so that it uses no link."""
+    """Writes at a steady rate, shared among the servers. Each writer runs on its server's host, so that it uses no link."""
 
-    def __init__(self, servers: Servers, size: int, names: list[str] | None = None) -> None:
-        self.servers, self.size, self.names = servers, size, names or servers.names
+    def __init__(self, servers: Servers, size: int, names: list[str] | None = None, rate: float = 20) -> None:
+        self.servers, self.size, self.names, self.rate = servers, size, names or servers.names, rate
         self.log = servers.path("steady.jsonl")
         self.writers: list[subprocess.Popen[bytes]] = []
 
     def __enter__(self) -> Self:
         self.log.write_bytes(b"")
         for name in self.names:
-            self.start(name, self.log, 20 / len(self.names), self.size)
+            self.start(name, self.log, self.rate / len(self.names), self.size)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -55,6 +55,9 @@ class SteadyLoad:
 
     def burst(self, name: str, count: int, size: int) -> None:
         self.start(name, self.servers.path("burst.jsonl"), 100_000, size, count)
+
+    def flood(self, name: str, rate: float, size: int) -> None:
+        self.start(name, self.servers.path("flood.jsonl"), rate, size)
 
     def writes(self) -> list[Write]:
         return [Write(**json.loads(line)) for line in self.log.read_text(encoding="ascii").split("\n")[:-1]]
@@ -101,8 +104,10 @@ class RecoveryCheck:
             before = self.warm_up()
             self.set_links(megabits)
             time.sleep(seconds)
-            if all(self.servers.is_ready(name) for name in self.servers.names):
-                self.problems.append(f"{title}: all servers say that they are ready")
+            if all(self.servers.can_write(name) for name in self.servers.names):
+                self.problems.append(f"{title}: all servers say that they commit in time")
+            if not any(self.servers.is_ready(name) for name in self.servers.names):
+                self.problems.append(f"{title}: no server is ready for readers")
             self.set_links(GOOD_MEGABITS)
             self.judge(title, load, time.monotonic(), before)
 
@@ -119,7 +124,7 @@ class RecoveryCheck:
             self.problems.append(f"{title}: a server grew by {growth:.0f} MiB")
         if any(write.status == 503 and not write.retry_after for write in writes):
             self.problems.append(f"{title}: a refusal has no Retry-After")
-        self.problems += [f"{title}: {name} is not ready again" for name in self.servers.names if not self.servers.is_ready(name)]
+        self.problems += [f"{title}: {name} cannot write again" for name in self.servers.names if not self.servers.can_write(name)]
 
     def warm_up(self) -> dict[str, float]:
         time.sleep(3)

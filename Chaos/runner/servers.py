@@ -56,11 +56,12 @@ class Servers:
         self.writers: list[subprocess.Popen[bytes]] = []
         self.disks: dict[str, Disk] = {}
         self.unexpected: list[str] = []
-        self.wrong_clock = self.path("wrong_clock.so")
+        # Lets a server's clock be wrong, and its disk be slow.
+        self.faults = self.path("faults.so")
 
     def prepare(self) -> None:
-        source = Path(__file__).parents[2] / "Tests/Support/WrongClock/wrong_clock.c"
-        run("clang", "-shared", "-fPIC", "-o", self.wrong_clock, source)
+        support = Path(__file__).parents[2] / "Tests/Support"
+        run("clang", "-shared", "-fPIC", "-o", self.faults, support / "WrongClock/wrong_clock.c", support / "SlowDisk/slow_disk.c")
         plan = ",".join(f"{name}={self.network.address(name)}:7440" for name in self.names)
         run(self.program, "cluster", "plan", "--servers", plan, "--out", self.path("plan"))
         if self.transport == "http":
@@ -69,6 +70,7 @@ class Servers:
         for name in [*self.names, GUEST]:
             self.disks[name] = Disk(self.directory, name, self.say)
             self.set_clock(name, 0)
+            self.set_sync_delay(name, 0)
 
     def make_certificates(self, plans: Iterable[Path]) -> None:
         run(self.program, "cert", "node", "--authority", self.path("plan"), "--plan", *plans)
@@ -83,7 +85,8 @@ class Servers:
     def start(self, name: str) -> None:
         environment = {key: value for key, value in os.environ.items() if not key.startswith("STARLING_")}
         environment |= {
-            "LD_PRELOAD": str(self.wrong_clock),
+            "LD_PRELOAD": str(self.faults),
+            "SYNC_MILLISECONDS": str(self.path(f"sync-{name}")),
             "CLOCK_AHEAD": str(self.path(f"clock-{name}")),
             "XDG_CONFIG_HOME": str(self.directory),
         }
@@ -168,11 +171,17 @@ class Servers:
 
     def set_clock(self, name: str, seconds: int) -> None:
         """Moves the wall clock that a server sees, for good; its monotonic clock goes on evenly."""
-        path = self.path(f"clock-{name}")
+        self.write_number(self.path(f"clock-{name}"), seconds)
+
+    def set_sync_delay(self, name: str, milliseconds: int) -> None:
+        self.write_number(self.path(f"sync-{name}"), milliseconds)
+
+    @staticmethod
+    def write_number(path: Path, number: int) -> None:
         path.touch()
         # Opened like this, the file does not become shorter: the server has mapped it.
         with path.open("r+", encoding="ascii") as file:
-            file.write(f"{seconds}\n")
+            file.write(f"{number}\n")
 
     def signal(self, name: str, number: int) -> None:
         # `ip netns exec` becomes the program, so that the process is the server.
@@ -217,10 +226,17 @@ class Servers:
             return None
         return status
 
+    def get(self, name: str, path: str, *options: str | Path) -> str | None:
+        """The body of a successful response. Asks on the server's own host, so that slow links do not matter."""
+        words: list[str | Path] = ["curl", "-sf", "-m", "20", *options, f"http://{self.network.address(name)}:7480{path}"]
+        result = self.network.inside(name, *words, check=False)
+        return result.stdout if result.returncode == 0 else None
+
     def is_ready(self, name: str) -> bool:
-        """Asks on the server's own host, so that slow links do not matter."""
-        words = ["curl", "-sf", "-m", "2", f"http://{self.network.address(name)}:7480/readyz"]
-        return self.network.inside(name, *words, check=False).returncode == 0
+        return self.get(name, "/readyz") is not None
+
+    def can_write(self, name: str) -> bool:
+        return self.get(name, "/writez") is not None
 
     def mebibytes(self, name: str, field: str) -> float:
         """A server's memory: `VmRSS` now, or `VmHWM` at its peak."""

@@ -63,6 +63,8 @@ export interface Settings {
     token?: string;
     /** How long a request is retried, in addition to the time that it may wait for a match. Default: 10. */
     requestTimeout?: number;
+    /** Whether `connect` waits until a server answers, however long that takes. A worker should. */
+    wait?: boolean;
     /** The time without a heartbeat after which this process's held tuples return to their spaces. Default: 30. */
     sessionTimeout?: number;
     /** Gets a line for each failed attempt of a job. Default: `console`. */
@@ -96,6 +98,12 @@ export declare class StarlingError extends Error {
 
 /** Throw this in a job's function to end its retries. The job fails at once, and the worker goes on. */
 export declare class PermanentError extends Error {}
+
+/** Throw this in a job's function to run the job again after so many seconds, without using an attempt. */
+export declare class RetryLater extends Error {
+    constructor(seconds: number);
+    readonly seconds: number;
+}
 
 interface Tuplespace {
     /** Returns the space with this name. This sends no request: the first write creates a space. */
@@ -472,6 +480,8 @@ export interface Queue {
     retry(id: JobId): Promise<bigint | null>;
     /** Deletes a waiting, delayed or failed job. Resolves to false if there is no such job, or if it is running. */
     delete(id: JobId): Promise<boolean>;
+    /** Deletes a waiting or delayed job, or tells the worker of a running one to end it. That job then counts as failed. False if the job has ended already. */
+    cancel(id: JobId): Promise<boolean>;
     /** Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns their number. Running jobs, results and schedules stay. */
     clear(): Promise<number>;
 

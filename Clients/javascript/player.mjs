@@ -1,13 +1,13 @@
 // Runs the requests of the suite in Tests/Clients with this library. Input and output have one JSON object on each line.
 import { createInterface } from "node:readline";
 
-import { connect, PermanentError } from "./index.js";
+import { connect, PermanentError, RetryLater } from "./index.js";
 import { Pattern } from "./lib/templates.js";
 import { decode, encodeTuple } from "./lib/values.js";
 
 /** Seconds until a dead player's tuples are free. This is long, because a busy machine also delays living players. */
 const SESSION = 30;
-const client = await connect({ sessionTimeout: SESSION });
+const client = await connect({ sessionTimeout: SESSION, wait: true });
 /** Jobs, locks and elections that this player holds, by their handles and names. */
 const jobs = new Map();
 const locks = new Map();
@@ -66,6 +66,13 @@ const actions = {
     },
     result: ({ queue, job, ...request }) => client.queue(queue).result(BigInt(job), waiting(request)),
     failed: async ({ queue }) => (await client.queue(queue).failed()).map(({ id, job, error }) => [`${id}`, job, error]),
+    cancel: ({ queue, job }) => client.queue(queue).cancel(BigInt(job)),
+    async permits({ name, calls, seconds, tries }) {
+        const limiter = client.limiter(name, calls, seconds);
+        let allowed = 0;
+        for (let count = 0; count < tries; count++) allowed += await limiter.wait({ timeout: 0 });
+        return allowed;
+    },
     async retry({ queue, job }) {
         const again = await client.queue(queue).retry(BigInt(job));
         return again === null ? null : `${again}`;
@@ -95,12 +102,13 @@ const actions = {
 
 /** Runs a job, whose JSON text describes its behaviour. */
 async function work(text) {
-    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing, returns } = JSON.parse(text);
+    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing, returns, later } = JSON.parse(text);
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
     // Block the event loop.
     for (const end = Date.now() + computes * 1000; Date.now() < end; );
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
+    if (later) throw new RetryLater(later);
     if (fails) throw new Error(name);
     if (permanent) throw new PermanentError(name);
     if (returns) return "x".repeat(returns);

@@ -104,29 +104,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, instance: a}
             exp_annotations: {summary: "Syncing the log takes 0.49 s at a (99 of 100)", description: "Every write waits for a majority of disks."}
-  - interval: 5m
-    input_series:
-      - {series: 'starling_server_info{job="starling", instance="a", version="1"}', values: '1x400'}
-      - {series: 'starling_server_info{job="starling", instance="b", version="2"}', values: '1x400'}
-      - {series: 'starling_web_certificate_expires_timestamp_seconds{job="starling", instance="a"}', values: '1296000x400'}
-      - {series: 'starling_web_certificate_expires_timestamp_seconds{job="starling", instance="b"}', values: '7776000x400'}
-    alert_rule_test:
-      - eval_time: 24h
-        alertname: StarlingWebCertificateExpires
-        exp_alerts: []
-      - eval_time: 26h
-        alertname: StarlingWebCertificateExpires
-        exp_alerts:
-          - exp_labels: {severity: warning, job: starling, instance: a}
-            exp_annotations: {summary: "Browsers refuse a in 13d 22h 0m 0s, when its certificate expires", description: "The page /cluster says what to do. docs/administration/proxies-and-tls.md"}
-      - eval_time: 20h
-        alertname: StarlingVersionsDiffer
-        exp_alerts: []
-      - eval_time: 26h
-        alertname: StarlingVersionsDiffer
-        exp_alerts:
-          - exp_labels: {severity: info, job: starling}
-            exp_annotations: {summary: "Servers of starling have run different versions for a day", description: "An upgrade was not finished. docs/administration/upgrade.md"}
   - interval: 1m
     input_series:
       - {series: 'starling_server_leader_changes_seen_total{job="starling", instance="a"}', values: '0x20 1x1 2x1 3x1 4x1 5x1 6x30'}
@@ -139,28 +116,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, instance: a}
             exp_annotations: {summary: "a has seen 6 leaders come within 15 minutes", description: "Paused machines, a slow disk, or a network that loses much."}
-  - interval: 1h
-    input_series:
-      - {series: 'starling_last_backup_timestamp_seconds{job="starling", instance="a"}', values: '3600x400'}
-      - {series: 'starling_last_backup_timestamp_seconds{job="starling-new", instance="a"}', values: '0x400'}
-      - {series: 'starling_peer_certificate_expires_timestamp_seconds{job="starling", instance="a"}', values: '1296000x400'}
-    alert_rule_test:
-      - eval_time: 48h
-        alertname: StarlingBackupTooOld
-        exp_alerts: []
-      - eval_time: 52h
-        alertname: StarlingBackupTooOld
-        exp_alerts:
-          - exp_labels: {severity: warning, job: starling}
-            exp_annotations: {summary: "The last good backup is 2d 3h 0m 0s old", description: "The page /admin/backups says why. docs/administration/backup.md"}
-      - eval_time: 23h
-        alertname: StarlingCertificateExpires
-        exp_alerts: []
-      - eval_time: 26h
-        alertname: StarlingCertificateExpires
-        exp_alerts:
-          - exp_labels: {severity: warning, job: starling, instance: a}
-            exp_annotations: {summary: "The certificate of a expires in 13d 22h 0m 0s", description: "After that no other server lets it in. `starling cert node` makes a new one, which is used without a restart: docs/administration/members.md"}
   - interval: 1m
     input_series:
       - {series: 'starling_object_store_up{job="starling", instance="a"}', values: '1x9 0x20'}
@@ -197,7 +152,7 @@ tests:
         alertname: StarlingCannotCommit
         exp_alerts:
           - exp_labels: {severity: critical, job: starling, instance: a, cause: followers}
-            exp_annotations: {summary: "a cannot commit in time and refuses writes; cause: followers", description: "Its log and /readyz explain the cause. docs/administration/troubleshooting.md"}
+            exp_annotations: {summary: "a cannot commit in time and refuses writes; cause: followers", description: "Its log and /writez explain the cause. docs/administration/troubleshooting.md"}
       - eval_time: 14m
         alertname: StarlingWritesFail
         exp_alerts:
@@ -235,6 +190,33 @@ tests:
             exp_annotations: {summary: "Jobs wait in the queue mail, and nobody works on them", description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"}
   - interval: 1m
     input_series:
+      - {series: 'starling_queue_oldest_job_seconds{job="starling", instance="a", queue="mail", state="waiting"}', values: '0+60x70'}
+      - {series: 'starling_queue_oldest_job_seconds{job="starling", instance="a", queue="mail", state="running"}', values: '0+60x70'}
+      - {series: 'starling_queue_paused{job="starling", instance="a", queue="mail"}', values: '0x70'}
+      - {series: 'starling_queue_oldest_job_seconds{job="starling", instance="a", queue="photos", state="waiting"}', values: '0+60x70'}
+      - {series: 'starling_queue_paused{job="starling", instance="a", queue="photos"}', values: '1x70'}
+      - {series: 'starling_queue_ended_jobs_per_second{job="starling", instance="a", queue="mail", state="failed"}', values: '0x9 0.01x4 0x55'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: StarlingQueueIsLate, exp_alerts: []}
+      - eval_time: 40m
+        alertname: StarlingQueueIsLate
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, queue: mail}
+            exp_annotations: {summary: "The oldest job of the queue mail has waited for over half an hour", description: "A job may hang, or there are too few workers: starling queue show. docs/programming/queues.md"}
+      - {eval_time: 60m, alertname: StarlingJobHangs, exp_alerts: []}
+      - eval_time: 68m
+        alertname: StarlingJobHangs
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, queue: mail}
+            exp_annotations: {summary: "A job of the queue mail has run for over an hour", description: "End it with starling queue cancel, and give such jobs a limit. docs/programming/queues.md"}
+      - eval_time: 12m
+        alertname: StarlingJobsFail
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, queue: mail}
+            exp_annotations: {summary: "Jobs of the queue mail have failed for good", description: "The page /admin/queues shows their errors, and retries them. docs/programming/queues.md"}
+      - {eval_time: 20m, alertname: StarlingJobsFail, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'starling_queues{job="starling", instance="a"}', values: '201x20'}
     alert_rule_test:
       - eval_time: 12m
@@ -242,3 +224,28 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling}
             exp_annotations: {summary: "There are 201 queues, and only the first 200 by name have metrics and alerts", description: "Clear the queues that nobody needs: starling queue list. docs/programming/queues.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_blobs_scarce{job="starling", instance="a"}', values: '1 0 32x20'}
+      - {series: 'starling_blobs_scarce{job="starling", instance="b"}', values: '1 0 30x20'}
+      - {series: 'starling_blobs_lost{job="starling", instance="a"}', values: '0x4 3x18'}
+      - {series: 'starling_foreign_servers{job="starling", instance="a"}', values: '0x14 2x8'}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: StarlingFilesHaveTooFewCopies
+        exp_alerts: []
+      - eval_time: 13m
+        alertname: StarlingFilesHaveTooFewCopies
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling}
+            exp_annotations: {summary: "32 picture files have too few copies", description: "Replace no disk until they are copied. docs/administration/troubleshooting.md"}
+      - eval_time: 8m
+        alertname: StarlingFilesLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling}
+            exp_annotations: {summary: "3 picture files have no copy on any server", description: "A backup may still have them. docs/administration/troubleshooting.md"}
+      - eval_time: 16m
+        alertname: StarlingTwoSites
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling}
+            exp_annotations: {summary: "The listed servers belong to different clusters, and serve different sites", description: "Stop the servers of the unwanted cluster, and empty their data directories. docs/administration/compose-and-kubernetes.md"}

@@ -30,7 +30,27 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot commit in time and refuses writes; cause: {{ $labels.cause }}"
-          description: "Its log and /readyz explain the cause. docs/administration/troubleshooting.md"
+          description: "Its log and /writez explain the cause. docs/administration/troubleshooting.md"
+      - alert: StarlingTwoSites
+        expr: max by (job) (starling_foreign_servers{job=~"starling.*"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The listed servers belong to different clusters, and serve different sites"
+          description: "Stop the servers of the unwanted cluster, and empty their data directories. docs/administration/compose-and-kubernetes.md"
+      - alert: StarlingFilesHaveTooFewCopies
+        expr: max by (job) (starling_blobs_scarce{job=~"starling.*"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} picture files have too few copies"
+          description: "Replace no disk until they are copied. docs/administration/troubleshooting.md"
+      - alert: StarlingFilesLost
+        expr: max by (job) (starling_blobs_lost{job=~"starling.*"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} picture files have no copy on any server"
+          description: "A backup may still have them. docs/administration/troubleshooting.md"
       - alert: StarlingWritesFail
         expr: rate(starling_proposals_failed_total{job=~"starling.*"}[5m]) > 0.1
         for: 10m
@@ -149,6 +169,28 @@ groups:
         annotations:
           summary: "Jobs wait in the queue {{ $labels.queue }}, and nobody works on them"
           description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"
+      - alert: StarlingQueueIsLate
+        expr: >
+          min by (job, queue) (starling_queue_oldest_job_seconds{job=~"starling.*", state="waiting"}) > 1800
+          and max by (job, queue) (starling_queue_paused{job=~"starling.*"}) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The oldest job of the queue {{ $labels.queue }} has waited for over half an hour"
+          description: "A job may hang, or there are too few workers: starling queue show. docs/programming/queues.md"
+      - alert: StarlingJobHangs
+        expr: min by (job, queue) (starling_queue_oldest_job_seconds{job=~"starling.*", state="running"}) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of the queue {{ $labels.queue }} has run for over an hour"
+          description: "End it with starling queue cancel, and give such jobs a limit. docs/programming/queues.md"
+      - alert: StarlingJobsFail
+        expr: max by (job, queue) (starling_queue_ended_jobs_per_second{job=~"starling.*", state="failed"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs of the queue {{ $labels.queue }} have failed for good"
+          description: "The page /admin/queues shows their errors, and retries them. docs/programming/queues.md"
       - alert: StarlingQueuesWithoutMetrics
         expr: max by (job) (starling_queues{job=~"starling.*"}) > 200
         for: 10m

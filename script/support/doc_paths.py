@@ -13,7 +13,7 @@ SWIFT = re.compile(r"`([\w+]+\.swift)`")
 FUNCTION = re.compile(r"`(?:\w+\.)?(\w+)\(\)`")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
-RECORDED = ("Tests/Compatibility/dc5fc9c/", "Tests/Compatibility/aa2d04d7/", "Tests/Compatibility/fd16677a/", "Tests/Compatibility/data/")
+RECORDED = tuple(f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "data"))
 
 
 def is_there(path: str) -> bool:

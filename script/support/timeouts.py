@@ -5,10 +5,10 @@ Exits 0 and prints the failures if each one in the log is a timeout. Exits 1 oth
 known form. A timeout is one of these:
 
 - A measured duration exceeded its limit.
-- A request ended with `no-leader` or `outcome-unknown`, as it does when the cluster does not respond in time.
 - The failure's message begins with the mark `[timed out]`. Tests use it when a process was slow, such as a server at its start.
 
 Waiting in vain for a write, job, post or event is not a timeout, because that is how a lost one shows. Neither is a test's time limit.
+Nor is `no-leader` or `outcome-unknown`: a test that injects a fault expects these itself, and otherwise the cluster was unavailable.
 """
 
 import re
@@ -17,13 +17,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 MARK = "[timed out]"
-UNRESPONSIVE = r"\((no-leader|outcome-unknown)\)$"
 DURATION = r"\([^→]*→ [\d.e-]+ seconds\)"
-SWIFT_TIMEOUT = re.compile(rf"^Expectation failed: {DURATION} < {DURATION}$|^Caught error: .*{UNRESPONSIVE}")
-PYTHON_TIMEOUT = re.compile(
-    rf"assertLess\(time\.monotonic\(\) - \w+, [\w.]+\)\nAssertionError: |\n[\w.]*(Starling|Player)Error: .*{UNRESPONSIVE}"
-)
-NODE_TIMEOUT = re.compile(r"^\s*(assert\.ok\(performance\.now\(\) - \w+ < \w+\)|code: '(no-leader|outcome-unknown)',?)$", re.MULTILINE)
+SWIFT_TIMEOUT = re.compile(rf"^Expectation failed: {DURATION} < {DURATION}$")
+PYTHON_TIMEOUT = re.compile(r"assertLess\(time\.monotonic\(\) - \w+, [\w.]+\)\nAssertionError: ")
+NODE_TIMEOUT = re.compile(r"^\s*assert\.ok\(performance\.now\(\) - \w+ < \w+\)$", re.MULTILINE)
 TRACEBACK = "Traceback (most recent call last):"
 
 
@@ -57,7 +54,7 @@ def node(log: str) -> list[Failure]:
     failures = []
     for block in blocks:
         title, _, error = block.partition("\n")
-        # An assertion may print an error that it did not expect, with that error's code.
+        # An assertion may print an error that it did not expect, with its source line.
         is_other_assertion = "ERR_ASSERTION" in error and "evaluated to a falsy value" not in error
         failures.append(Failure(title, MARK in error.partition("\n")[0] or (bool(NODE_TIMEOUT.search(error)) and not is_other_assertion)))
     return complete(failures, sum(map(int, total)))

@@ -1,4 +1,5 @@
 import { base, isNode } from "./addresses.js";
+import { pause } from "./clock.js";
 import { Counter } from "./counter.js";
 import { isCode, StarlingError } from "./errors.js";
 import { Limiter } from "./limiter.js";
@@ -92,6 +93,14 @@ export class Client extends Tuplespace {
         return new Limiter(this, name, calls, seconds);
     }
 
+    /**
+     * Returns a client with sessions of its own, whose requests wait for the end of an outage.
+     * @param {import("./outage.js").Outage} outage
+     */
+    during(outage) {
+        return new Client(new Store(outage.through(this.store.servers), this.store.sessionTimeout), this.logger);
+    }
+
     /** Ends all sessions of this client, so that its held tuples return to their spaces. */
     async close() {
         await this.store.close();
@@ -147,6 +156,7 @@ export class TupleSession extends Tuplespace {
  * @property {number} [requestTimeout]
  * @property {number} [sessionTimeout]
  * @property {Logger} [logger]
+ * @property {boolean} [wait]
  */
 
 /**
@@ -155,10 +165,19 @@ export class TupleSession extends Tuplespace {
  */
 export async function connect(settings = {}) {
     const options = typeof settings === "string" ? { address: settings } : settings;
-    checkOptions("connect", options, ["address", "clientFile", "token", "requestTimeout", "sessionTimeout", "logger"]);
+    checkOptions("connect", options, ["address", "clientFile", "token", "requestTimeout", "sessionTimeout", "logger", "wait"]);
     const { addresses, cluster, token, requestTimeout } = await find(options);
     const servers = new Servers(addresses, { token: options.token ?? token, requestTimeout: options.requestTimeout ?? requestTimeout ?? 10 });
-    await servers.meet(cluster);
+    for (let isFirst = true; ; isFirst = false) {
+        try {
+            await servers.meet(cluster);
+            break;
+        } catch (error) {
+            if (!options.wait || !isCode(error, "unreachable", "busy", "no-leader")) throw error;
+            if (isFirst) (options.logger ?? console).warn(`starling: this program waits for the cluster: ${/** @type {Error} */ (error).message}`);
+            await pause(1);
+        }
+    }
     return new Client(new Store(servers, options.sessionTimeout ?? 30), options.logger);
 }
 

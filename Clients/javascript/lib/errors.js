@@ -35,3 +35,15 @@ export const retryAfterOf = (error) => (error instanceof StarlingError ? error.r
 export class PermanentError extends Error {
     name = "PermanentError";
 }
+
+/** Throw this in a job's function to run the job again after so many seconds, without using an attempt. */
+export class RetryLater extends Error {
+    name = "RetryLater";
+
+    /** @param {number} seconds */
+    constructor(seconds) {
+        if (!(seconds >= 0 && seconds <= 30 * 86_400)) throw new RangeError(`a job can be put off for 0 seconds to 30 days, not ${seconds}`);
+        super(`retry in ${seconds} s`);
+        this.seconds = seconds;
+    }
+}

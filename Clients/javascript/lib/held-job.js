@@ -12,6 +12,11 @@ import { encodeTransaction } from "./transactions.js";
 /** @typedef {import("./job.js").Spaces} Spaces */
 /** @typedef {import("./transactions.js").Step} Step */
 
+/** The end of the name of a worker that runs several jobs at once. */
+export const AT_ONCE = " at once)";
+/** Seconds between two checks of whether a running job was cancelled. */
+const WATCHING = 1;
+
 /** A job that this program is working on. Every way of ending it also removes its record in `NAME running`. */
 export class HeldJob extends Held {
     #client;
@@ -28,29 +33,34 @@ export class HeldJob extends Held {
      * @param {import("./store.js").Hold} hold
      * @param {Spaces} spaces
      * @param {{ id: string, tuple: any[] }} found
-     * @param {boolean} hasDied whether the job's previous worker died while it held the job
+     * @param {string} [lostWorker] the name of the job's previous worker, if it died while it held the job
      */
-    constructor(client, hold, spaces, found, hasDied) {
+    constructor(client, hold, spaces, found, lostWorker) {
         super(client.store, hold, `/v1/spaces/${encodeURIComponent(spaces.name("jobs"))}`, found, found.tuple);
         this.#client = client;
         this.#spaces = spaces;
         this.job = readJob(found.tuple);
         /** The headers that the job was added with, such as the id of a trace. */
         this.headers = this.job.headers;
-        this.hasDied = hasDied;
+        /** The job's records name its tuple. Programs know a retried job by the id of its first one. */
+        this.tupleId = this.id;
+        this.id = this.job.first ?? this.id;
+        this.hasDied = lostWorker !== undefined;
+        /** Whether that worker ran no other job. Only then may this one be to blame. */
+        this.hasDiedAlone = this.hasDied && !lostWorker?.endsWith(AT_ONCE);
     }
 
-    /** Aborted when another worker has the job, or the job has exceeded its time limit. In that case the result will be discarded. */
+    /** Aborted when another worker has the job, or the job is cancelled or has exceeded its time limit. In that case the result will be discarded. */
     get signal() {
         return this.#limited ?? super.signal;
     }
 
     /**
-     * Sets a time limit, after which the signal is aborted.
-     * @param {number} seconds
+     * Aborts the signal if the job is cancelled, or takes longer than its limit.
+     * @param {number} [seconds]
      * @returns {() => void} to call when the attempt is over
      */
-    limit(seconds) {
+    watch(seconds = Infinity) {
         const began = now();
         const lost = super.signal;
         const end = () => controller.abort(lost.aborted ? lost.reason : new StarlingError("job-late", `it took longer than its limit of ${seconds} s`));
@@ -60,14 +70,27 @@ export class HeldJob extends Held {
         this.#limited = controller.signal;
         // The timer keeps Node running, because the job may wait for something that never happens. It may fire slightly early, and nothing checks again later,
         // so it ends the attempt without reading the clocks.
-        const [forget, stop] = [onAbort(lost, end), later(seconds, end)];
+        const [forget, stop] = [onAbort(lost, end), seconds < Infinity ? later(seconds, end) : () => {}];
+        let isWatched = true;
+        const look = async () => {
+            if (await this.isCancelled().catch(() => false)) controller.abort(new StarlingError("job-cancelled", "it was cancelled"));
+            else if (isWatched) stopLooking = later(WATCHING, look);
+        };
+        let stopLooking = later(WATCHING, look);
         // If this thread is blocked forever, the session expires and the job returns.
-        this.hold.session.keepFor(seconds);
+        if (seconds < Infinity) this.hold.session.keepFor(seconds);
         return () => {
+            isWatched = false;
             forget();
             stop();
-            this.hold.session.keepFor(Infinity);
+            stopLooking();
+            if (seconds < Infinity) this.hold.session.keepFor(Infinity);
         };
+    }
+
+    /** Whether somebody has cancelled the job. */
+    async isCancelled() {
+        return (await this.#client.space(this.#spaces.name("control")).count(["cancel", this.tupleId])) > 0;
     }
 
     /**
@@ -75,8 +98,8 @@ export class HeldJob extends Held {
      * @param {string} text
      */
     progress = async (text) => {
-        const template = [this.id, bind("worker"), bind("what"), any];
-        const replace = { step: 0, tuple: [this.id, bound("worker"), bound("what"), text] };
+        const template = [this.tupleId, bind("worker"), bind("what"), any];
+        const replace = { step: 0, tuple: [this.tupleId, bound("worker"), bound("what"), text] };
         await this.#client.run([{ guard: { read: { space: this.#spaces.name("running"), template } }, steps: [{ replace }] }]);
     };
 
@@ -98,12 +121,12 @@ export class HeldJob extends Held {
     }
 
     get #traces() {
-        return traces(this.#spaces, this.id, this.job);
+        return traces(this.#spaces, this.tupleId, this.job);
     }
 
-    /** Puts the job back. This does not count as a failed attempt. */
-    async release() {
-        await this.#releaseAfter(0);
+    /** Puts the job back after `delay` seconds. This does not count as a failed attempt. */
+    async release(delay = 0) {
+        await this.#releaseAfter(delay);
     }
 
     /** @param {number} delay */
@@ -111,7 +134,7 @@ export class HeldJob extends Held {
         // The running record now belongs to the job's new worker.
         if (this.isLost) return await this.releaseAfter(0);
         // Keep the unique key, because the job will be waiting again.
-        const running = traces(this.#spaces, this.id, { ...this.job, unique: undefined });
+        const running = traces(this.#spaces, this.tupleId, { ...this.job, unique: undefined });
         await this.releaseAfter(delay, () => this.#client.run([{ steps: running }]));
     }
 
@@ -123,7 +146,7 @@ export class HeldJob extends Held {
      * @throws {TypeError | RangeError | StarlingError} `invalid-tuple` if the result cannot be stored; then the job is still held
      */
     async store(result, keep) {
-        const steps = resultSteps(this.#spaces, this.id, this.job, result, keep);
+        const steps = resultSteps(this.#spaces, this.tupleId, this.job, result, keep);
         this.#isOurs = true;
         return await this.finishUnlessDone(...steps);
     }
@@ -136,7 +159,7 @@ export class HeldJob extends Held {
      * @returns {Promise<{ isFirst: boolean, next: HeldJob | null }>}
      */
     async storeAndTake(result, keep, taker) {
-        const steps = [...resultSteps(this.#spaces, this.id, this.job, result, keep), ...this.#traces];
+        const steps = [...resultSteps(this.#spaces, this.tupleId, this.job, result, keep), ...this.#traces];
         this.#isOurs = true;
         const hold = await this.finishAndHold([...taker.urgent().map((kind) => ({ ...kind, steps: [...(kind.steps ?? []), ...steps] })), { steps }]);
         if (hold) return { isFirst: true, next: await taker.received(hold) };
@@ -159,7 +182,7 @@ export class HeldJob extends Held {
     async putBack(change, error) {
         if (!this.#isOurs) return await super.putBack(change, error);
         const { what, priority, options, unique } = this.job;
-        const again = { space: this.#spaces.name("jobs"), tuple: ["job", what, priority, { id: `${this.id}`, ...options }], delay: LONGEST_PAUSE };
+        const again = { space: this.#spaces.name("jobs"), tuple: ["job", what, priority, { id: `${this.tupleId}`, ...options }], delay: LONGEST_PAUSE };
         try {
             await change("POST", "/v1/statements", encodeTransaction([{ steps: this.#failure(describe(error)) }]));
         } catch (problem) {
@@ -192,7 +215,7 @@ export class HeldJob extends Held {
 
     /** Sets `attempt` from the number of failed attempts. */
     async countAttempts() {
-        this.attempt = 1 + ((await lastFailedAttempt(this.#client, this.#spaces, this.id))?.number ?? 0);
+        this.attempt = 1 + ((await lastFailedAttempt(this.#client, this.#spaces, this.tupleId))?.number ?? 0);
     }
 
     /**
@@ -237,6 +260,6 @@ export class HeldJob extends Held {
 
     /** @param {string} reason */
     #failure(reason) {
-        return failureSteps(this.#spaces, this.id, this.job, reason);
+        return failureSteps(this.#spaces, this.tupleId, this.job, reason);
     }
 }

@@ -1,5 +1,5 @@
 import { StarlingError } from "./errors.js";
-import { any, bind, bound, idOf } from "./templates.js";
+import { any } from "./templates.js";
 import { encodeText, encodeTuple } from "./values.js";
 
 /* oxlint-disable unicorn/no-thenable -- the option has this name in all languages, and an array is not callable */
@@ -16,6 +16,7 @@ import { encodeText, encodeTuple } from "./values.js";
 //     [job's id, worker, what, progress]     in `NAME running`, while a worker holds the job
 //     ["unique", key, job's id]              in `NAME control`, while a job with this key is waiting or running
 //     ["options", job's id, priority, options, key]                 in `NAME control`, for a failed job with options. The key may be null
+//     ["retried", job's id, tuple's id], ["cancel", tuple's id]     in `NAME control`
 //     ["schedule", name, cron, zone, what, options], ["paused"]     in `NAME control`
 
 /** Seconds for which each kind of tuple is kept. */
@@ -126,7 +127,7 @@ export const withJSON = (thing) => Object.defineProperty(thing, "toJSON", { valu
  * @param {readonly any[]} fields
  */
 export function readJob([, what, priority = "normal", options = {}]) {
-    const { attempts, limit, keep, unique, then, id, backoff, headers } = options;
+    const { attempts, limit, keep, unique, then, id, first, backoff, headers } = options;
     /** @type {(value: any) => number | undefined} */
     const time = (value) => (typeof value === "number" && value > 0 ? value : undefined);
     return {
@@ -142,6 +143,8 @@ export function readJob([, what, priority = "normal", options = {}]) {
         headers: /** @type {Record<string, string>} */ (Object.fromEntries(Object.entries(headers ?? {}).filter(([, text]) => typeof text === "string"))),
         /** The id under which the result is stored. */
         id: typeof id === "string" ? id : undefined,
+        /** The id of a retried job's first tuple, by which programs know it. */
+        first: typeof first === "string" && /^\d+$/.test(first) ? BigInt(first) : undefined,
     };
 }
 
@@ -199,7 +202,7 @@ export function resultSteps(spaces, id, job, returned, keep = KEPT.results) {
     const [next, ...then] = job.then;
     const filed = job.id ?? `${id}`;
     // The next job of a chain inherits all options but the unique key.
-    const inherited = Object.fromEntries(Object.entries(job.options).filter(([name]) => name !== "unique" && name !== "then"));
+    const inherited = Object.fromEntries(Object.entries(job.options).filter(([name]) => !["unique", "then", "first"].includes(name)));
     const options = { ...inherited, id: filed, ...(then.length ? { then } : {}) };
     const most = next === undefined ? MOST_BYTES : Math.floor((MOST_BYTES - new TextEncoder().encode(encodeTuple([options])).length) / 2);
     const size = new TextEncoder().encode(result).length;
@@ -236,27 +239,4 @@ export function failureSteps(spaces, id, job, error) {
     // The decoder omits a character that is cut in half.
     const told = new TextDecoder().decode(new TextEncoder().encode(error).subarray(0, Math.max(0, room)), { stream: true });
     return [{ write: { space: spaces.name("failed"), tuple: [`${id}`, what, told], lease: KEPT.failed } }, ...steps];
-}
-
-/**
- * Returns the transaction that adds a failed job again. A step fails if another job has the same unique key.
- * @param {Spaces} spaces
- * @param {bigint} id
- * @returns {import("./transactions.js").Alternative[]}
- */
-export function retrying(spaces, id) {
-    const [jobs, control] = [spaces.name("jobs"), spaces.name("control")];
-    const take = { space: spaces.name("failed"), template: [`${id}`, bind("what", String), any(String)] };
-    const steps = [{ take }, { write: { space: jobs, tuple: ["job", bound("what"), bound("priority"), bound("options")] } }];
-    const key = [
-        { absent: { space: control, template: ["unique", bound("key"), any(BigInt)] } },
-        { write: { space: control, tuple: ["unique", bound("key"), idOf(2)] } },
-    ];
-    const options = (/** @type {unknown} */ key) => ({ take: { space: control, template: ["options", id, bind("priority", String), bind("options", Object), key] } });
-    return [
-        { guard: options(any(null)), steps },
-        { guard: options(bind("key", String)), steps: [...steps, ...key] },
-        // The job has no options, or it failed at a worker of an earlier release.
-        { guard: { take }, steps: [{ write: { space: jobs, tuple: ["job", bound("what")] } }] },
-    ];
 }

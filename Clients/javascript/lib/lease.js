@@ -25,6 +25,8 @@ export class Lease {
     #lost = promptSignal(() => (this.#mustBePrompt || sharesMemory ? this.look() : this.state[GONE] && this.lose()));
     #mustBePrompt;
     #explain;
+    /** Whether only the cluster's answer ends the lease, however long ago it was renewed. */
+    outlivesOutages = false;
 
     /**
      * @param {number} seconds
@@ -67,7 +69,7 @@ export class Lease {
 
     /** Aborts the signal if the lease must have expired at the cluster. */
     look() {
-        if (this.state[GONE] || this.age > this.seconds) this.lose();
+        if (this.state[GONE] || (this.age > this.seconds && !this.outlivesOutages)) this.lose();
     }
 
     /** @param {unknown} [cause] */

@@ -3,9 +3,12 @@ import { writeAll } from "./bulk.js";
 import { clear, deleteJob } from "./deleting.js";
 import { isCode, PermanentError, StarlingError } from "./errors.js";
 import { HeldJob } from "./held-job.js";
+import { locate } from "./hidden.js";
+import { jobOf, jobsByTuple, retrying, tupleOf } from "./job-ids.js";
 import { countsOf, stateOf } from "./job-state.js";
-import { JOB_OPTIONS, jobId, jobTuple, retrying, Spaces, withJSON } from "./job.js";
+import { JOB_OPTIONS, jobId, jobTuple, KEPT, Spaces, withJSON } from "./job.js";
 import { checkOptions } from "./options.js";
+import { Outage } from "./outage.js";
 import { Schedules } from "./schedules.js";
 import { Taker } from "./taker.js";
 import { any, idOf } from "./templates.js";
@@ -71,7 +74,7 @@ export class Queue {
     async #written(alternatives) {
         const done = await this.#client.run(alternatives);
         const [guard, job] = done?.results ?? [];
-        return guard ? BigInt(guard.fields[2]) : job.id;
+        return guard ? await jobOf(this.#client, this.#spaces, BigInt(guard.fields[2])) : job.id;
     }
 
     /**
@@ -118,7 +121,7 @@ export class Queue {
      * @returns {Promise<string | null>}
      */
     async progress(id) {
-        return (await this.#space("running").read([jobId(id), any(String), any(String), any(String)]))?.[3] ?? null;
+        return (await this.#space("running").read([await this.#tuple(id), any(String), any(String), any(String)]))?.[3] ?? null;
     }
 
     /** @param {bigint | string} id */
@@ -133,9 +136,10 @@ export class Queue {
     /** Returns the jobs that have used all their attempts, the oldest first. */
     async failed() {
         const found = [];
+        const jobs = await jobsByTuple(this.#client, this.#spaces);
         for (let after = /** @type {bigint | undefined} */ (undefined); ; ) {
             const page = await this.#space("failed").readAll([any(String), any(String), any(String)], { after });
-            for (const { fields } of page) found.push(withJSON({ id: BigInt(fields[0]), job: fields[1], error: fields[2] }));
+            for (const { fields } of page) found.push(withJSON({ id: jobs.get(BigInt(fields[0])) ?? BigInt(fields[0]), job: fields[1], error: fields[2] }));
             if (page.next === undefined) return found;
             after = page.next;
         }
@@ -146,10 +150,9 @@ export class Queue {
      * @returns {Promise<bigint | null>}
      */
     async retry(id) {
+        const { first, again } = await retrying(this.#client, this.#spaces, jobId(id));
         try {
-            const done = await this.#client.run(retrying(this.#spaces, jobId(id)));
-            // Tuples that were taken have fields, and the new job has none.
-            return done?.results.find((/** @type {any} */ result) => result && !result.fields)?.id ?? null;
+            return (await this.#client.run(again)) && first;
         } catch (error) {
             if (isCode(error, "statement-failed")) return null;
             throw error;
@@ -158,7 +161,20 @@ export class Queue {
 
     /** @param {bigint | string} id */
     async delete(id) {
-        return await deleteJob(this.#client, this.#spaces, jobId(id));
+        return await deleteJob(this.#client, this.#spaces, await this.#tuple(id));
+    }
+
+    /** @param {bigint | string} job */
+    async cancel(job) {
+        const id = await this.#tuple(job);
+        if (!(await locate(this.#client.store, this.#spaces.name("jobs"), id))) return false;
+        if (!(await deleteJob(this.#client, this.#spaces, id))) await this.#space("control").writeTuple(["cancel", id], { lease: KEPT.running });
+        return true;
+    }
+
+    /** @param {bigint | string} id */
+    async #tuple(id) {
+        return await tupleOf(this.#client, this.#spaces, jobId(id));
     }
 
     async clear() {
@@ -202,7 +218,7 @@ export class Queue {
         checkOptions("take", options, WAITING);
         while (true) {
             const held = await this.#taker.take(options);
-            if (held?.hasDied && held.job.attempts) logFailure(this.#client.logger, await held.countDeath(held.job.attempts));
+            if (held?.hasDiedAlone && held.job.attempts) logFailure(this.#client.logger, await held.countDeath(held.job.attempts));
             if (!held?.isOver) return held;
         }
     }
@@ -244,7 +260,7 @@ export class Queue {
      * @param {Held} job
      */
     #ours(job) {
-        return job instanceof HeldJob ? job : new HeldJob(this.#client, job.hold, this.#spaces, { id: `${job.id}`, tuple: job.fields }, false);
+        return job instanceof HeldJob ? job : new HeldJob(this.#client, job.hold, this.#spaces, { id: `${job.id}`, tuple: job.fields });
     }
 
     /**
@@ -253,12 +269,22 @@ export class Queue {
      */
     async work(make, rules = {}) {
         checkOptions("work", rules, [...WAITING, "attempts", "concurrency", "limit", "keep", "backoff", "onFailure"]);
-        const work = new Work(this.#taker, make, rules, this.#client.logger);
+        const { logger, store } = this.#client;
+        const outage = new Outage((problem) => logger.warn(`starling: the worker of queue "${this.#spaces.queue}" waits for the cluster: ${problem}`));
+        const client = this.#client.during(outage);
+        const work = new Work(new Taker(client, this.#spaces, new Schedules(client, this.#spaces), rules.concurrency), make, rules, logger, outage);
         this.#works.add(work);
+        const close = async () => {
+            outage.isAwaited = false;
+            await client.close();
+        };
+        const forget = store.atClose(close);
         try {
             return await untilTerminated(() => work.stop(), () => work.run());
         } finally {
             this.#works.delete(work);
+            forget();
+            store.cleanUp(close);
         }
     }
 

@@ -38,6 +38,7 @@ const UNREACHABLE = isNode
  * @property {number} [wait] seconds that the request may wait for a match, in addition to the timeout
  * @property {number} [attempt] seconds that a server gets to respond, in addition to `wait`
  * @property {AbortSignal} [signal]
+ * @property {import("./outage.js").Outage} [outage] for the request of a worker
  */
 
 /** The servers of a cluster. A request goes to one after another until it gets a final response, so it must be safe to repeat. */
@@ -45,6 +46,10 @@ export class Servers {
     #position = "";
     #waiting = new Semaphore(WAITING);
     #working = new Semaphore(WORKING);
+    /** The requests of workers may take as long as an outage, and must not keep others from timing out. */
+    #patient = new Semaphore(WORKING);
+    /** See `Outage.through`. */
+    outlivesOutages = false;
 
     /**
      * @param {string[]} addresses such as `http://127.0.0.1:7480`
@@ -106,7 +111,7 @@ export class Servers {
      */
     async ask(method, path, request = {}) {
         const ask = () => this.#ask(method, path, request);
-        return await (request.wait ? ask() : this.#working.take(ask, request.signal));
+        return await (request.wait ? ask() : (request.outage ? this.#patient : this.#working).take(ask, request.signal));
     }
 
     /**
@@ -142,9 +147,9 @@ export class Servers {
      * @param {string} path
      * @param {Request} request
      */
-    async #ask(method, path, { wait = 0, attempt: first = ATTEMPT, signal, ...content }) {
+    async #ask(method, path, { wait = 0, attempt: first = ATTEMPT, signal, outage, ...content }) {
         const started = now();
-        const remaining = () => wait + this.requestTimeout - since(started);
+        const remaining = () => Math.max(wait + this.requestTimeout - since(started), outage?.isAwaited ? Math.min(WAIT, 2 * limit) + this.requestTimeout : -Infinity);
         let init = this.#init(method, content);
         let [limit, next, mayBeDone] = [Math.min(first, ATTEMPT), backoff(), false];
         for (let failures = 0; ; ) {
@@ -157,22 +162,27 @@ export class Servers {
             const outcome = await (left > 0 ? this.#waiting.take(send, signal) : send());
             const { reply, isLate, isSilent } = outcome;
             if (reply && isLater(reply.position, this.#position)) this.#position = reply.position;
-            if (reply && !PASSING.has(reply.status)) return this.#accepted(reply, machine.address, mayBeDone);
+            if (reply && !PASSING.has(reply.status)) {
+                outage?.ends();
+                return this.#accepted(reply, machine.address, mayBeDone);
+            }
             this.machines.leave(machine);
             mayBeDone ||= outcome.mayBeDone && method !== "GET";
             if (isLate && !isSilent) {
                 if (left > WAIT) {
                     // The request has only waited for a tuple.
                     next = backoff();
+                    outage?.ends();
                     continue;
                 }
                 limit *= 2;
             }
+            outage?.goesOn(`${machine.address}: ${outcome.problem}`, this.requestTimeout);
             const count = this.machines.all.length;
             // Try each server at least once, even if this process was blocked for a long time.
             if (++failures < count && !reply && remaining() <= 0) continue;
             const seconds = next(reply?.retryAfter, count);
-            const isLast = seconds >= remaining();
+            const isLast = !outage?.isAwaited && seconds >= remaining();
             if (seconds) await pause(Math.max(0, Math.min(seconds, remaining())), signal);
             if (isLast) throw this.#failure(outcome, machine.address, mayBeDone);
         }

@@ -43,6 +43,7 @@ export class Session {
         this.#lease = new Lease(timeout, opened, renewal, (cause) =>
             cause instanceof StarlingError && cause.status === undefined ? cause : expired("the session has ended, because the cluster received no heartbeat for too long", cause),
         );
+        this.#lease.outlivesOutages = servers.outlivesOutages;
     }
 
     /**

@@ -1,7 +1,7 @@
 import { isNode } from "./addresses.js";
 import { now, pause, since } from "./clock.js";
 import { isCode } from "./errors.js";
-import { HeldJob } from "./held-job.js";
+import { AT_ONCE, HeldJob } from "./held-job.js";
 import { Held } from "./held.js";
 import { KEPT, PRIORITIES } from "./job.js";
 import { encodeSeconds } from "./session.js";
@@ -39,14 +39,16 @@ export class Taker {
     #spaces;
     #schedules;
     #turns = 0;
-    #worker = "";
+    #name = "";
+    #concurrency;
 
     /**
      * @param {import("./client.js").Tuplespace} client
      * @param {import("./job.js").Spaces} spaces
      * @param {import("./schedules.js").Schedules} schedules
      */
-    constructor(client, spaces, schedules) {
+    constructor(client, spaces, schedules, concurrency = 1) {
+        this.#concurrency = concurrency;
         this.#client = client;
         this.#spaces = spaces;
         this.#schedules = schedules;
@@ -58,7 +60,7 @@ export class Taker {
      */
     async take({ timeout = Infinity, signal } = {}) {
         encodeSeconds("timeout", timeout);
-        this.#worker ||= isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser";
+        this.#name ||= isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser";
         const began = now();
         const left = () => Math.max(0, timeout - since(began));
         while (true) {
@@ -127,6 +129,14 @@ export class Taker {
         }
     }
 
+    /**
+     * Starts a job anew, as this worker's only one.
+     * @param {HeldJob} held
+     */
+    async beginAlone({ hold, tupleId: id, job: { what } }) {
+        await hold.session.change("POST", "/v1/statements", encodeTransaction([{ steps: this.#beginning(id, what.length <= COPIED ? what : "", true) }]));
+    }
+
     /** The name of the queue. */
     get queue() {
         return this.#spaces.queue;
@@ -147,12 +157,14 @@ export class Taker {
      * @param {unknown} id
      * @param {unknown} copy of the job's text. It only tells people what the worker does
      */
-    #beginning(id, copy) {
+    #beginning(id, copy, isAlone = this.#concurrency === 1) {
+        // The name tells the next worker whether the job was alone when this one died.
+        const worker = isAlone ? this.#name : `${this.#name} (${this.#concurrency}${AT_ONCE}`;
         const space = this.#spaces.name("running");
         return [
             // This tuple exists if the job's previous worker has died.
             { "take-if-any": { space, template: [id, any, any, any] } },
-            { write: { space, tuple: [id, this.#worker, copy, ""], lease: KEPT.running } },
+            { write: { space, tuple: [id, worker, copy, ""], lease: KEPT.running } },
         ];
     }
 
@@ -199,7 +211,7 @@ export class Taker {
             const found = { id: results[0].id, tuple: decode(results[0].tuple) };
             if (alternative !== TICK) {
                 const begun = results.length > 1 ? results : await this.#begin(hold.session, found);
-                return new HeldJob(this.#client, hold, this.#spaces, found, begun[1] !== null);
+                return new HeldJob(this.#client, hold, this.#spaces, found, begun[1] ? String(decode(begun[1].tuple)[1]) : undefined);
             }
             const tick = new Held(store, hold, `/v1/spaces/${encodeURIComponent(this.#spaces.name("jobs"))}`, found, found.tuple);
             await this.#schedules.due(tick, Number(BigInt(results[1].id) >> 16n));

@@ -1,6 +1,6 @@
 import { logFailure, LONGEST_PAUSE } from "./attempts.js";
 import { now, since } from "./clock.js";
-import { PermanentError, StarlingError } from "./errors.js";
+import { isCode, PermanentError, RetryLater, StarlingError } from "./errors.js";
 import { checkCount, checkKeep, checkSeconds, pauses } from "./job.js";
 import { encodeSeconds } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
@@ -11,6 +11,8 @@ const OTHERS_BUSY = 0.25;
 const SHORT = 4096;
 /** Seconds by which a failed job may return later than planned. */
 const LATE = 1;
+/** The attempts of a job that has no limit, if they end with the death of its worker. */
+const DEATHS = 5;
 
 /** @typedef {import("./held-job.js").HeldJob} HeldJob */
 /** @typedef {(job: string, held: HeldJob) => unknown} Make */
@@ -35,6 +37,10 @@ export class Work {
     #stopping = new AbortController();
     #done = 0;
     #busy = 0;
+    #outage;
+    /** The attempts that are running, and the end of the last one that must run alone. */
+    #running = /** @type {Set<Promise<unknown>>} */ (new Set());
+    #alone = /** @type {Promise<unknown> | undefined} */ (undefined);
     /** The time of the last failure, and the seconds from then until all failed jobs have returned. */
     #resting = { from: now(), seconds: 0 };
     /** @type {{ error: unknown } | undefined} */
@@ -45,8 +51,9 @@ export class Work {
      * @param {Make} make
      * @param {Rules} rules
      * @param {import("./client.js").Logger} logger
+     * @param {import("./outage.js").Outage} outage
      */
-    constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }, logger) {
+    constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }, logger, outage) {
         if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that returns a job's result, not ${typeof make}`);
         encodeSeconds("timeout", timeout);
         checkCount("attempts", rules.attempts);
@@ -55,6 +62,7 @@ export class Work {
         checkKeep(rules.keep);
         if (rules.onFailure !== undefined && typeof rules.onFailure !== "function") throw new StarlingError("malformed", "onFailure must be a function");
         this.#logger = logger;
+        this.#outage = outage;
         this.#taker = taker;
         this.#make = make;
         this.#rules = { ...rules, timeout, concurrency, backoff: pauses(rules.backoff) };
@@ -63,6 +71,7 @@ export class Work {
     /** Stops taking jobs. `run` ends after the running ones. */
     stop() {
         this.#stopping.abort();
+        this.#outage.isAwaited = false;
     }
 
     /** @returns {Promise<number>} the number of stored results */
@@ -133,12 +142,50 @@ export class Work {
      * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
      */
     async #do(held) {
+        if (held.hasDied && !(await this.#survives(held))) return null;
+        if (this.#rules.concurrency === 1) return await this.#attempt(held);
+        while (this.#alone) await this.#alone;
+        // The job may have killed its worker. It runs alone, so that another death can be blamed on it.
+        const attempt = held.hasDied ? this.#attemptAlone(held, [...this.#running]) : this.#attempt(held);
+        const ended = attempt.catch(() => {}).then(() => {
+            this.#running.delete(ended);
+            if (this.#alone === ended) this.#alone = undefined;
+        });
+        this.#running.add(ended);
+        if (held.hasDied) this.#alone = ended;
+        return await attempt;
+    }
+
+    /**
+     * Counts a death against a job that was alone with its worker.
+     * @param {HeldJob} held
+     * @returns {Promise<boolean>} whether the job runs again
+     */
+    async #survives(held) {
+        if (await held.isCancelled()) await this.#failed(held, new StarlingError("job-cancelled", "it was cancelled"), 1);
+        else if (held.hasDiedAlone) await this.#report(await held.countDeath(held.job.attempts ?? this.#rules.attempts ?? DEATHS));
+        if (!held.isOver) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again, because its worker died`);
+        return !held.isOver;
+    }
+
+    /**
+     * @param {HeldJob} held
+     * @param {Promise<unknown>[]} others
+     */
+    async #attemptAlone(held, others) {
+        await Promise.all(others);
+        await this.#taker.beginAlone(held);
+        return await this.#attempt(held);
+    }
+
+    /**
+     * Calls the function, and ends the job.
+     * @param {HeldJob} held
+     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
+     */
+    async #attempt(held) {
         const attempts = held.job.attempts ?? this.#rules.attempts;
-        const limit = held.job.limit ?? this.#rules.limit;
-        if (held.hasDied && attempts) await this.#report(await held.countDeath(attempts));
-        else if (held.hasDied) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again, because its worker died`);
-        if (held.isOver) return null;
-        const end = limit ? held.limit(limit) : () => {};
+        const end = held.watch(held.job.limit ?? this.#rules.limit);
         let hasReturned = false;
         try {
             // Save the request if the function takes only the job's text.
@@ -146,13 +193,19 @@ export class Work {
             const { signal } = held;
             const making = (async () => await this.#make(held.job.what, held))();
             // A function cannot be cancelled. But its attempt ends, so that other jobs get their turn.
-            const result = await (limit ? unlessAborted(making, signal) : making);
-            if (limit) signal.throwIfAborted();
+            const result = await unlessAborted(making, signal);
+            signal.throwIfAborted();
             hasReturned = true;
             return await this.#store(held, result ?? "");
         } catch (error) {
+            if (error instanceof RetryLater && !held.isOver) {
+                await held.release(error.seconds);
+                this.#expectBack(error.seconds);
+                return null;
+            }
             // If the function has done its work, another attempt would give an invalid result again.
-            await this.#failed(held, error, error instanceof PermanentError || (hasReturned && !held.isOver) ? 1 : attempts);
+            const isLast = error instanceof PermanentError || isCode(error, "job-cancelled") || (hasReturned && !held.isOver);
+            await this.#failed(held, error, isLast ? 1 : attempts);
         } finally {
             end();
         }
@@ -208,11 +261,17 @@ export class Work {
             throw error;
         }
         const failure = await held.fail(error, attempts, held.job.backoff.length ? held.job.backoff : this.#rules.backoff);
-        // A worker with a timeout waits only for retries that come soon.
-        if (failure.retryIn !== null && failure.retryIn <= LONGEST_PAUSE) {
-            this.#resting = { from: now(), seconds: Math.max(failure.retryIn && failure.retryIn + LATE, this.#resting.seconds - since(this.#resting.from)) };
-        }
+        this.#expectBack(failure.retryIn);
         await this.#report(failure);
+    }
+
+    /**
+     * Notes that a job returns. A worker with a timeout waits only for those that come soon.
+     * @param {number | null} seconds
+     */
+    #expectBack(seconds) {
+        if (seconds === null || seconds > LONGEST_PAUSE) return;
+        this.#resting = { from: now(), seconds: Math.max(seconds && seconds + LATE, this.#resting.seconds - since(this.#resting.from)) };
     }
 
     /**

@@ -77,11 +77,11 @@ test("a time that is longer than a timer can count is waited for", () => {
 test("a job's time limit ends it, also if the timer fires a moment early", () =>
     clocks((time) => {
         let fire;
-        const set = mock.method(globalThis, "setTimeout", (callback) => void (fire = callback));
+        const set = mock.method(globalThis, "setTimeout", (callback) => void (fire ??= callback));
         try {
             const hold = { session: { lost: lease().signal, keepFor() {} } };
-            const job = new HeldJob({}, hold, { name: String }, { id: "1", tuple: ["job", "x"] }, false);
-            job.limit(1);
+            const job = new HeldJob({}, hold, { name: String }, { id: "1", tuple: ["job", "x"] });
+            job.watch(1);
             let told = 0;
             job.signal.addEventListener("abort", () => told++);
             time.steady += 999;

@@ -122,7 +122,8 @@ test("a job that is retried has its options again", async () => {
     const id = await queue.add("job", { priority: "high", ...options });
     await giveUp(queue);
     const again = await queue.retry(id);
-    assert.deepEqual(await queue.jobs.read(["job", any, any, any]), ["job", "job", "high", options]);
+    assert.deepEqual(await queue.jobs.read(["job", any, any, any]), ["job", "job", "high", { ...options, id: `${id}`, first: `${id}` }]);
+    assert.equal(again, id);
     assert.equal(await queue.add("other", { unique: "key" }), again);
     assert.equal(await queue.work((job) => job, { timeout: 0 }), 1);
     assert.equal(await queue.result(again), "job");
@@ -161,7 +162,7 @@ test("programs of earlier releases know no options of jobs that were given up", 
     // They mark a job as failed without writing its options.
     await failed.write("7", "old", "error");
     await queue.retry(7n);
-    assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "old"]);
+    assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "old", "normal", { id: "7", first: "7" }]);
 });
 
 test("the largest jobs can be given up", async () => {

@@ -13,7 +13,7 @@
 
 from . import aio, steps
 from .attempts import JobFailure
-from .errors import ConfigurationError, NoMatch, PermanentError, StarlingError, TimeLimitExceeded
+from .errors import ConfigurationError, NoMatch, PermanentError, RetryLater, StarlingError, TimeLimitExceeded
 from .functions import CurrentJob
 from .job_state import Counts, JobState
 from .operations import Done, Event, Found, Page
@@ -44,6 +44,7 @@ __all__ = [
     "Pattern",
     "PermanentError",
     "Queue",
+    "RetryLater",
     "Schedule",
     "Space",
     "StarlingError",

@@ -26,6 +26,10 @@ class WorkerDied(Exception):
     """The error of an attempt whose worker died or lost its connection."""
 
 
+class JobCancelled(Exception):
+    """The error of an attempt that somebody has cancelled."""
+
+
 @dataclass(frozen=True)
 class JobFailure:
     """A failed attempt, as the hook `on_failure` receives it."""
@@ -93,7 +97,7 @@ def pause_after(attempt: int, backoff: Sequence[float]) -> float:
 def text(error: BaseException | str) -> str:
     """Formats an error for the record of a failed attempt. Replaces lone surrogates, which UTF-8 cannot encode."""
     try:
-        told = str(error) if isinstance(error, (str, WorkerDied)) else f"{type(error).__name__}: {error}"
+        told = str(error) if isinstance(error, (str, WorkerDied, JobCancelled)) else f"{type(error).__name__}: {error}"
     except Exception:
         told = type(error).__name__
     return told[:ERROR_LENGTH].encode(errors="replace").decode()

@@ -9,6 +9,7 @@ import time
 from collections.abc import AsyncIterator, Callable, Sequence
 from typing import TypeVar
 
+from . import outage
 from .backoff import Backoff
 from .errors import PASSING, ConfigurationError, StarlingError, Unreachable
 from .names import Name
@@ -63,7 +64,11 @@ class Cluster:
         deadline = math.inf if operation.timeout is None else began + operation.timeout + self.request_timeout
         search = Search(self, operation.changes)
         limit = max(operation.hurry, 1.5 * self.latency) if operation.hurry else ATTEMPT
-        while (sent := time.monotonic()) < deadline:
+        worker = outage.current.get()
+        while (sent := time.monotonic()) < deadline or outage.is_awaited():
+            if outage.is_awaited():
+                # The limit grows after each late attempt, but the worker must notice when the cluster is back.
+                deadline = max(deadline, sent + min(limit, ATTEMPT, 2 * self.request_timeout))
             turn, server = self.turn, None
             entry, seconds = self.servers[turn % len(self.servers)], min(limit, deadline - sent)
             try:
@@ -72,6 +77,8 @@ class Cluster:
                     result = await server.ask(operation.later(time.monotonic() - began), place)
                 if operation.hurry:
                     self.latency = time.monotonic() - sent
+                if worker:
+                    worker.ends()
                 if self.learning is None:
                     self.learning = asyncio.create_task(self.learn(server))
                 return result
@@ -83,8 +90,12 @@ class Cluster:
                 else:
                     # The request has only waited for a tuple.
                     search.backoff = Backoff()
+                    if worker:
+                        worker.ends()
             except (StarlingError, Unreachable) as problem:
                 search.missed(entry, problem)
+            if worker and search.backoff.failures + search.backoff.overloads:
+                worker.goes_on(search.last.message, self.request_timeout)
             self.leave(turn, entry, server)
             await search.pause(deadline)
         raise search.given_up()

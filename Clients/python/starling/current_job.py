@@ -1,5 +1,6 @@
 """The job as its function sees it."""
 
+from . import outage
 from .held_job import HeldJob
 from .operations import Transaction
 from .steps import bind, bound, read, replace, transaction
@@ -10,7 +11,8 @@ class CurrentJob:
 
     def __init__(self, held: HeldJob, attempt: int) -> None:
         """`attempt` is 1 for the first attempt."""
-        self._held, self.id, self.attempt = held, held.id, attempt
+        self._held, self.id, self.attempt = held, held.job_id, attempt
+        self._outage = outage.current.get()
         # The headers that the job was added with, such as the id of a trace.
         self.headers = held.job.headers
         self.is_late = False
@@ -22,11 +24,12 @@ class CurrentJob:
 
     @property
     def is_lost(self) -> bool:
-        """Whether the job has exceeded its time limit, or another worker has it. In that case the result will be discarded."""
+        """Whether the job is cancelled, has exceeded its time limit, or is with another worker. The result will then be discarded."""
         return self.is_late or self._held.session.is_over
 
     async def progress(self, text: str) -> None:
         """Reports the job's progress, which `queue.progress` returns."""
-        running = read(self._held.spaces.running, self.id, bind("worker", str), bind("what", str), str)
-        changed = replace(0, self.id, bound("worker"), bound("what"), text)
-        await self._held.sessions.do(Transaction([transaction(changed, guard=running)], 0.0))
+        running = read(self._held.spaces.running, self._held.id, bind("worker", str), bind("what", str), str)
+        changed = replace(0, self._held.id, bound("worker"), bound("what"), text)
+        with outage.during(self._outage):
+            await self._held.sessions.do(Transaction([transaction(changed, guard=running)], 0.0))

@@ -51,8 +51,22 @@ class PermanentError(Exception):
     """Raise this in a job's function to end its retries. The job fails at once, and the worker goes on."""
 
 
+class RetryLater(Exception):
+    """Raise this in a job's function to run the job again after so many seconds, without using an attempt."""
+
+    def __init__(self, seconds: float) -> None:
+        if not 0 <= seconds <= 30 * 86_400:
+            raise ValueError(f"a job can be put off for 0 seconds to 30 days, not {seconds!r}")
+        super().__init__(f"retry in {seconds:g} s")
+        self.seconds = seconds
+
+
+class LeftToOthers(RetryLater):
+    """Puts off a job that this worker cannot run. The worker does not wait for it, and still counts as idle."""
+
+
 class TimeLimitExceeded(BaseException):
-    """Raised in a blocking function whose job has exceeded its time limit. Like KeyboardInterrupt, `except Exception` does not catch it."""
+    """Raised in a blocking function whose job is cancelled, or has exceeded its time limit. `except Exception` does not catch it."""
 
 
 class Unreachable(Exception):

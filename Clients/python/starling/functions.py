@@ -128,7 +128,7 @@ class CurrentJob(Plain[current_job.CurrentJob]):
 
     @property
     def is_lost(self) -> bool:
-        """Whether the job has exceeded its time limit, or another worker has it. In that case the result will be discarded."""
+        """Whether the job is cancelled, has exceeded its time limit, or is with another worker. The result will then be discarded."""
         return self._inner.is_lost
 
     progress = plain(current_job.CurrentJob.progress)

@@ -8,11 +8,14 @@ from .attempts import LONGEST_PAUSE, FailedAttempt, JobFailure, WorkerDied, paus
 from .errors import StarlingError
 from .held import Held
 from .jobs import Job, Spaces
-from .operations import Done, Found, Transaction
+from .operations import Count, Done, Found, Transaction
 from .session import Session
 from .sessions import Sessions
 from .steps import Alternative, Step, id_of, take_if_any, transaction, write
-from .templates import ANY
+from .templates import ANY, template_json
+
+# The end of the name of a worker that runs several jobs at once.
+AT_ONCE = " at once)"
 
 Receive: TypeAlias = Callable[[Session, Done], "Awaitable[HeldJob | None]"]
 
@@ -20,11 +23,29 @@ Receive: TypeAlias = Callable[[Session, Done], "Awaitable[HeldJob | None]"]
 class HeldJob(Held[tuple[Any, ...]]):
     """A taken job that is hidden from other workers. Every way of ending it also removes its record in "NAME running"."""
 
-    def __init__(self, sessions: Sessions, session: Session, spaces: Spaces, found: Found, has_died: bool) -> None:
-        """`has_died` says whether the job's previous worker died while it held the job."""
+    def __init__(self, sessions: Sessions, session: Session, spaces: Spaces, found: Found, record: object) -> None:
+        """`record` is the running record that the job's previous worker has left, if it died while it held the job."""
         super().__init__(sessions, session, spaces.jobs, found, found.fields)
-        self.spaces, self.job, self.has_died = spaces, Job.read(found.fields), has_died
+        self.spaces, self.job, self.record = spaces, Job.read(found.fields), record
+        # The id by which programs know the job. That of a retried job is older than its tuple.
+        first = self.job.option("first", str) or ""
+        self.job_id = int(first) if first.isascii() and first.isdecimal() else self.id
         self.traces = [take_if_any(spaces.running, self.id, ANY, ANY, ANY)]
+        self.is_left_to_others = False
+
+    @property
+    def has_died(self) -> bool:
+        """Whether the job's previous worker died while it held the job."""
+        return isinstance(self.record, Found)
+
+    @property
+    def has_died_alone(self) -> bool:
+        """Whether that worker ran no other job. Only then may this one be to blame."""
+        return isinstance(self.record, Found) and not str(self.record.fields[1]).endswith(AT_ONCE)
+
+    async def is_cancelled(self) -> bool:
+        """Whether somebody has cancelled the job."""
+        return await self.sessions.cluster.ask(Count(self.spaces.control, template_json(("cancel", self.id)))) > 0
 
     async def acknowledge(self) -> None:
         await self.finish()
@@ -35,10 +56,10 @@ class HeldJob(Held[tuple[Any, ...]]):
     async def finish_unless_done(self, *steps: Step) -> bool:
         return await super().finish_unless_done(*steps, *self.job.ended(self.spaces, self.id))
 
-    async def release(self) -> None:
-        """Puts the job back. This does not count as a failed attempt."""
+    async def release(self, delay: float = 0.0) -> None:
+        """Puts the job back after `delay` seconds. This does not count as a failed attempt."""
         if self.process == os.getpid():
-            await self.end(self._release)
+            await self.end(lambda: self._release(delay))
 
     async def _release(self, delay: float = 0.0) -> None:
         await self.session.do(Transaction([transaction(*self.traces)], 0.0))
@@ -89,7 +110,7 @@ class HeldJob(Held[tuple[Any, ...]]):
 
     def failure(self, error: BaseException, attempt: int, retry_in: float | None) -> JobFailure:
         """Describes a failed attempt of this job."""
-        return JobFailure(self.spaces.queue, self.id, self.job.what, self.job.headers, attempt, error, retry_in)
+        return JobFailure(self.spaces.queue, self.job_id, self.job.what, self.job.headers, attempt, error, retry_in)
 
     async def count_death(self, attempts: int) -> JobFailure:
         """Counts the death of the previous worker as a failed attempt. The job is still held, unless that was its last attempt."""

@@ -6,6 +6,7 @@ from typing import Literal, NamedTuple
 
 from .attempts import FailedAttempt
 from .cluster import Cluster
+from .job_ids import tuple_of
 from .jobs import Spaces
 from .operations import Count, CountAll, Locate, Located, Read
 from .templates import ANY, template_json
@@ -13,7 +14,7 @@ from .templates import ANY, template_json
 
 @dataclass
 class JobState:
-    """Where a job stands. A job is `unknown` if it never existed, was deleted or retried, or if its result has expired."""
+    """Where a job stands. A job is `unknown` if it never existed, was deleted, or if its result has expired."""
 
     id: int
     status: Literal["waiting", "delayed", "running", "done", "failed", "unknown"] = "unknown"
@@ -56,26 +57,26 @@ async def counts_of(cluster: Cluster, spaces: Spaces) -> Counts:
 
 async def state_of(cluster: Cluster, spaces: Spaces, id: int) -> JobState:
     """Returns the state of a job."""
-    state = JobState(id)
+    state, present = JobState(id), await tuple_of(cluster, spaces, id)
     # A job ends in the same transaction that writes its result. So it is found in one place, if this one comes first.
-    located = await cluster.ask(Locate(spaces.jobs, id))
+    located = await cluster.ask(Locate(spaces.jobs, present))
     if located and located.fields[0] == "job":
-        await _describe(cluster, spaces, located, state)
+        await _describe(cluster, spaces, present, located, state)
     elif done := await cluster.ask(Read(spaces.results, template_json([str(id), str]), 0.0)):
         state.status, state.finished_at, state.result = "done", time_of(done.id), done.fields[1]
-    elif failed := await cluster.ask(Read(spaces.failed, template_json([str(id), str, str]), 0.0)):
+    elif failed := await cluster.ask(Read(spaces.failed, template_json([str(present), str, str]), 0.0)):
         state.status, state.finished_at, state.attempts = "failed", time_of(failed.id), 1
         _, state.job, state.error = failed.fields
     else:
         return state
     state.added_at = time_of(id)
-    if last := await FailedAttempt.last(cluster, spaces, id):
+    if last := await FailedAttempt.last(cluster, spaces, present):
         state.attempts, state.error, state.traceback = last.number, state.error or last.error, last.traceback or None
     state.attempts += state.status in ("running", "done")
     return state
 
 
-async def _describe(cluster: Cluster, spaces: Spaces, located: Located, state: JobState) -> None:
+async def _describe(cluster: Cluster, spaces: Spaces, id: int, located: Located, state: JobState) -> None:
     state.job = located.fields[1]
     if not located.is_hidden:
         state.status = "waiting"
@@ -83,7 +84,7 @@ async def _describe(cluster: Cluster, spaces: Spaces, located: Located, state: J
         state.status, state.due_at = "delayed", datetime.now(UTC) + timedelta(seconds=located.seconds)
     else:
         state.status = "running"
-        if running := await cluster.ask(Read(spaces.running, template_json([state.id, str, str, str]), 0.0)):
+        if running := await cluster.ask(Read(spaces.running, template_json([id, str, str, str]), 0.0)):
             state.started_at, state.worker, state.progress = time_of(running.id), running.fields[1], running.fields[3]
 
 

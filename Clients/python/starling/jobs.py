@@ -19,7 +19,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 from .errors import StarlingError
-from .steps import Alternative, Step, absent, bind, bound, id_of, take, take_if_any, transaction, write
+from .steps import Step, absent, take_if_any, write
 from .templates import ANY
 from .values import to_json
 
@@ -167,7 +167,7 @@ class Job(NamedTuple):
         filed = self.option("id", str) or str(id)
         then = [name for name in self.option("then", list) or [] if isinstance(name, str)]
         # The next job of a chain inherits all options but the unique key.
-        options = {name: value for name, value in self.options.items() if name not in ("unique", "then")} | {"id": filed}
+        options = {name: value for name, value in self.options.items() if name not in ("unique", "then", "first")} | {"id": filed}
         options |= {"then": then[1:]} if then[1:] else {}
         following = [write(Spaces.of(then[0]).jobs, "job", result, self.priority, options)] if then else []
         most = (LARGEST - len(json.dumps(to_json(options)))) // 2 if then else LARGEST
@@ -175,23 +175,6 @@ class Job(NamedTuple):
             raise StarlingError("tuple-too-large", f"a result has at most {most} bytes here, and this has {size}")
         keep = self.option("keep", (int, float)) or keep or RESULTS  # type: ignore[arg-type]
         return [absent(spaces.results, filed, str), write(spaces.results, filed, result, lease=keep), *self.ended(spaces, id), *following]
-
-
-def retried(spaces: Spaces, id: int) -> list[Alternative]:
-    """Returns the transaction that adds a failed job again. A step fails if another job has the same unique key."""
-    failed = take(spaces.failed, str(id), bind("what", str), str)
-    job = write(spaces.jobs, "job", bound("what"), bound("priority"), bound("options"))
-    key = [absent(spaces.control, "unique", bound("key"), int), write(spaces.control, "unique", bound("key"), id_of(2))]
-
-    def options(key: object) -> Step:
-        return take(spaces.control, "options", id, bind("priority", str), bind("options", dict), key)
-
-    return [
-        transaction(failed, job, guard=options(None)),
-        transaction(failed, job, *key, guard=options(bind("key", str))),
-        # The job has no options, or it failed at a worker of an earlier release.
-        transaction(write(spaces.jobs, "job", bound("what")), guard=failed),
-    ]
 
 
 def check_attempts(attempts: int | None) -> None:

@@ -31,6 +31,7 @@ class Queue(Plain[queue.Queue]):
     failed = plain(queue.Queue.failed)
     retry = plain(queue.Queue.retry)
     delete = plain(queue.Queue.delete)
+    cancel = plain(queue.Queue.cancel)
     clear = plain(queue.Queue.clear)
 
     def take(self, timeout: float | None = None) -> Held[Any]:

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from . import deleting
+from . import deleting, job_ids
 from .attempts import JobFailure
 from .bulk import write_all
 from .errors import NoMatch, PermanentError, StarlingError
@@ -13,8 +13,8 @@ from .functions import Asynchronous, awaited
 from .held import Held
 from .held_job import HeldJob
 from .job_state import Counts, JobState, counts_of, state_of
-from .jobs import Backoff, Job, Spaces, job_id, retried
-from .operations import Found, Read, ReadAll, TakeAll, Transaction, Write
+from .jobs import RUNNING, Backoff, Job, Spaces, job_id
+from .operations import Found, Locate, Read, ReadAll, TakeAll, Transaction, Write
 from .schedules import Schedule, Schedules
 from .sessions import Sessions
 from .steps import id_of, read, take, transaction, write
@@ -80,7 +80,7 @@ class Queue:
             alternatives = [there, transaction(*steps, write(self._spaces.control, "unique", unique, id_of(1)))]
         done = await self._sessions.do(Transaction(alternatives, 0.0))
         guard, *rest = done.results if done else [None]
-        id = guard.fields[2] if isinstance(guard, Found) else rest[0]
+        id = await job_ids.job_of(self._sessions.cluster, self._spaces, guard.fields[2]) if isinstance(guard, Found) else rest[0]
         assert isinstance(id, int), "the last alternative has no guard"
         return id
 
@@ -129,7 +129,7 @@ class Queue:
 
     async def progress(self, id: int | str) -> str | None:
         """Returns the progress that the job with this id last reported, or None if it is not running."""
-        found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((job_id(id), str, str, str)), 0.0))
+        found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((await self._tuple(id), str, str, str)), 0.0))
         return found and found.fields[3]
 
     async def state(self, id: int | str) -> JobState:
@@ -179,7 +179,7 @@ class Queue:
         The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
         """
         while held := await self._taker.take(timeout):
-            if held.has_died and (attempts := held.job.attempts):
+            if held.has_died_alone and (attempts := held.job.attempts):
                 (await held.count_death(attempts)).log()
             if not held.is_over:
                 break
@@ -248,7 +248,8 @@ class Queue:
 
     async def do_work(self, function: Function, rules: Rules) -> int:
         """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
-        work, loop = Work(self._taker, function, rules), asyncio.get_running_loop()
+        taker = Taker(self._sessions, self._spaces, self._schedules, rules.concurrency)
+        work, loop = Work(taker, function, rules), asyncio.get_running_loop()
         self._works.add(work)
         try:
             with termination.later(lambda: loop.call_soon_threadsafe(work.stop)):
@@ -273,30 +274,46 @@ class Queue:
     async def failed(self) -> list[Failed]:
         """Returns the jobs that have used all their attempts, the oldest first."""
         found: list[Failed] = []
-        after = None
+        after, jobs = None, await job_ids.jobs_by_tuple(self._sessions.cluster, self._spaces)
         while True:
             page = await self._sessions.cluster.ask(ReadAll(self._spaces.failed, template_json((str, str, str)), 1000, False, after))
-            found += [Failed(int(id), what, error) for id, what, error in (each.fields for each in page.tuples)]
+            found += [Failed(jobs.get(int(id), int(id)), what, error) for id, what, error in (each.fields for each in page.tuples)]
             if (after := page.next) is None:
                 return found
 
     async def retry(self, id: int | str) -> int | None:
-        """Adds a failed job again, with its options. Returns its new id.
+        """Adds a failed job again, with its options. Returns its id, which it keeps.
 
         Returns None if there is no such job, or if another job with the same `unique` key is waiting or running. In the second case the job
         stays among the failed ones.
         """
+        first, again = await job_ids.retrying(self._sessions.cluster, self._spaces, job_id(id))
         try:
-            done = await self._sessions.do(Transaction(retried(self._spaces, job_id(id)), 0.0))
+            done = await self._sessions.do(Transaction([again], 0.0))
         except StarlingError as error:
             if error.code != "statement-failed":
                 raise
             return None
-        return next((new for new in done.results if isinstance(new, int)), None) if done else None
+        return first if done else None
 
     async def delete(self, id: int | str) -> bool:
         """Deletes a waiting, delayed or failed job. Returns False if there is no such job, or if it is running."""
-        return await deleting.delete(self._sessions, self._spaces, job_id(id))
+        return await deleting.delete(self._sessions, self._spaces, await self._tuple(id))
+
+    async def cancel(self, id: int | str) -> bool:
+        """Deletes a waiting or delayed job, or tells the worker of a running one to end it. That job then counts as failed.
+
+        Returns False if the job has ended already.
+        """
+        id = await self._tuple(id)
+        if await self._sessions.cluster.ask(Locate(self._spaces.jobs, id)) is None:
+            return False
+        if not await deleting.delete(self._sessions, self._spaces, id):
+            await self._sessions.do(Write(self._spaces.control, tuple_json(("cancel", id)), RUNNING))
+        return True
+
+    async def _tuple(self, id: int | str) -> int:
+        return await job_ids.tuple_of(self._sessions.cluster, self._spaces, job_id(id))
 
     async def clear(self) -> int:
         """Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs.

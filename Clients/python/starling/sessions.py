@@ -7,10 +7,11 @@ import time
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeAlias, TypeVar
 
+from . import outage
 from .backoff import Backoff
 from .clock import now
 from .cluster import Cluster
-from .errors import StarlingError
+from .errors import PASSING, StarlingError
 from .heartbeat import Heartbeat
 from .operations import Cancel, OpenSession, Operation, Transaction
 from .session import Session
@@ -80,11 +81,17 @@ class Sessions:
         """Returns the shared session for commands that neither hold a tuple nor wait."""
         if self.common and self.is_usable(self.common):
             return self.common
-        # Commands share one attempt to open it. If they took turns, each would add its timeout to that of the next.
-        if self.sharing is None or self.sharing.done():
-            self.sharing = asyncio.create_task(self.open_common())
-            self.sharing.add_done_callback(lambda done: done.cancelled() or done.exception())
-        return await asyncio.shield(self.sharing)
+        while True:
+            # Commands share one attempt to open it. If they took turns, each would add its timeout to that of the next.
+            if self.sharing is None or self.sharing.done():
+                with outage.during(None):
+                    self.sharing = asyncio.create_task(self.open_common())
+                self.sharing.add_done_callback(lambda done: done.cancelled() or done.exception())
+            try:
+                return await asyncio.shield(self.sharing)
+            except StarlingError as error:
+                if error.code not in PASSING or not outage.is_awaited():
+                    raise
 
     async def open_common(self) -> Session:
         """Replaces the shared session."""
@@ -158,7 +165,8 @@ class Sessions:
         self.all.add(session)
         self.heartbeat.keep(session, {"id": id, "seconds": self.seconds})
         if self.keeper is None or self.keeper.done():
-            self.keeper = asyncio.create_task(self.keep())
+            with outage.during(None):
+                self.keeper = asyncio.create_task(self.keep())
         return session
 
     def is_usable(self, session: Session) -> bool:

@@ -16,7 +16,7 @@ import time
 
 from .errors import StarlingError
 from .held import Held
-from .held_job import HeldJob
+from .held_job import AT_ONCE, HeldJob
 from .jobs import PRIORITIES, RUNNING, Spaces
 from .operations import Done, Found, Transaction
 from .schedules import Schedules
@@ -40,9 +40,11 @@ URGENT = slice(5)
 class Taker:
     """Takes the jobs of one queue, and runs its schedules when they are due."""
 
-    def __init__(self, sessions: Sessions, spaces: Spaces, schedules: Schedules) -> None:
+    def __init__(self, sessions: Sessions, spaces: Spaces, schedules: Schedules, concurrency: int = 1) -> None:
         self.sessions, self.spaces, self.schedules = sessions, spaces, schedules
-        self.worker = f"{socket.gethostname()} {os.getpid()}"
+        self.name = f"{socket.gethostname()} {os.getpid()}"
+        # The name in a running record tells the next worker whether the job was alone when this one died.
+        self.worker = f"{self.name} ({concurrency}{AT_ONCE}" if concurrency > 1 else self.name
         self.turns = 0
         self.known: dict[tuple[bool, bool], list[Alternative]] = {}
         kinds: list[tuple[object, ...]] = [("tick", int, int), ("job", str), *(("job", str, priority, dict) for priority in PRIORITIES)]
@@ -60,10 +62,10 @@ class Taker:
             self.known[key] = self._alternatives(*key)
         return self.known[key]
 
-    def beginning(self, id: object, what: object) -> list[Step]:
+    def beginning(self, id: object, what: object, worker: str = "") -> list[Step]:
         """Returns the steps that start a job. The first one finds a tuple if the job's previous worker has died."""
         running = self.spaces.running
-        return [take_if_any(running, id, ANY, ANY, ANY), write(running, id, self.worker, what, "", lease=RUNNING)]
+        return [take_if_any(running, id, ANY, ANY, ANY), write(running, id, worker or self.worker, what, "", lease=RUNNING)]
 
     def _alternatives(self, is_plain_last: bool, begins: bool) -> list[Alternative]:
         steps = self.beginning(id_of(0), bound("what")) if begins else []
@@ -125,9 +127,9 @@ class Taker:
     async def ask(self, timeout: float, begins: bool) -> tuple[Session, Done | None]:
         return await self.sessions.begin(Transaction(self.alternatives(begins), timeout), holds=True, undo=self.put_back)
 
-    async def begin(self, job: HeldJob) -> None:
-        """Starts a job that is already held."""
-        steps = self.beginning(job.id, job.job.what if len(job.job.what) <= COPIED else "")
+    async def begin(self, job: HeldJob, is_alone: bool = False) -> None:
+        """Starts a job that is already held. With `is_alone`, starts it anew as this worker's only job."""
+        steps = self.beginning(job.id, job.job.what if len(job.job.what) <= COPIED else "", self.name if is_alone else "")
         beginning = self.sessions.go_on(job.session.do(Transaction([transaction(*steps)], 0.0)))
 
         async def release() -> None:
@@ -140,7 +142,7 @@ class Taker:
         except BaseException:
             self.sessions.go_on(release())
             raise
-        job.has_died = bool(done and done.results[1])
+        job.record = done and done.results[1]
 
     async def put_back(self, session: Session, done: Done | None) -> None:
         """Releases a job that arrived after the caller was cancelled."""
@@ -151,7 +153,7 @@ class Taker:
         """Returns the job in a reply, or None. The job then owns the session."""
         if done and isinstance(found := done.results[0], Found):
             if done.alternative > TICK:
-                return HeldJob(self.sessions, session, self.spaces, found, has_died=any(done.results[1:2]))
+                return HeldJob(self.sessions, session, self.spaces, found, record=next(iter(done.results[1:2]), None))
             if done.alternative == TICK and isinstance(now := done.results[1], int):
                 await self.schedules.due(Held(self.sessions, session, self.spaces.jobs, found, found.fields), now >> 16)
                 return None

@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from types import FrameType, TracebackType
 from typing import Any, Protocol
 
-from .attempts import LONGEST_PAUSE, JobFailure, log
+from . import outage
+from .attempts import LONGEST_PAUSE, JobCancelled, JobFailure, log
 from .current_job import CurrentJob
-from .errors import PermanentError, StarlingError
+from .errors import LeftToOthers, PermanentError, RetryLater, StarlingError
 from .functions import CLEANING
 from .held_job import HeldJob
 from .jobs import Backoff, check_attempts, check_keep, check_seconds, pauses
@@ -20,6 +21,10 @@ from .taker import URGENT, Taker
 SMALL = 4096
 # Seconds by which a failed job may return later than planned.
 LATE = 0.2
+# Seconds between two checks of whether a running job was cancelled.
+WATCHING = 1.0
+# The attempts of a job that has no limit, if they end with the death of its worker.
+DEATHS = 5
 
 
 class Function(Protocol):
@@ -65,6 +70,11 @@ class Work:
         # The time by which all failed jobs will have returned for their retry.
         self.returning = 0.0
         self.stopping = asyncio.Event()
+        self.outage = outage.Outage(taker.spaces.queue)
+        # Each job passes this lock before it runs, and one that must run alone keeps it.
+        self.turn = asyncio.Lock()
+        self.running = 0
+        self.is_quiet = asyncio.Event()
         self.error: Exception | None = None
         # The last exception of a function that `fail` has raised.
         self.raised: Exception | None = None
@@ -72,20 +82,24 @@ class Work:
     def stop(self) -> None:
         """Stops taking jobs. `run` returns after the running ones."""
         self.stopping.set()
+        self.outage.is_awaited = False
 
     async def run(self) -> int:
         """Returns the number of stored results. Without a limit on attempts, raises the first exception of a job."""
         self.taker.sessions.settle()
         # Start the heartbeat process now, because a job may block this one in a long call in C.
         self.taker.sessions.heartbeat.start()
-        slots = [asyncio.create_task(self.slot()) for _ in range(self.rules.concurrency)]
+        with outage.during(self.outage):
+            slots = [asyncio.create_task(self.slot()) for _ in range(self.rules.concurrency)]
         try:
             await asyncio.wait(slots)
         except asyncio.CancelledError:
+            self.outage.is_awaited = False
             for slot in slots:
                 slot.cancel()
             await asyncio.wait(slots)
             raise
+        self.outage.is_awaited = False
         # Wait until cancelled takes have ended, so that none of them delays a later job.
         await self.taker.sessions.finish_cleanup(CLEANING)
         for slot in slots:
@@ -96,14 +110,16 @@ class Work:
 
     async def slot(self) -> None:
         """Runs one job after another."""
-        held = None
+        held, idle_since = None, time.monotonic()
         try:
-            while held := held or await self.next():
+            while held := held or await self.next(time.monotonic() - idle_since):
                 if self.stopping.is_set():
                     return await held.release()
                 self.busy += 1
                 try:
-                    held = await self.do_unless_lost(held)
+                    ended, held = held, await self.do_unless_lost(held)
+                    if not ended.is_left_to_others:
+                        idle_since = time.monotonic()
                 except BaseException:
                     # This does nothing if the job has already ended.
                     self.put_back(held)
@@ -120,10 +136,10 @@ class Work:
         if held:
             self.taker.sessions.go_on(held.release())
 
-    async def next(self) -> HeldJob | None:
-        """Waits for a job. Returns None if the work is over."""
+    async def next(self, idle: float) -> HeldJob | None:
+        """Waits for a job, after `idle` seconds without one. Returns None if the work is over."""
         while not self.stopping.is_set():
-            timeout = math.inf if self.rules.timeout is None else self.rules.timeout
+            timeout = math.inf if self.rules.timeout is None else self.rules.timeout - idle
             # Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
             timeout = max(timeout, self.returning - time.monotonic(), 1.0 if self.busy else 0.0)
             taking, stopping = asyncio.create_task(self.taker.take(timeout)), asyncio.create_task(self.stopping.wait())
@@ -150,25 +166,67 @@ class Work:
             # The function's own use of the client may raise the same error.
             if error.code != "session-expired" or error is self.raised:
                 raise
-            log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.id, held.spaces.queue)
+            log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.job_id, held.spaces.queue)
             self.put_back(held)
             return None
 
     async def do(self, held: HeldJob) -> HeldJob | None:
         """Runs a job. Returns the next job if the same request has taken one."""
+        if held.has_died and not await self.survives(held):
+            return None
+        async with self.turn:
+            if held.has_died and self.rules.concurrency > 1:
+                # The job may have killed its worker. It runs alone, so that another death can be blamed on it.
+                while self.running:
+                    self.is_quiet.clear()
+                    await self.is_quiet.wait()
+                await self.taker.begin(held, is_alone=True)
+                return await self.attempt(held)
+            self.running += 1
+        try:
+            return await self.attempt(held)
+        finally:
+            self.running -= 1
+            self.is_quiet.set()
+
+    async def survives(self, held: HeldJob) -> bool:
+        """Counts a death against a job that was alone with its worker. Returns whether the job runs again."""
+        if await held.is_cancelled():
+            await self.fail(held, JobCancelled("it was cancelled"), 1)
+        elif held.has_died_alone:
+            await self.report(await held.count_death(held.job.attempts or self.rules.attempts or DEATHS))
+        if not held.is_over:
+            log.warning("job %d of queue %r runs again, because its worker died", held.job_id, held.spaces.queue)
+        return not held.is_over
+
+    async def watch(self, held: HeldJob, running: "asyncio.Task[object]", limit: float | None) -> bool:
+        """Waits until the function ends, or its time is over. Returns True as soon as the job is cancelled."""
+        end = time.monotonic() + (limit or math.inf)
+        asking: asyncio.Task[bool] | None = None
+        try:
+            while not (await asyncio.wait({running}, timeout=min(WATCHING, end - time.monotonic())))[0] and time.monotonic() < end:
+                if asking and asking.done() and not asking.exception() and asking.result():
+                    return True
+                # The answer may take long, and must hold up neither the result nor the time limit.
+                if not asking or asking.done():
+                    asking = asyncio.create_task(held.is_cancelled())
+                    asking.add_done_callback(lambda done: done.cancelled() or done.exception())
+            return False
+        finally:
+            if asking:
+                asking.cancel()
+
+    async def attempt(self, held: HeldJob) -> HeldJob | None:
+        """Calls the function, and ends the job. Returns the next job if the same request has taken one."""
         attempts = held.job.attempts or self.rules.attempts
-        if held.has_died and attempts:
-            await self.report(await held.count_death(attempts))
-            if held.is_over:
-                return None
-        elif held.has_died:
-            log.warning("job %d of queue %r runs again, because its worker died", held.id, held.spaces.queue)
         limit = held.job.limit or self.rules.limit
         held.sessions.heartbeat.limit(held.session, limit)
         job = await CurrentJob.of(held) if self.function.wants_job else None
-        running = asyncio.create_task(self.function(held.job.what, job))
+        # The function's own requests keep their timeouts.
+        with outage.during(None):
+            running = asyncio.create_task(self.function(held.job.what, job))
         try:
-            await asyncio.wait({running}, timeout=limit)
+            is_cancelled = await self.watch(held, running, limit)
         except asyncio.CancelledError:
             running.cancel()
             await asyncio.wait({running}, timeout=CLEANING)
@@ -177,18 +235,24 @@ class Work:
         if not running.done():
             if job:
                 job.is_late = True
-            late = TimeoutError(f"it took longer than its limit of {limit:g} s")
+            late = JobCancelled("it was cancelled") if is_cancelled else TimeoutError(f"it took longer than its limit of {limit:g} s")
             for frame in self.function.frames(running):
                 late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
             running.cancel()
-            await self.fail(held, late, attempts)
+            await self.fail(held, late, 1 if is_cancelled else attempts)
             # The function may be cleaning up.
             await asyncio.wait({running})
             return None
         if running.cancelled():
             await held.release()
             return None
-        if isinstance(error := running.exception(), Exception):
+        if isinstance(error := running.exception(), RetryLater):
+            await held.release(error.seconds)
+            held.is_left_to_others = isinstance(error, LeftToOthers)
+            if not held.is_left_to_others:
+                self.expect_back(error.seconds)
+            return None
+        if isinstance(error, Exception):
             await self.fail(held, error, 1 if isinstance(error, PermanentError) else attempts)
             return None
         return await self.store(held, running.result(), attempts)
@@ -202,10 +266,13 @@ class Work:
             self.raised = error
             raise error
         if failure := await held.fail(error, attempts, pauses(self.rules.backoff)):
-            # A worker with a timeout waits only for retries that come soon.
-            if failure.retry_in is not None and failure.retry_in <= LONGEST_PAUSE:
-                self.returning = max(self.returning, time.monotonic() + failure.retry_in + LATE)
+            self.expect_back(failure.retry_in)
             await self.report(failure)
+
+    def expect_back(self, seconds: float | None) -> None:
+        """Notes that a job returns. A worker with a timeout waits only for those that come soon."""
+        if seconds is not None and seconds <= LONGEST_PAUSE:
+            self.returning = max(self.returning, time.monotonic() + seconds + LATE)
 
     async def report(self, failure: JobFailure) -> None:
         """Logs a failed attempt, and calls the program's hook."""

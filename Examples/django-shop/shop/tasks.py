@@ -1,9 +1,13 @@
 """Work that the shop does in the background."""
 
 from django.core.mail import send_mail
-from django_tasks import task
 
 from starling import PermanentError
+
+try:
+    from django.tasks import task
+except ImportError:
+    from django_tasks import task
 
 
 @task  # type: ignore[untyped-decorator]

@@ -3,9 +3,13 @@
 from django.http import HttpRequest, JsonResponse
 from django.urls import path
 from django.views.decorators.http import require_POST
-from django_tasks.exceptions import TaskResultDoesNotExist
 
 from .tasks import send_receipt
+
+try:
+    from django.tasks.exceptions import TaskResultDoesNotExist
+except ImportError:
+    from django_tasks.exceptions import TaskResultDoesNotExist
 
 
 def place(request: HttpRequest) -> JsonResponse:

@@ -14,8 +14,8 @@ public enum CertificateCheck {
         of chain: [Certificate], authorities: [Certificate], now: Date = Date()
     ) async throws(InputError) -> CurvePublicKey {
         guard let leaf = chain.first else { throw InputError("certificate", "no certificate was presented") }
-        let place = "certificate of \"\(leaf.subjectName)\""
-        if let problem = timeProblem(leaf, now: now) { throw InputError(place, problem) }
+        let subject = "certificate of \"\(leaf.subjectName)\""
+        if let problem = timeProblem(leaf, now: now) { throw InputError(subject, problem) }
         var verifier = Verifier(rootCertificates: CertificateStore(authorities)) { RFC5280Policy() }
         let result = await verifier.validate(
             leaf: leaf, intermediates: CertificateStore(Array(chain.dropFirst())))
@@ -24,14 +24,15 @@ public enum CertificateCheck {
                 $0.subject == leaf.issuer && timeProblem($0, now: now) != nil
             }) {
                 throw InputError(
-                    place, "its authority \"\(expired.subjectName)\" \(timeProblem(expired, now: now) ?? "")")
+                    subject, "its authority \"\(expired.subjectName)\" \(timeProblem(expired, now: now) ?? "")")
             }
             let trusted = authorities.map { "\"\($0.subjectName)\"" }.joined(separator: ", ")
             throw InputError(
-                place, "was issued by \"\(leaf.issuerName)\", and not by an authority that is trusted here: \(trusted)")
+                subject,
+                "was issued by \"\(leaf.issuerName)\", and not by an authority that is trusted here: \(trusted)")
         }
-        guard !leaf.isAuthority else { throw InputError(place, "is an authority's, not a server's") }
-        guard let member = leaf.memberKey else { throw InputError(place, "names no member's key") }
+        guard !leaf.isAuthority else { throw InputError(subject, "is an authority's, not a server's") }
+        guard let member = leaf.memberKey else { throw InputError(subject, "names no member's key") }
         return member
     }
 

@@ -47,7 +47,9 @@ struct PEMBlock: Equatable {
     }
 
     private init(label: String, file: [UInt8]) {
-        (self.label, bytes, isFile) = (label, file, true)
+        self.label = label
+        bytes = file
+        isFile = true
         isEncrypted = label.hasPrefix("ENCRYPTED")
     }
 

@@ -29,7 +29,7 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     }
 
     private init(
-        _ certificates: [PEMBlock], _ place: String, _ keys: [PEMBlock], _ keyPlace: String
+        _ certificates: [PEMBlock], _ place: String, _ keys: [PEMBlock], _ keyPath: String
     ) throws(InputError) {
         let found = certificates.filter(\.isCertificate)
         guard !found.isEmpty else {
@@ -41,9 +41,10 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
         if let damaged = found.firstIndex(where: { $0.bytes == nil }) {
             throw InputError(place, "certificate \(damaged + 1) of \(found.count) is damaged: copy the file again")
         }
-        key = try PEM.key(in: keys, at: keyPlace)
+        key = try PEM.key(in: keys, at: keyPath)
         let (sorted, leaf) = Self.sorted(found, key: try? Certificate.PrivateKey(key))
-        (chain, self.leaf) = (sorted, leaf)
+        chain = sorted
+        self.leaf = leaf
     }
 
     private static func suffix(_ hint: String?) -> String { hint.map { ": \($0)" } ?? "" }

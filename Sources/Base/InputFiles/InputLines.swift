@@ -25,7 +25,10 @@ public final class InputLines {
     /// Starts again at the beginning.
     public func rewind() {
         source.rewind()
-        (decoder, piece, number, follows) = (MarkDecoder(), [], 0, 0)
+        decoder = MarkDecoder()
+        piece = []
+        number = 0
+        follows = 0
     }
 
     /// - Returns: nil at the end.

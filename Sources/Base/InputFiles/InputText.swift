@@ -79,7 +79,8 @@ public enum InputText {
         var parser = Unicode.UTF8.ForwardParser()
         while case .valid(let scalar) = parser.parseScalar(from: &bytes), scalar.first != 0 {
             if scalar.first == UInt8(ascii: "\n") {
-                (line, column) = (line + 1, 1)
+                line = line + 1
+                column = 1
             } else {
                 column += 1
             }

@@ -30,12 +30,12 @@ public final class TemporaryFile: Sendable {
         guard OpenDescriptor.write(Array(bytes), to: descriptor) else { throw Self.problem("it cannot be kept") }
     }
 
-    /// The file's bytes from the beginning, at most `most` of them.
-    public func bytes(upTo most: Int = .max) throws(InputError) -> [UInt8] { try read(at: 0, upTo: most) }
+    /// The file's bytes from the beginning, at most `maximum` of them.
+    public func bytes(upTo maximum: Int = .max) throws(InputError) -> [UInt8] { try read(at: 0, upTo: maximum) }
 
     /// Returns fewer bytes only at the end of the file.
-    public func read(at offset: Int, upTo most: Int) throws(InputError) -> [UInt8] {
-        let wanted = max(0, min(most, byteCount - offset))
+    public func read(at offset: Int, upTo maximum: Int) throws(InputError) -> [UInt8] {
+        let wanted = max(0, min(maximum, byteCount - offset))
         let bytes = [UInt8](unsafeUninitializedCapacity: wanted) { buffer, count in
             while count < wanted, let base = buffer.baseAddress {
                 let more = pread(descriptor, base + count, wanted - count, off_t(offset + count))

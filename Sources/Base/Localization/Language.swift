@@ -17,8 +17,12 @@ package struct Language: Sendable {
         code: String, name: String, isRightToLeft: Bool = false, separator: String,
         plural: @escaping @Sendable (Int) -> PluralForm, texts: [String: Forms]
     ) {
-        (self.code, self.name, self.isRightToLeft, self.separator) = (code, name, isRightToLeft, separator)
-        (self.plural, self.texts) = (plural, texts)
+        self.code = code
+        self.name = name
+        self.isRightToLeft = isRightToLeft
+        self.separator = separator
+        self.plural = plural
+        self.texts = texts
     }
 
     package func callAsFunction(_ phrase: Phrase) -> String {

@@ -1,6 +1,6 @@
 /// A sentence for people that can be translated. Its English text is the key of the translations.
 ///
-/// A literal becomes a phrase: the key of `"At most \(limit) characters"` is `At most {1} characters`.
+/// A literal becomes a phrase: the key of `"At maximum \(limit) characters"` is `At maximum {1} characters`.
 package struct Phrase: Equatable, Sendable, CustomStringConvertible {
     package indirect enum Argument: Equatable, Sendable {
         case text(String)
@@ -13,7 +13,10 @@ package struct Phrase: Equatable, Sendable, CustomStringConvertible {
     /// Whether the text begins with a capital and ends with a full stop.
     private(set) var isSentence = false
 
-    fileprivate init(key: String, arguments: [Argument]) { (self.key, self.arguments) = (key, arguments) }
+    package init(key: String, arguments: [Argument]) {
+        self.key = key
+        self.arguments = arguments
+    }
 
     /// Makes a phrase that is the same in every language, such as a user's own words.
     package init(verbatim text: String) { self.init(key: "{1}", arguments: [.text(text)]) }

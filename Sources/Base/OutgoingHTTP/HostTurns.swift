@@ -4,7 +4,7 @@ import Synchronization
 public final class HostTurns: Sendable {
     private struct State {
         var busy: [String: Int] = [:]
-        var inAll = 0
+        var total = 0
         /// The waiting requests of each host, the oldest first.
         var waiting: [String: [(number: UInt64, continuation: CheckedContinuation<Bool, Never>)]] = [:]
         var lastNumber: UInt64 = 0
@@ -28,8 +28,11 @@ public final class HostTurns: Sendable {
     ///   - promptly: a quarter of all places is reserved for hosts that answered within this time.
     ///   - overdue: how many requests may take longer than that without keeping a place from others. So thousands of silent hosts delay the others by
     ///     little.
-    public init(perHost: Int = 4, inAll: Int = 64, promptly: Duration = .seconds(2), overdue: Int = 0) {
-        (self.perHost, limit, self.promptly, overdueLimit) = (perHost, inAll, promptly, overdue)
+    public init(perHost: Int = 4, inAll total: Int = 64, promptly: Duration = .seconds(2), overdue: Int = 0) {
+        self.perHost = perHost
+        limit = total
+        self.promptly = promptly
+        overdueLimit = overdue
     }
 
     /// Whether the host answered quickly last time.
@@ -71,8 +74,8 @@ public final class HostTurns: Sendable {
 
     private func giveUp(_ number: UInt64, _ host: String) {
         let continuation = state.withLock { state -> CheckedContinuation<Bool, Never>? in
-            guard let place = state.waiting[host]?.firstIndex(where: { $0.number == number }) else { return nil }
-            return state.waiting[host]?.remove(at: place).continuation
+            guard let index = state.waiting[host]?.firstIndex(where: { $0.number == number }) else { return nil }
+            return state.waiting[host]?.remove(at: index).continuation
         }
         continuation?.resume(returning: false)
     }
@@ -83,7 +86,7 @@ public final class HostTurns: Sendable {
             guard state.running[number] == false, state.overdue < overdueLimit else { return false }
             state.running[number] = true
             state.overdue += 1
-            state.inAll -= 1
+            state.total -= 1
             return true
         }
         if hasRoom { letIn() }
@@ -91,7 +94,7 @@ public final class HostTurns: Sendable {
 
     private func leave(_ host: String, _ number: UInt64, hasAnswered: Bool?, after time: Duration) {
         state.withLock { state in
-            if state.running.removeValue(forKey: number) == true { state.overdue -= 1 } else { state.inAll -= 1 }
+            if state.running.removeValue(forKey: number) == true { state.overdue -= 1 } else { state.total -= 1 }
             state.busy[host, default: 1] -= 1
             if state.busy[host] == 0 { state.busy[host] = nil }
             guard let hasAnswered else { return }
@@ -113,12 +116,12 @@ public final class HostTurns: Sendable {
             for host in state.waiting.keys {
                 let room = state.silent.contains(host) ? 1 : perHost
                 let places = state.prompt.contains(host) ? limit : limit - limit / 4
-                while state.inAll < places, state.busy[host, default: 0] < room, let first = state.waiting[host]?.first
+                while state.total < places, state.busy[host, default: 0] < room, let first = state.waiting[host]?.first
                 {
                     state.waiting[host]?.removeFirst()
                     state.running[first.number] = false
                     state.busy[host, default: 0] += 1
-                    state.inAll += 1
+                    state.total += 1
                     next.append(first.continuation)
                 }
                 if state.waiting[host]?.isEmpty ?? false { state.waiting[host] = nil }

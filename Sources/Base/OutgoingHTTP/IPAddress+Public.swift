@@ -4,14 +4,14 @@ extension IPAddress {
     /// Whether the address belongs to a machine on the public Internet, by IANA's registries. In IPv6, machines get only addresses of 2000::/3. The
     /// special-purpose blocks of both versions are not public.
     var isPublic: Bool {
-        guard let address = behindTranslator, address.isVersion4 || Self.globalUnicast.contains(address) else {
+        guard let address = translatedAddress, address.isVersion4 || Self.globalUnicast.contains(address) else {
             return false
         }
         return !Self.special.contains { $0.contains(address) }
     }
 
     /// The address that counts. Translators pass 64:ff9b::/96 (RFC 6052) on to IPv4, so the IPv4 address in it counts.
-    private var behindTranslator: IPAddress? {
+    private var translatedAddress: IPAddress? {
         Self.translated.contains(self) ? IPAddress(bytes: Array(bytes.suffix(4))) : self
     }
 

@@ -18,10 +18,10 @@ extension OutgoingHTTP {
             guard isAllowed(url) else { throw OutgoingFailure(.refused, "requests to \(url.host) are not allowed") }
             let request = OutgoingRequest("GET", url, headers: headers(url))
             let reply = try await send(request, within: max(.zero, end - .now), replyBytes: replyBytes)
-            guard [301, 302, 303, 307, 308].contains(reply.status), let place = reply.header("Location") else {
+            guard [301, 302, 303, 307, 308].contains(reply.status), let location = reply.header("Location") else {
                 return (reply, url)
             }
-            guard let next = url.address(of: place) else {
+            guard let next = url.address(of: location) else {
                 throw OutgoingFailure(.refused, "\(url.host) redirects to an invalid address")
             }
             url = next

@@ -52,12 +52,16 @@ public final class OutgoingHTTP: Sendable {
         self.proxy = proxy
         // A proxy may reach address families that this machine lacks.
         self.lookup = lookup ?? NameLookup { NameLookup.askSystem($0, inAllFamilies: proxy != nil) }
-        (self.reach, self.limits, self.agent) = (reach, limits, agent)
+        self.reach = reach
+        self.limits = limits
+        self.agent = agent
         authorities = TrustedAuthorities(and: authority)
     }
     #else
     public init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling") {
-        (self.reach, self.limits, self.agent) = (reach, limits, agent)
+        self.reach = reach
+        self.limits = limits
+        self.agent = agent
     }
     #endif
 
@@ -77,8 +81,8 @@ public final class OutgoingHTTP: Sendable {
         guard addresses.allSatisfy(\.isPublic) else {
             throw OutgoingFailure(.refused, "\(name) is not on the public Internet")
         }
-        guard let last, let place = addresses.firstIndex(of: last) else { return first }
-        return hasFailed ? addresses[(place + 1) % addresses.count] : last
+        guard let last, let index = addresses.firstIndex(of: last) else { return first }
+        return hasFailed ? addresses[(index + 1) % addresses.count] : last
     }
 
     /// Sends one request. It follows no redirect: see `get`.

@@ -14,10 +14,13 @@ public struct OutgoingHost: Hashable, Sendable {
         guard halves.count == 2, let named = OutgoingURL("https://\(halves[0])"), named.hasName,
             named.host == halves[0].lowercased()
         else { return nil }
-        let place = halves[1].contains("://") ? String(halves[1]) : "https://\(halves[1])"
-        guard let url = OutgoingURL(place), url.target == "/", let address = IPAddress(url.host) else {
+        let authority = halves[1].contains("://") ? String(halves[1]) : "https://\(halves[1])"
+        guard let url = OutgoingURL(authority), url.target == "/", let address = IPAddress(url.host) else {
             return nil
         }
-        (name, self.address, port, isSecure) = (named.host, address, url.port, url.isSecure)
+        name = named.host
+        self.address = address
+        port = url.port
+        isSecure = url.isSecure
     }
 }

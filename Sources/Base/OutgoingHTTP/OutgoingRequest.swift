@@ -7,7 +7,10 @@ public struct OutgoingRequest: Sendable {
     public init(
         _ method: String, _ url: OutgoingURL, headers: [(name: String, value: String)] = [], body: [UInt8] = []
     ) {
-        (self.method, self.url, self.headers, self.body) = (method, url, headers, body)
+        self.method = method
+        self.url = url
+        self.headers = headers
+        self.body = body
     }
 }
 
@@ -38,5 +41,8 @@ public struct OutgoingFailure: Error, Equatable, Sendable, CustomStringConvertib
     public var kind: Kind
     public var description: String
 
-    public init(_ kind: Kind, _ description: String) { (self.kind, self.description) = (kind, description) }
+    public init(_ kind: Kind, _ description: String) {
+        self.kind = kind
+        self.description = description
+    }
 }

@@ -21,22 +21,26 @@ public struct OutgoingURL: Hashable, Sendable, CustomStringConvertible {
         }
         let rest = text[end.upperBound...]
         let authority = rest.prefix { $0 != "/" && $0 != "?" }
-        guard let (host, port) = Self.parts(of: authority, usualPort: isSecure ? 443 : 80) else { return nil }
-        (self.host, self.port) = (host, port)
+        guard let (host, port) = Self.parts(of: authority, defaultPort: isSecure ? 443 : 80) else { return nil }
+        self.host = host
+        self.port = port
         let target = rest[authority.endIndex...]
         guard target.utf8.allSatisfy(Self.isInTarget) else { return nil }
         self.target = target.hasPrefix("/") ? String(target) : "/\(target)"
     }
 
     private init(_ other: OutgoingURL, target: String) {
-        (isSecure, host, port, self.target) = (other.isSecure, other.host, other.port, target)
+        isSecure = other.isSecure
+        host = other.host
+        port = other.port
+        self.target = target
     }
 
     /// Another address at the same server.
     /// - Parameter target: begins with a slash, and is already percent-encoded.
     public func with(target: String) -> OutgoingURL { OutgoingURL(self, target: target) }
 
-    private static func parts(of authority: Substring, usualPort: Int) -> (host: String, port: Int)? {
+    private static func parts(of authority: Substring, defaultPort: Int) -> (host: String, port: Int)? {
         let isBracketed = authority.hasPrefix("[")
         let end =
             isBracketed ? authority.firstIndex(of: "]").map(authority.index(after:)) : authority.firstIndex(of: ":")
@@ -44,7 +48,7 @@ public struct OutgoingURL: Hashable, Sendable, CustomStringConvertible {
         let (name, rest) = (authority[..<(end ?? authority.endIndex)], authority[(end ?? authority.endIndex)...])
         let host = name.trimmingPrefix("[").prefix { $0 != "]" }.lowercased()
         guard isBracketed ? IPAddress(host)?.isVersion4 == false : isHost(host) else { return nil }
-        if rest.isEmpty { return (host, usualPort) }
+        if rest.isEmpty { return (host, defaultPort) }
         guard rest.hasPrefix(":"), rest.utf8.dropFirst().allSatisfy(isDigit), let port = UInt16(rest.dropFirst()),
             port > 0
         else { return nil }

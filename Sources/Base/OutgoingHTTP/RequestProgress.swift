@@ -16,7 +16,8 @@ final class RequestProgress: Sendable {
     private let last: Mutex<ContinuousClock.Instant>
 
     init(silence: Duration, inAll: Duration, from now: ContinuousClock.Instant = .now) {
-        (self.silence, end) = (silence, now + inAll)
+        self.silence = silence
+        end = now + inAll
         last = Mutex(now)
     }
 

@@ -9,7 +9,8 @@ public struct TLSFailure: CustomStringConvertible {
     let isOfCertificate: Bool
 
     private init(_ description: String, isOfCertificate: Bool = false) {
-        (self.description, self.isOfCertificate) = (description, isOfCertificate)
+        self.description = description
+        self.isOfCertificate = isOfCertificate
     }
 
     /// - Returns: nil if the error does not come from the TLS library.

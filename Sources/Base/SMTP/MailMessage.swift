@@ -11,10 +11,13 @@ package struct MailMessage: Sendable {
     /// - Parameters:
     ///   - id: the same for every attempt, so that mail programs can recognize a second copy.
     ///   - seconds: the date, since 1970.
+    ///   - unsubscribe: an address without spaces, to which a POST stops such mails (RFC 8058).
     package init(
-        from sender: MailAddress, to recipient: MailAddress, subject: String, body: String, id: UInt64, seconds: UInt64
+        from sender: MailAddress, to recipient: MailAddress, subject: String, body: String, id: UInt64, seconds: UInt64,
+        unsubscribe: String? = nil
     ) {
-        (self.sender, self.recipient) = (sender, recipient)
+        self.sender = sender
+        self.recipient = recipient
         let lines = body.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         let content = Data((lines.joined(separator: "\r\n") + "\r\n").utf8)
         let parts: [String] = [
@@ -28,7 +31,10 @@ package struct MailMessage: Sendable {
                 .lineLength76Characters, .endLineWithCarriageReturn, .endLineWithLineFeed,
             ]), "",
         ]
-        text = parts.joined(separator: "\r\n")
+        let list = unsubscribe.map {
+            ["List-Unsubscribe: <\($0)>", "List-Unsubscribe-Post: List-Unsubscribe=One-Click"]
+        }
+        text = ((list ?? []) + parts).joined(separator: "\r\n")
     }
 
     /// Encodes a header's text unless it is short and plain. An encoded word has whole characters, and its line at most 76 bytes (RFC 2047).

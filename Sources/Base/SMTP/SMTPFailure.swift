@@ -12,5 +12,8 @@ package struct SMTPFailure: Error, Equatable, Sendable {
     /// The words of the server or of libcurl, in one line and without the password. They may contain addresses.
     package var detail: String
 
-    package init(_ cause: Cause, _ detail: String) { (self.cause, self.detail) = (cause, detail) }
+    package init(_ cause: Cause, _ detail: String) {
+        self.cause = cause
+        self.detail = detail
+    }
 }

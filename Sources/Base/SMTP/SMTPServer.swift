@@ -12,7 +12,7 @@ package struct SMTPServer: Equatable, Sendable {
         case implicitTLS = "tls"
         case unencrypted = "none"
 
-        package var usualPort: Int {
+        package var defaultPort: Int {
             switch self {
             case .startTLS: 587
             case .implicitTLS: 465
@@ -22,7 +22,7 @@ package struct SMTPServer: Equatable, Sendable {
     }
 
     package var host = ""
-    package var port = Security.startTLS.usualPort
+    package var port = Security.startTLS.defaultPort
     package var security = Security.startTLS
     /// Empty for no authentication.
     package var user = ""

@@ -10,7 +10,8 @@ public struct IPAddress: Hashable, Sendable, CustomStringConvertible {
     var bits: UInt128 { UInt128(high) << 64 | UInt128(low) }
 
     init(bits: UInt128) {
-        (high, low) = (UInt64(truncatingIfNeeded: bits >> 64), UInt64(truncatingIfNeeded: bits))
+        high = UInt64(truncatingIfNeeded: bits >> 64)
+        low = UInt64(truncatingIfNeeded: bits)
     }
 
     /// - Parameter version4: the address in network byte order.

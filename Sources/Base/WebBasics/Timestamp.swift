@@ -24,8 +24,8 @@ package enum Timestamp {
             var end = 0
             for part in parts {
                 var rest = part.number
-                for place in (end..<end + part.width).reversed() {
-                    text[place] = UInt8(ascii: "0") + UInt8(rest % 10)
+                for offset in (end..<end + part.width).reversed() {
+                    text[offset] = UInt8(ascii: "0") + UInt8(rest % 10)
                     rest /= 10
                 }
                 end += part.width + 1

@@ -37,7 +37,7 @@ public final class Poller {
     /// The number of items.
     var count: Int { entries.count - free.count }
 
-    public func add(_ socket: Socket) -> Item { insert(Entry(socket: socket), socket.newsDescriptor) }
+    public func add(_ socket: Socket) -> Item { insert(Entry(socket: socket), socket.eventDescriptor) }
 
     /// Adds a descriptor, which must stay open until it is removed.
     public func add(fileDescriptor: Int32) -> Item { insert(Entry(), fileDescriptor) }

@@ -32,7 +32,7 @@ public final class Socket {
     /// descriptor then reports the next message.
     @usableFromInline var isDrained = false
     /// The descriptor `ZMQ_FD`, which is readable if libzmq has news for this socket.
-    let newsDescriptor: Int32
+    let eventDescriptor: Int32
 
     public init(_ kind: Kind, in context: Context) throws(ZeroMQError) {
         if kind == .router { RoutingID.beginAnywhere }
@@ -46,7 +46,7 @@ public final class Socket {
         self.kind = kind
         self.context = context
         handle = made
-        newsDescriptor = descriptor
+        eventDescriptor = descriptor
     }
 
     deinit { close() }

@@ -38,7 +38,9 @@ public struct TCPProgress: Equatable, Sendable {
         guard getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0, size >= 136,
             ioctl(descriptor, UInt(TIOCOUTQ), &waiting) == 0
         else { return nil }
-        (acknowledged, received, unacknowledged) = (info[15], info[16], Int(waiting))
+        acknowledged = info[15]
+        received = info[16]
+        unacknowledged = Int(waiting)
         #else
         return nil
         #endif

@@ -45,7 +45,7 @@ struct AdaptorCommand: AsyncParsableCommand {
     var listen: String?
     @Option(
         help: ArgumentHelp(
-            "Without a file: the maximum number of connections. Default: \(AdaptorFile.usualClients).",
+            "Without a file: the maximum number of connections. Default: \(AdaptorFile.defaultClients).",
             valueName: "count")
     )
     var maxClients: Int?
@@ -105,7 +105,7 @@ struct AdaptorCommand: AsyncParsableCommand {
                 throw CLIError(.wrongUsage, "--name: a user's name \(problem)")
             }
             var adaptor = AdaptorFile(origin: "--listen", name: name, host: address.host, port: address.port)
-            adaptor.clients = maxClients ?? AdaptorFile.usualClients
+            adaptor.clients = maxClients ?? AdaptorFile.defaultClients
             adaptors.append(adaptor)
         }
         for path in files { adaptors.append(try AdaptorFile(path: path)) }
@@ -114,12 +114,12 @@ struct AdaptorCommand: AsyncParsableCommand {
             if let other = endpoints.first(where: { $0.name == adaptor.name }) {
                 throw CLIError(.wrongUsage, "\(other.origin) and \(adaptor.origin) both have the name \(adaptor.name)")
             }
-            let place = adaptor.origin == "--listen" ? adaptor.origin : "\(adaptor.origin): adapter"
+            let location = adaptor.origin == "--listen" ? adaptor.origin : "\(adaptor.origin): adapter"
             endpoints.append(
                 AdaptorEndpoint(
                     kind: .user(adaptor), name: adaptor.name, origin: adaptor.origin,
                     address: try ListenAddress(
-                        Endpoint(host: adaptor.host, port: adaptor.port).description, place, isOpen: open)))
+                        Endpoint(host: adaptor.host, port: adaptor.port).description, location, isOpen: open)))
         }
         if let naming, let shared {
             let address = try ListenAddress(shared, "--shared", isOpen: open)

@@ -23,17 +23,20 @@ struct AdaptorFile {
     /// The host that other users are told.
     var host: String
     var port: UInt16
-    var clients = AdaptorFile.usualClients
+    var clients = AdaptorFile.defaultClients
     /// The address that `start` returns, or nil for the adaptor's own address.
     var uri: String?
-    var notified = NotifierConfiguration.usualAddresses
-    var filters = NotifierConfiguration.usualFilters
+    var notified = NotifierConfiguration.defaultAddresses
+    var filters = NotifierConfiguration.defaultFilters
 
-    static let usualClients = 4_096
+    static let defaultClients = 4_096
     static let clientRange = 1...65_536
 
     init(origin: String, name: String, host: String, port: UInt16) {
-        (self.origin, self.name, self.host, self.port) = (origin, name, host, port)
+        self.origin = origin
+        self.name = name
+        self.host = host
+        self.port = port
     }
 
     init(path: String) throws(CLIError) {

@@ -15,7 +15,8 @@ struct AdminCommand: ParsableCommand {
               STARLING_TOKEN=… starling tuple write blog '["alice","distsys","hi"]'
 
             These commands need the operator file of the cluster. For `token` and `policy`, the token of \
-            a user with the role admin is enough. Admins without the file use the page /admin. On servers that run without \
+            a user with the role admin is enough, except to create tokens on a site with accounts, or to change the \
+            policies of the microblog's own spaces. Admins without the file use the page /admin. On servers that run without \
             encryption (--no-curve) everybody is an admin.
             """,
         subcommands: [
@@ -23,7 +24,7 @@ struct AdminCommand: ParsableCommand {
             InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
-            SecondFactorCommand.self,
+            SecondFactorCommand.self, ReplaceSecretsCommand.self, ReopenCommand.self,
             TokenCommand.self,
             PolicyCommand.self,
         ])

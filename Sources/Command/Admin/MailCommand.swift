@@ -100,7 +100,7 @@ struct MailSetCommand: AsyncParsableCommand {
         settings.sender = from
         settings.server.host = host
         settings.server.security = security
-        settings.server.port = port ?? security.usualPort
+        settings.server.port = port ?? security.defaultPort
         if let authority {
             settings.server.authority = try checkingUsage { try InputFile.text(authority, .certificate) }
         }

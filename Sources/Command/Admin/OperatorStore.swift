@@ -32,7 +32,13 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
     {
         let store = try await OperatorStore(try connection.settings())
         do {
-            let result = try await body(Microblog(store: store))
+            var settings = Microblog.Settings()
+            settings.onAbsentIndexRead = { location in
+                Terminal.complain(
+                    "internal error: \(location) read an index that only servers have, so check the result on the site, and report this"
+                )
+            }
+            let result = try await body(Microblog(store: store, settings: settings))
             await store.close()
             return result
         } catch {

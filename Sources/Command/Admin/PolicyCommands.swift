@@ -19,7 +19,7 @@ struct PolicyCommand: ParsableCommand {
         subcommands: [PolicyShowCommand.self, PolicySetCommand.self, PolicyRemoveCommand.self])
 }
 
-struct PolicyPlace: ParsableArguments {
+struct PolicyTarget: ParsableArguments {
     @Argument(help: "The space.")
     var space: String?
     @Flag(name: .customLong("default"), help: "The policy of all spaces without their own.")
@@ -48,12 +48,12 @@ struct PolicyShowCommand: AsyncParsableCommand {
             Exits with 3 if there is none.
             """)
 
-    @OptionGroup var place: PolicyPlace
+    @OptionGroup var target: PolicyTarget
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        let policy = try await connection.withClient(as: .admin) { try await $0.policy(of: place.space).policy }
-        guard let policy else { throw CLIError(.notFound, "there is no policy for \(place.words)") }
+        let policy = try await connection.withClient(as: .admin) { try await $0.policy(of: target.space).policy }
+        guard let policy else { throw CLIError(.notFound, "there is no policy for \(target.words)") }
         Terminal.line(JSONText.json(policy).text)
     }
 }
@@ -86,11 +86,11 @@ struct PolicySetCommand: AsyncParsableCommand {
 
     func run() async throws {
         let policy = try read()
-        let place = PolicyPlace(space: isDefault ? nil : words[0])
+        let target = PolicyTarget(space: isDefault ? nil : words[0])
         try await connection.withClient(as: .admin) { client in
-            _ = try await client.setPolicy(policy, of: place.space)
+            _ = try await client.setPolicy(policy, of: target.space)
         }
-        Terminal.line("set the policy of \(place.words)")
+        Terminal.line("set the policy of \(target.words)")
     }
 
     private func read() throws(CLIError) -> Policy {
@@ -108,11 +108,11 @@ struct PolicyRemoveCommand: AsyncParsableCommand {
         commandName: "remove", abstract: "Remove a policy: then the default one applies.",
         discussion: "  starling admin policy remove blog")
 
-    @OptionGroup var place: PolicyPlace
+    @OptionGroup var target: PolicyTarget
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        try await connection.withClient(as: .admin) { client in _ = try await client.setPolicy(nil, of: place.space) }
-        Terminal.line("removed the policy of \(place.words)")
+        try await connection.withClient(as: .admin) { client in _ = try await client.setPolicy(nil, of: target.space) }
+        Terminal.line("removed the policy of \(target.words)")
     }
 }

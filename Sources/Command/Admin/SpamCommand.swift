@@ -37,11 +37,12 @@ struct SpamRulesCommand: AsyncParsableCommand {
               starling admin spam rules --word 'free coins' --link spam.example
               starling admin spam rules --mentions 5 --hold young
               starling admin spam rules --remove 'free coins'
+              starling admin spam rules --words-from words.txt --dry-run
             """)
 
     @Option(help: ArgumentHelp("Refuse this whole word or phrase. Can be repeated.", valueName: "text")) var word:
         [String] = []
-    @Option(help: ArgumentHelp("Refuse each line of this file, or of standard input for -.", valueName: "file"))
+    @Option(help: ArgumentHelp("Refuse the words in this list, or in standard input for -.", valueName: "file"))
     var wordsFrom: String?
     @Option(help: ArgumentHelp("Refuse links to this domain or path. Can be repeated.", valueName: "address")) var link:
         [String] = []
@@ -51,6 +52,7 @@ struct SpamRulesCommand: AsyncParsableCommand {
     var mentions: Int?
     @Option(help: ArgumentHelp("The new remote accounts that wait for review.", valueName: "choice")) var hold:
         SpamRules.Hold?
+    @Flag(help: "Only show which recent posts the new words and links would have refused.") var dryRun = false
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.") var json = false
 
@@ -63,12 +65,21 @@ struct SpamRulesCommand: AsyncParsableCommand {
             guard isChange else { return try await microblog.spam.rules() }
             try await microblog.database.confirmFeatureLevel9()
             try await OperatorStore.warnOfFirstAccount(microblog)
+            let old = try await microblog.spam.rules()
+            let list = try WordList(file ?? "", and: word, known: old.words)
+            for warning in list.warnings { Terminal.complain(warning.description) }
+            let trial = try await microblog.spam.trial(words: list.words, links: link, by: .operator(operatorName))
+            if let summary = trial.summary {
+                let examples = trial.examples.map { "  \($0.author): \($0.excerpt) (\($0.reason))" }
+                Terminal.complain(([summary.description] + examples).joined(separator: "\n"))
+            }
+            guard !dryRun else { return old }
             return try await microblog.spam.changeRules(by: .operator(operatorName)) { rules in
                 for entry in remove where !rules.remove(entry) {
                     throw CLIError(
                         .failed, "'\(entry)' is not refused, so nothing was changed: see starling admin spam rules")
                 }
-                rules.words += word + [file ?? ""]
+                rules.words += list.words
                 rules.links += link
                 (rules.mentions, rules.hold) = (mentions ?? rules.mentions, hold ?? rules.hold)
             }
@@ -145,8 +156,11 @@ struct SpamFindCommand: AsyncParsableCommand {
 
     func run() async throws {
         var query = SpamWave.Query()
-        (query.text, query.instance, query.state) = (text ?? "", instance ?? "", state)
-        (query.accountDays, query.postDays) = (accountDays, postDays)
+        query.text = text ?? ""
+        query.instance = instance ?? ""
+        query.state = state
+        query.accountDays = accountDays
+        query.postDays = postDays
         try await OperatorStore.use(connection) { microblog in
             let wave = try await microblog.spam.find(query, by: .operator(operatorName))
             show(wave)

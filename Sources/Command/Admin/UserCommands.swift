@@ -271,7 +271,7 @@ struct InviteCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("How many people can use it, 1 to \(Invitation.placeLimit).", valueName: "count"))
     var people = 1
     @Option(help: ArgumentHelp("How long it is valid, 1 to \(Invitation.dayLimit).", valueName: "days"))
-    var days = Invitation.usualDays
+    var days = Invitation.defaultDays
     @Option(help: ArgumentHelp("A note about who it is for. Only admins see it.", valueName: "text"))
     var note = ""
     @OptionGroup var connection: ConnectionOptions

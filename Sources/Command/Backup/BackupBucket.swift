@@ -11,7 +11,7 @@ import WriteAheadLog
 ///
 /// `NAME.index` comes last: without it, there is no such backup. Its first line has the numbers of pieces and bytes. Then it has the hash of each
 /// picture. The pictures are files named `picture-HASH`.
-struct BackupBucket: BackupPlace {
+struct BackupBucket: BackupLocation {
     private static let pieceBytes = 16 << 20
     /// The first line of an index is shorter than this.
     private static let firstLineBytes = 64
@@ -26,7 +26,9 @@ struct BackupBucket: BackupPlace {
         var pictures: Set<BlobID>
 
         init(pieces: Int, byteCount: Int, pictures: Set<BlobID>) {
-            (self.pieces, self.byteCount, self.pictures) = (pieces, byteCount, pictures)
+            self.pieces = pieces
+            self.byteCount = byteCount
+            self.pictures = pictures
         }
 
         init?(_ bytes: [UInt8]) {
@@ -77,10 +79,10 @@ struct BackupBucket: BackupPlace {
         let pictures = try await blocking { () throws in try BackupFolder.pictures(neededBy: snapshot) }
         var index = Index(pieces: 0, byteCount: 0, pictures: pictures)
         while let piece = try file.read(upToCount: Self.pieceBytes).map({ Array($0) }), !piece.isEmpty {
-            let place = Self.piece(index.pieces, of: name)
-            try await files.put(place, piece)
-            guard let saved = try await files.get(place), SHA256.hash(saved) == SHA256.hash(piece) else {
-                throw CLIError(.failed, "\(place) in \(self) differs from what was written")
+            let key = Self.piece(index.pieces, of: name)
+            try await files.put(key, piece)
+            guard let saved = try await files.get(key), SHA256.hash(saved) == SHA256.hash(piece) else {
+                throw CLIError(.failed, "\(key) in \(self) differs from what was written")
             }
             index.pieces += 1
             index.byteCount += piece.count
@@ -93,9 +95,9 @@ struct BackupBucket: BackupPlace {
         do {
             try backup.begin()
             for number in 0..<(try await index(of: name).pieces) {
-                let place = Self.piece(number, of: name)
-                guard let piece = try await files.get(place) else {
-                    throw CLIError(.failed, "\(place) is missing in \(self)")
+                let key = Self.piece(number, of: name)
+                guard let piece = try await files.get(key) else {
+                    throw CLIError(.failed, "\(key) is missing in \(self)")
                 }
                 try backup.append(piece)
             }

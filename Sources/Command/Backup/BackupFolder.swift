@@ -10,7 +10,7 @@ import WriteAheadLog
 
 /// Backups in a folder. Their pictures are in its folder `pictures`. The files' names do not matter, so people can add backups that they made
 /// themselves.
-struct BackupFolder: BackupPlace {
+struct BackupFolder: BackupLocation {
     private typealias Pictures = BlobDirectory<PosixFileSystem>
 
     let path: String

@@ -46,7 +46,7 @@ struct BackupPictures {
         return nil
     }
 
-    private func save(_ source: BackupPlace.PictureSource) async throws {
+    private func save(_ source: BackupLocation.PictureSource) async throws {
         // Without a folder of pictures, there are none to delete either.
         guard !needed.isEmpty || FileManager.default.fileExists(atPath: folder.picturesPath) else { return }
         let lock = try await folder.lockPictures {
@@ -106,7 +106,7 @@ struct BackupPictures {
     }
 }
 
-extension BackupPlace {
+extension BackupLocation {
     /// Copies pictures to the data directory of a new server.
     /// - Returns: those that are missing or damaged here.
     func restore(

@@ -7,15 +7,15 @@ import Raft
 
 /// Finds out whether the site's last backup still exists.
 ///
-/// Only the backup's keeper can tell, because each machine may have its own folder under the same path. If the keeper is no member any more, any
+/// Only the backup's keeper can tell, because each machine may have its own folder under the same path. If the keeper is not a member any more, any
 /// server that finds the backup becomes its keeper. If a server does not find it then, the backup counts as gone.
 struct BackupSearch {
-    let location: any BackupPlace
+    let location: any BackupLocation
     let status: ClusterStatus
     /// When this cluster began with the data of another one, in milliseconds since 1970; 0 if it did not.
     let restored: UInt64
 
-    /// This server as the keeper of a backup in its own folder or bucket; nil while it is no member.
+    /// This server as the keeper of a backup in its own folder or bucket; nil while it is not a member.
     func keeper() async -> Backup.Keeper? {
         guard let own = status.own else { return nil }
         let mountPoint = await (location as? BackupFolder)?.mountPoint()

@@ -15,7 +15,7 @@ import WriteAheadLog
 /// The backups that a running server makes.
 final class ServerBackups: SiteBackups {
     let isNamed: Bool
-    private let location: any BackupPlace
+    private let location: any BackupLocation
     private let server: Server
     private let data: String
     private let log: ServerLog
@@ -32,8 +32,12 @@ final class ServerBackups: SiteBackups {
         _ place: BackupSetting, _ server: Server, data: String, log: ServerLog,
         onRestart: @escaping @Sendable () -> Void
     ) {
-        (location, isNamed) = (place.location, place.isNamed)
-        (self.server, self.data, self.log, self.onRestart) = (server, data, log, onRestart)
+        location = place.location
+        isNamed = place.isNamed
+        self.server = server
+        self.data = data
+        self.log = log
+        self.onRestart = onRestart
     }
 
     var place: String { "\(location)" }
@@ -76,6 +80,9 @@ final class ServerBackups: SiteBackups {
             "the disk of \(location) is missing: mount it at \(disk), or make a backup on the page /admin/backups")
     }
 
+    var serverName: String { server.name }
+
+    func setAwaitsRestore(_ awaits: Bool) { server.setAwaitsRestore(awaits) }
     func warn(_ sentence: String) { log.warn(sentence) }
     func restart() { onRestart() }
 
@@ -100,7 +107,8 @@ final class ServerBackups: SiteBackups {
             backup ?? SavedBackup(name: name, time: time, byteCount: 0), file: "\(location)/\(name)",
             machine: Self.machine)
         report.keeper = await search.keeper()
-        (report.missingPictures, report.damaged) = (saved.missing, saved.damaged)
+        report.missingPictures = saved.missing
+        report.damaged = saved.damaged
         log.say("the backup \(report.file) is complete, with \(saved.new) new pictures")
         return report
     }
@@ -131,7 +139,7 @@ final class ServerBackups: SiteBackups {
         guard let state = FileManager.default.contents(atPath: RestoreService.latestStateFile(inData: data)) else {
             return
         }
-        var places: [any BackupPlace] = []
+        var places: [any BackupLocation] = []
         // Nobody may want backups here.
         var isUsed = isNamed
         if !isUsed { isUsed = try await !location.backups().isEmpty }
@@ -175,6 +183,7 @@ final class ServerBackups: SiteBackups {
         let later = try await location.latestState(of: former) ?? []
         if later.isEmpty {
             log.warn("\(place) has no latest state: suspensions and sign-outs after the backup are undone")
+            log.warn("a site with accounts stays closed until an admin opens it: see starling admin reopen --help")
         }
         let (cluster, own) = (server.cluster, server.plan.own.member(id: NodeID(.random(in: 1 ... .max))))
         try await blocking { () throws in

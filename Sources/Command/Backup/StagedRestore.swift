@@ -25,8 +25,8 @@ struct StagedRestore {
 
     /// The name in the data directory of what has the backups; nil if they are elsewhere.
     private var backupsName: Substring? {
-        let (own, place) = (Self.wholePath(data) + "/", Self.wholePath(backups))
-        return place.hasPrefix(own) ? place.dropFirst(own.count).prefix { $0 != "/" } : nil
+        let (own, backupPath) = (Self.wholePath(data) + "/", Self.wholePath(backups))
+        return backupPath.hasPrefix(own) ? backupPath.dropFirst(own.count).prefix { $0 != "/" } : nil
     }
 
     private static func wholePath(_ path: String) -> String {

@@ -29,7 +29,9 @@ struct ClusterAddCommand: AsyncParsableCommand {
         help: ArgumentHelp(
             "The new server's name, or its id if several servers ask to join with that name.", valueName: "name"))
     var name: String
+    /// A key may begin with a dash.
     @Option(
+        parsing: .unconditional,
         help: ArgumentHelp(
             "The key that the new server printed; a server with another key is not added.", valueName: "key"))
     var key: String?
@@ -53,7 +55,8 @@ struct ClusterAddCommand: AsyncParsableCommand {
             }
             let status = try await client.clusterStatus()
             var record = joiner.member
-            (record.role, record.promoteWhenCaughtUp) = (.learner, !learner)
+            record.role = .learner
+            record.promoteWhenCaughtUp = !learner
             for line in explanation(joiner, status) { Terminal.line(line) }
             if dryRun { return }
             try confirm(joiner)

@@ -49,12 +49,12 @@ struct ClusterInviteCommand: AsyncParsableCommand {
     }
 
     /// The flags that the new machine needs, by the settings of this machine's server. Empty on other machines.
-    static func flags(_ cluster: ClusterID, _ places: SetupPlan.Places = .init()) -> String {
-        guard places.isOfCluster(cluster) else { return "" }
-        for server in places.servers {
-            let settings = try? ConfigFile(path: places.settings(of: server)).values
-            guard var plan = SetupPlan(name: server, settings: settings ?? [:], places: places) else { continue }
-            plan.failover = try? FailoverFolder(places).failover(of: server)
+    static func flags(_ cluster: ClusterID, _ paths: SetupPlan.Paths = .init()) -> String {
+        guard paths.isOfCluster(cluster) else { return "" }
+        for server in paths.servers {
+            let settings = try? ConfigFile(path: paths.settings(of: server)).values
+            guard var plan = SetupPlan(name: server, settings: settings ?? [:], paths: paths) else { continue }
+            plan.failover = try? FailoverFolder(paths).failover(of: server)
             return plan.flags
         }
         return ""

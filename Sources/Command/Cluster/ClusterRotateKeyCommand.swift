@@ -146,7 +146,7 @@ extension ClusterAddress {
 }
 
 extension ServerPlan {
-    fileprivate func replacing(_ keys: CurveKeyPair) -> ServerPlan {
+    func replacing(_ keys: CurveKeyPair) -> ServerPlan {
         var new = self
         new.keys = keys
         for i in new.servers.indices where new.servers[i].name == name { new.servers[i].publicKey = keys.publicKey }

@@ -26,8 +26,27 @@ extension ClusterStatus {
                 Self.text(member.commitIndex?.rawValue), Self.text(member.appliedIndex?.rawValue),
                 Self.text(member.trailsBy), member.shownRoundTrip, member.page)
         }
-        return table.lines + clockLines
+        return table.lines + foreignLines + pictureLines + diskLines + clockLines
     }
+
+    private var foreignLines: [String] {
+        foreignServers.map {
+            "the listed server \($0) belongs to another cluster, and serves another site: stop the servers of the unwanted cluster, and empty their data directories"
+        }
+    }
+
+    private var pictureLines: [String] {
+        func files(_ count: UInt64) -> String {
+            "\(Self.text(count)) picture \(count == 1 ? "file has" : "files have")"
+        }
+        let lacking = lackingPictures.map { "\($0.name) lacks \(Self.text($0.missingPictures))" }
+        let scarce =
+            "\(files(scarcePictures)) too few copies (\(lacking.joined(separator: ", "))): replace no disk until they are copied"
+        let lost = "\(files(lostPictures)) no copy on any server: see docs/administration/troubleshooting.md"
+        return (lacking.isEmpty ? [] : [scarce]) + (lostPictures == 0 ? [] : [lost])
+    }
+
+    private var diskLines: [String] { slowDisks.map { "the disk of \($0) is slow, and writes wait for it" } }
 
     private var clockLines: [String] {
         guard !wrongClocks.isEmpty else { return [] }

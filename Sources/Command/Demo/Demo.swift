@@ -136,7 +136,7 @@ struct Demo {
               \(program) cluster status
               kill \(target): kill -9 PID, or type here: kill \(victim)
               \(outcome); then restart it and watch it catch up: start \(victim)
-            Type here: status, kill NAME, stop NAME, start NAME, quit. Ctrl-C stops everything.
+            Type here: status, kill NAME, stop NAME, start NAME, cut NAME, pause NAME, heal, quit. Ctrl-C stops everything.
 
             """)
     }
@@ -251,9 +251,19 @@ struct Demo {
         case ("stop", let name?) where cluster.names.contains(name):
             let exit = await cluster.stop(name)
             Terminal.line("server \(name) \(exit?.text ?? "does not run"). Keep posting; then: start \(name)")
+        case ("cut", let name?) where cluster.names.contains(name):
+            let state =
+                cluster.harm(name, by: .cut) ? "is cut off from the others, but serves its pages" : "does not run"
+            Terminal.line("server \(name) \(state). Compare /cluster at each server; then: heal")
+        case ("pause", let name?) where cluster.names.contains(name):
+            let state = cluster.harm(name, by: .pause) ? "stands still, and its connections stay open" : "does not run"
+            Terminal.line("server \(name) \(state). Keep posting; then: heal")
+        case ("heal", nil):
+            cluster.heal()
+            Terminal.line("no server is cut off or paused")
         default:
             Terminal.line(
-                "type status, kill NAME, stop NAME, start NAME, quit; names are "
+                "type status, kill NAME, stop NAME, start NAME, cut NAME, pause NAME, heal, quit; names are "
                     + "\(cluster.names.joined(separator: ", "))"
             )
         }

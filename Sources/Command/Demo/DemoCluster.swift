@@ -25,6 +25,11 @@ final class DemoCluster: Sendable {
     private let children = Mutex<[String: ChildProcess]>([:])
     private let expected = Mutex<Set<pid_t>>([])
 
+    /// The processes that are cut off, and those that are paused. A new process is neither.
+    private let harmed = Mutex<[Harm: Set<pid_t>]>([:])
+
+    enum Harm { case cut, pause }
+
     init(_ directory: DemoDirectory, _ plan: ClientPlan, _ transport: TransportName) throws {
         self.directory = directory
         self.plan = plan
@@ -87,7 +92,29 @@ final class DemoCluster: Sendable {
     func stop(_ name: String) async -> ChildExit? {
         guard let child = children.withLock({ $0[name] }), child.isRunning else { return nil }
         _ = expected.withLock { $0.insert(child.pid) }
+        child.send(SIGCONT)
         return await child.stop()
+    }
+
+    /// - Returns: false if the server is not running.
+    func harm(_ name: String, by harm: Harm) -> Bool {
+        guard let child = children.withLock({ $0[name] }), child.isRunning else { return false }
+        if harmed.withLock({ $0[harm, default: []].insert(child.pid).inserted }) {
+            child.send(harm == .cut ? SIGUSR2 : SIGSTOP)
+        }
+        return true
+    }
+
+    /// Ends all cuts and pauses.
+    func heal() {
+        let former = harmed.withLock { all in
+            defer { all = [:] }
+            return all
+        }
+        for child in children.withLock({ Array($0.values) }) where child.isRunning {
+            if former[.pause]?.contains(child.pid) == true { child.send(SIGCONT) }
+            if former[.cut]?.contains(child.pid) == true { child.send(SIGUSR2) }
+        }
     }
 
     /// Stops all servers at the same time.
@@ -127,7 +154,7 @@ final class DemoCluster: Sendable {
 
     func isReady(_ name: String) async -> Bool {
         guard let server = server(name) else { return false }
-        return (try? await Self.ask(server.httpAddress, "/readyz", within: .seconds(2)))?.status == 200
+        return (try? await Self.ask(server.httpAddress, "/writez", within: .seconds(2)))?.status == 200
     }
 
     /// The server that considers itself the leader.

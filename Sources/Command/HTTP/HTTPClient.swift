@@ -157,7 +157,9 @@ private final class ResponseReader: ChannelInboundHandler {
         _ promise: EventLoopPromise<HTTPClient.Response>, _ progress: (@Sendable (HTTPClient.Response) -> Void)?,
         _ sink: (@Sendable ([UInt8]) -> Void)?
     ) {
-        (self.promise, self.progress, self.sink) = (promise, progress, sink)
+        self.promise = promise
+        self.progress = progress
+        self.sink = sink
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {

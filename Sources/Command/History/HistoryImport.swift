@@ -58,7 +58,8 @@ struct HistoryImport {
     }
 
     private init(_ store: any TupleStore, _ progress: @escaping (Int) -> Void) {
-        (self.store, self.progress) = (store, progress)
+        self.store = store
+        self.progress = progress
     }
 
     /// Reads the existing marks first. If another import of the same history runs meanwhile, the transaction finds its new marks.

@@ -28,7 +28,7 @@ struct Manifest {
     private var lastOfAnything = 0
     /// Each tuple is compared with all suspicions. If there are more than this, an invalid line counts as if it had
     /// deleted any tuple.
-    private static let mostSuspicions = 1_000
+    private static let maximumSuspicions = 1_000
 
     /// The number of the last line that is not empty.
     private(set) var lines = 0
@@ -66,7 +66,7 @@ struct Manifest {
 
     private mutating func note(_ suspicion: Suspicion) {
         if case .nothing = suspicion { return }
-        if case .parts = suspicion, suspicions.count < Self.mostSuspicions {
+        if case .parts = suspicion, suspicions.count < Self.maximumSuspicions {
             suspicions.append((lines, suspicion))
         } else {
             lastOfAnything = lines
@@ -145,13 +145,13 @@ private struct Trace {
     private var places: [Place] = []
 
     var copies: Int {
-        var (sum, most, writers) = (0, 0, 0)
+        var (sum, maximum, writers) = (0, 0, 0)
         for place in places {
             sum += Int(place.copies)
-            most = max(most, Int(place.copies))
+            maximum = max(maximum, Int(place.copies))
             if place.hasWritten { writers += 1 }
         }
-        return writers > 1 ? most : max(0, sum)
+        return writers > 1 ? maximum : max(0, sum)
     }
 
     mutating func note(_ event: HistoryLine.Event, _ name: Int, line: Int) {

@@ -2,27 +2,36 @@ import ArgumentParser
 import Foundation
 import Lab
 import Localization
+import Simulation
 import TupleJSON
 
 struct LabCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "lab",
-        abstract: "Watch how the platform's earlier designs failed, and Starling on the same schedule.",
+        abstract: "Watch how earlier designs failed, and what each rule of Raft is for.",
         discussion: """
             Two earlier designs of this platform lost, doubled and mixed up what people wrote. Here they fail again, as small \
             models in virtual time, and then Starling's real core is given the same people, the same messages and the same \
-            restarts. Every run is the same. docs/lessons.md tells the whole story.
+            restarts. Six lessons then go into Raft: the real core plays each with one rule, and without it. Every run \
+            is the same. docs/lessons.md tells the whole story.
 
               starling lab                                      lists the failures
               starling lab recovery-duplicates                  step by step, with diagrams
               starling lab divergence --svg divergence.svg      the diagrams as a picture
               starling lab divergence --json
+              starling lab --lessons                            lists the lessons
+              starling lab figure-8 --html figure-8.html        every message and log, in a browser
             """)
 
-    @Argument(help: ArgumentHelp("The failure to show. Without it, all are listed.", valueName: "name"))
+    @Argument(
+        help: ArgumentHelp("The failure or lesson to show. Without it, the failures are listed.", valueName: "name"))
     var name: String?
     @Option(help: ArgumentHelp("Draw the diagrams into this file, as SVG.", valueName: "file"))
     var svg: String?
+    @Option(help: ArgumentHelp("Write a page that steps through Starling's run into this file.", valueName: "file"))
+    var html: String?
+    @Flag(help: "List the lessons about Raft.")
+    var lessons = false
     @Flag(
         help:
             "Print JSON: name, summary, setting, why, and for both earlier and starling: design, places, steps, ending, problems."
@@ -31,16 +40,31 @@ struct LabCommand: ParsableCommand {
 
     func validate() throws {
         let names = Scenario.all.map(\.name).joined(separator: ", ")
-        if let name, Scenario.named(name) == nil {
-            throw ValidationError("there is no \"\(name)\" in the lab: the names are \(names)")
+        let all = names + ", " + Lesson.all.map(\.name).joined(separator: ", ")
+        if let name, Scenario.named(name) == nil, Lesson.named(name) == nil {
+            throw ValidationError("there is no \"\(name)\" in the lab: the names are \(all)")
         }
-        if svg != nil, name == nil { throw ValidationError("--svg draws one failure: name one of \(names)") }
+        if html != nil, name == nil { throw ValidationError("--html shows one run: name one of \(all)") }
+        if svg != nil, name.flatMap(Scenario.named) == nil {
+            throw ValidationError("--svg draws one failure: name one of \(names)")
+        }
     }
 
     func run() throws {
+        if let lesson = name.flatMap(Lesson.named) {
+            let played = PlayedLesson(lesson)
+            Terminal.lines(json ? played.json.text : played.text)
+            if let html { try played.viewer.write(to: html) }
+            return
+        }
         guard let scenario = name.flatMap(Scenario.named) else { return list() }
         let outcome = scenario.play()
         Terminal.lines(json ? LabCommand.json(outcome).text : Narration(outcome).text)
+        if let html, let recording = scenario.record() {
+            try RunViewer(
+                title: "\(scenario.name) in Starling", introduction: scenario.setting, runs: [("Starling", recording)]
+            ).write(to: html)
+        }
         guard let svg else { return }
         do {
             try Data(VectorDiagram(outcome).text.utf8).write(to: URL(fileURLWithPath: svg), options: .atomic)
@@ -50,14 +74,16 @@ struct LabCommand: ParsableCommand {
     }
 
     private func list() {
+        let all: [(name: String, summary: String)] =
+            lessons ? Lesson.all.map { ($0.name, $0.summary) } : Scenario.all.map { ($0.name, $0.summary) }
         if json {
-            let scenarios = Scenario.all.map { scenario in
+            let scenarios = all.map { scenario in
                 JSON.object([.init("name", .string(scenario.name)), .init("summary", .string(scenario.summary))])
             }
             return Terminal.line(JSON.array(scenarios).text)
         }
-        let width = Scenario.all.map(\.name.count).max() ?? 0
-        for scenario in Scenario.all {
+        let width = all.map(\.name.count).max() ?? 0
+        for scenario in all {
             let space = String(repeating: " ", count: width - scenario.name.count)
             Terminal.line("\(scenario.name)\(space)  \(scenario.summary)")
         }

@@ -74,7 +74,7 @@ struct ImportAccountCommand: AsyncParsableCommand {
     @OptionGroup var options: WebOptions
     @Option(
         help: ArgumentHelp(
-            "The widest visibility of the imported posts: \(Visibility.allCases.map(\.rawValue).joined(separator: ", ")).",
+            "The widest visibility of the imported posts: \(Visibility.allCases.map(\.rawValue).joined(separator: ", ")), or members.",
             valueName: "who"))
     var visibility: String?
     @Argument(help: "The archive, or one file of it.")

@@ -38,7 +38,7 @@ struct PostCommand: AsyncParsableCommand {
         let settings = try connection.settings([.user: user])
         let author = try Self.author(settings)
         let text = message == "-" ? try Self.standardInput() : PostRules.plain(message: message)
-        let topic = PostRules.plain(topic: topic ?? Post.usualTopic(of: text))
+        let topic = PostRules.plain(topic: topic ?? Post.defaultTopic(of: text))
         let limit = await limit(for: text)
         let messages = split ? MessageSplitter(characters: limit).split(text) : [text]
         for message in messages { try PostRules.check(user: author, topic: topic, message: message, limit: limit) }

@@ -19,7 +19,10 @@ struct PostText {
     /// Milliseconds since 1970.
     var time: UInt64
 
-    init(_ post: Post, _ clock: ClusterClock) { (self.post, time) = (post, clock.time(of: post.id)) }
+    init(_ post: Post, _ clock: ClusterClock) {
+        self.post = post
+        time = clock.time(of: post.id)
+    }
 
     /// Reads a post from the Mastodon API.
     init(_ status: JSON) {

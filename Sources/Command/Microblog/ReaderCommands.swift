@@ -95,15 +95,10 @@ struct NotificationsCommand: AsyncParsableCommand {
         let found = try await client.ask("/api/v1/notifications", [("limit", String(limit))])
         guard !options.json else { return Terminal.line(found.text) }
         if found.elements.isEmpty { return Terminal.line("no notifications") }
-        let words = [
-            "mention": "mentioned you", "favourite": "liked this", "reblog": "boosted this", "follow": "followed you",
-            "status": "posted", "update": "edited what you boosted", "poll": "made a poll that has ended",
-            "quote": "quoted you", "quoted_update": "edited what you quoted", "admin.report": "reported something",
-        ]
         for notification in found.elements {
             let name = notification["account"]?.member("acct") ?? ""
-            Terminal.line(
-                "\(notification.member("created_at") ?? "")  \(name) \(words[notification.member("type") ?? ""] ?? "")")
+            let text = NotificationKind.commandText(of: notification.member("type") ?? "")
+            Terminal.line("\(notification.member("created_at") ?? "")  \(name) \(text)")
             if let post = notification["status"] { PostText(post).show(warnings, indent: "    ") }
         }
     }

@@ -16,7 +16,10 @@ struct SavedLogin: Codable {
     }
 
     init(name: String, token: String, web: String?, servers: String?) {
-        (self.name, self.token, self.web, self.servers) = (name, token, web, servers)
+        self.name = name
+        self.token = token
+        self.web = web
+        self.servers = servers
     }
 
     private static func file(_ directories: UserDirectories) -> String { directories.config + "/login.json" }

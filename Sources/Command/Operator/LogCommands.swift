@@ -1,5 +1,6 @@
 import ArgumentParser
 import Raft
+import Simulation
 import TupleJSON
 import WriteAheadLog
 
@@ -26,7 +27,7 @@ struct LogInspectCommand: ParsableCommand {
 
     @Argument(help: ArgumentHelp("The server's data directory.", valueName: "directory"))
     var directory: String
-    @Flag(help: "Show every record.")
+    @Flag(help: "Show every record, with the beginning of its commands. These may contain private data.")
     var records = false
     @Flag(help: "Print JSON.")
     var json = false
@@ -79,7 +80,7 @@ extension LogInspection {
         guard records else { return lines + segmentLines }
         for segment in segments {
             lines.append("\(segment.file): \(segment.verdict)")
-            lines += segment.records.map { "  \($0)" }
+            lines += segment.records.map { "  \($0)" + ($0.commandWords.map { ": \($0)" } ?? "") }
         }
         return lines
     }
@@ -107,6 +108,16 @@ extension LogInspection {
     }
 }
 
+extension LogInspection.Record {
+    /// One short line, whatever the tuples contain.
+    fileprivate var commandWords: String? {
+        commands.map { payload in
+            let words = Entry.words(ofCommands: payload).map { $0.isNewline ? " " : $0 }
+            return String(words.prefix(200)) + (words.count > 200 ? "…" : "")
+        }
+    }
+}
+
 extension LogInspection.Segment {
     fileprivate func json(records showsRecords: Bool) -> JSON {
         var members: [JSON.Member] = [
@@ -121,6 +132,7 @@ extension LogInspection.Segment {
                 "offset": .number(UInt64(record.offset)), "batch": .number(record.batch),
                 "kind": .string(record.kind), "index": .number(record.index),
                 "term": .number(record.term), "payload_bytes": .number(UInt64(record.payloadBytes)),
+                "contents": .string(record.contents), "commands": .text(record.commandWords),
             ] as JSON
         }
         members.append(.init("records", .array(records)))

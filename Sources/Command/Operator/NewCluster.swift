@@ -19,7 +19,7 @@ struct NewCluster {
     }
 
     func sayHowToStart() {
-        let isOfService = URL(fileURLWithPath: data).path == SetupPlan.Places().data(of: plan.name)
+        let isOfService = URL(fileURLWithPath: data).path == SetupPlan.Paths().data(of: plan.name)
         let command =
             isOfService
             ? "sudo starling setup --name \(plan.name)" : "starling serve --data \(data) --name \(plan.name)"

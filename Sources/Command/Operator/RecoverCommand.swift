@@ -72,7 +72,7 @@ struct RecoverCommand: ParsableCommand {
         if let earlier {
             new = earlier
         } else {
-            new = try files.make(keys: keptKeys(survey, own))
+            new = try files.make(keys: storedKeys(survey, own))
         }
         try files.write(new)
         _ = try recovery.perform(
@@ -128,7 +128,7 @@ struct RecoverCommand: ParsableCommand {
     }
 
     /// The server's own keys, if the user named its plan.
-    private func keptKeys(
+    private func storedKeys(
         _ survey: OfflineRecovery<PosixFileSystem>.Survey, _ own: Member
     ) throws -> ServerPlan? {
         guard let plan else { return nil }

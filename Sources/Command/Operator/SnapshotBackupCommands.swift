@@ -176,6 +176,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         Terminal.line("\(path) holds the state of \(file), as server \(new.name) of cluster \(new.cluster).")
         if later.isEmpty {
             Terminal.say("No latest state was found, so any passkeys and recovery codes will be dropped: see --former.")
+            Terminal.say("A site with accounts stays closed until you run `starling admin reopen`.")
         }
         if try BackupFolder.federates(source) { Terminal.line(FederationAdmin.sentence(for: .copy).description) }
         cluster.sayHowToStart()

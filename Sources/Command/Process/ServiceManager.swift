@@ -12,7 +12,8 @@ struct ServiceManager: Sendable {
     static let parent = ServiceManager(socketPath: nil, watchdog: .seconds(6))
 
     private init(socketPath: String?, watchdog: Duration?) {
-        (self.socketPath, self.watchdog) = (socketPath, watchdog)
+        self.socketPath = socketPath
+        self.watchdog = watchdog
     }
 
     /// Whether a message to `parent` says that a server serves and is well. Other messages show that a starting server makes progress.

@@ -53,7 +53,7 @@ struct QueueRetryCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var queue: QueueName
     @Argument(help: "The job's id, as starling queue show prints it.")
-    var id: UInt64?
+    var id: JobID?
     @Flag(help: "Retry all failed jobs.")
     var all = false
 
@@ -64,7 +64,7 @@ struct QueueRetryCommand: AsyncParsableCommand {
     func run() async throws {
         let told = try await QueueAccess.use(connection) { access in
             let actions = await access.actions(queue.name)
-            guard let id else {
+            guard let id = try id?.id(in: queue.name) else {
                 let (added, kept) = try await actions.retriedAll()
                 let told = added == 1 ? "1 job waits again" : "\(added) jobs wait again"
                 return kept == 0 ? told : "\(told); \(kept) not, because other jobs have the same unique keys"
@@ -90,9 +90,10 @@ struct QueueDeleteCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var queue: QueueName
     @Argument(help: "The job's id, as starling queue show prints it.")
-    var id: UInt64
+    var job: JobID
 
     func run() async throws {
+        let id = try job.id(in: queue.name)
         let isDeleted = try await QueueAccess.use(connection) { access in
             try await access.actions(queue.name).delete(TupleID(id))
         }
@@ -101,6 +102,29 @@ struct QueueDeleteCommand: AsyncParsableCommand {
                 .notFound, "there is no job \(id), or it is running: starling queue show \(queue.name)")
         }
         Terminal.line("the job \(id) is deleted")
+    }
+}
+
+struct QueueCancelCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cancel", abstract: "End a running job, or delete one that has not begun.",
+        discussion:
+            "  starling queue cancel photos 116293881190580224\n\nA running job counts as failed, and can be retried.")
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var queue: QueueName
+    @Argument(help: "The job's id, as starling queue show prints it.")
+    var job: JobID
+
+    func run() async throws {
+        let id = try job.id(in: queue.name)
+        let isCancelled = try await QueueAccess.use(connection) { access in
+            try await access.actions(queue.name).cancel(TupleID(id))
+        }
+        guard isCancelled else {
+            throw CLIError(.notFound, "the job \(id) neither waits nor runs: starling queue job \(queue.name) \(id)")
+        }
+        Terminal.line("the job \(id) is cancelled")
     }
 }
 

@@ -23,7 +23,8 @@ struct QueueCommand: ParsableCommand {
         subcommands: [
             QueueListCommand.self, QueueShowCommand.self, QueueJobCommand.self, QueueAddCommand.self,
             QueueRetryCommand.self,
-            QueueDeleteCommand.self, QueueClearCommand.self, QueuePauseCommand.self, QueueResumeCommand.self,
+            QueueCancelCommand.self, QueueDeleteCommand.self, QueueClearCommand.self, QueuePauseCommand.self,
+            QueueResumeCommand.self,
             QueueGrantCommand.self,
         ])
 }

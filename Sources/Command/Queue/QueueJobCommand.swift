@@ -13,18 +13,19 @@ struct QueueJobCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var queue: QueueName
     @Argument(help: "The job's id, as starling queue add or starling queue show prints it.")
-    var id: UInt64
+    var job: JobID
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
+        let id = try job.id(in: queue.name)
         let state = try await QueueAccess.use(connection) { access in
             try await access.actions(queue.name).state(of: TupleID(id))
         }
         guard state.status != .unknown else {
             throw CLIError(
                 .notFound,
-                "there is no job \(id) in \(queue.name): it was deleted or retried, or its result has expired")
+                "there is no job \(id) in \(queue.name): it was deleted, or its result has expired")
         }
         let all: [(name: String, text: String?)] = [
             ("job", state.job), ("added", state.addedAt?.ISO8601Format()), ("due", state.dueAt?.ISO8601Format()),
@@ -45,5 +46,26 @@ struct QueueJobCommand: AsyncParsableCommand {
         Terminal.line("attempts: \(state.attempts)")
         for fact in facts { Terminal.line("\(fact.name): \(fact.text)") }
         for line in (state.traceback ?? "").split(separator: "\n") { Terminal.line("  \(line)") }
+    }
+}
+
+/// A job's id, perhaps after its queue's name and a colon, as Django shows it.
+struct JobID: ExpressibleByArgument {
+    private let queue: String?
+    private let number: UInt64
+
+    init?(argument: String) {
+        let colon = argument.lastIndex(of: ":")
+        guard let number = UInt64(argument[(colon.map(argument.index(after:)) ?? argument.startIndex)...]) else {
+            return nil
+        }
+        (queue, self.number) = (colon.map { String(argument[..<$0]) }, number)
+    }
+
+    func id(in name: String) throws(CLIError) -> UInt64 {
+        guard queue ?? name == name else {
+            throw CLIError(.wrongUsage, "this job belongs to the queue \(queue ?? ""), and not to \(name)")
+        }
+        return number
     }
 }

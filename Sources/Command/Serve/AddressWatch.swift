@@ -42,6 +42,11 @@ struct AddressWatch: Sendable {
 
     private func announce(_ addresses: ServerAddresses) async {
         guard let current, current != addresses else { return }
+        // No server connects to another one's pages, so a wrong address of the pages cuts nobody off.
+        if plan.listed != nil, (current.peer, current.client) == (addresses.peer, addresses.client) {
+            let problem = await request(addresses).map { "the pages cannot be announced at \(addresses.http): \($0)" }
+            return problem.map(plan.log.warn) ?? plan.log.say("the pages are announced at \(addresses.http)")
+        }
         guard !isAlone else { return await move(to: addresses) }
         plan.log.warn(
             "the cluster knows this server at \(current.peer), \(current.client) and \(current.http), which differs from its settings: `starling cluster move` changes that"
@@ -63,13 +68,19 @@ struct AddressWatch: Sendable {
         }
     }
 
-    private func move(to addresses: ServerAddresses) async {
+    /// - Returns: why the cluster did not take the addresses.
+    private func request(_ addresses: ServerAddresses) async -> String? {
         var problem: String?
         // A server that has just started refuses changes for a moment.
         for _ in 0..<50 {
             problem = await server.request(addresses.request(moving: server.node)).problem
             guard problem != nil, (try? await Task.sleep(for: .milliseconds(200))) != nil else { break }
         }
+        return problem
+    }
+
+    private func move(to addresses: ServerAddresses) async {
+        let problem = await request(addresses)
         plan.log.warn(
             problem.map { "this server cannot move to \(addresses.host): \($0)" }
                 ?? "this server is at \(addresses.host) now. Programs need a new client file: `sudo starling setup --yes` or `starling cluster members --save-client-file FILE` writes it"

@@ -11,10 +11,13 @@ struct ClusterAdapter: ClusterView {
     let server: Server
     private let startedAt = ContinuousClock.now
 
-    /// Whether the server is ready only once it votes. Otherwise a rolling update would stop the next server too early.
-    private let waitsForVote: Bool
+    /// Nil unless the server was started with a list of servers.
+    private let list: ListWatch?
 
-    init(server: Server, waitsForVote: Bool = false) { (self.server, self.waitsForVote) = (server, waitsForVote) }
+    init(server: Server, list: ListWatch? = nil) {
+        self.server = server
+        self.list = list
+    }
 
     func snapshot() async -> ClusterStatus {
         var status = server.status.cluster
@@ -58,7 +61,8 @@ struct ClusterAdapter: ClusterView {
             else {
                 return .refused("this server no longer asks to join")
             }
-            (joiner.role, joiner.promoteWhenCaughtUp) = (.learner, true)
+            joiner.role = .learner
+            joiner.promoteWhenCaughtUp = true
             request = .change([.add(joiner)])
         }
         switch await server.request(request) {
@@ -88,48 +92,15 @@ struct ClusterAdapter: ClusterView {
         }
     }
 
-    /// A server counts as caught up if it trails by at most this number of entries (batches of commands).
-    static let caughtUpWithin = 1_000
-
     func readiness() async -> [HealthCheck] {
         let status = server.status
-        let checks = Self.readiness(status, uptime: ContinuousClock.now - startedAt)
-        guard waitsForVote else { return checks }
+        let checks = ServerChecks.all(status, uptime: ContinuousClock.now - startedAt)
+        guard let list else { return checks }
+        // Without the vote, a rolling update would stop the next server too early.
         let votes = status.cluster.voters.contains { $0.id == status.node }
         return checks + [
-            HealthCheck(name: "is-voter", isOK: votes, detail: votes ? "" : "this server is still joining")
-        ]
-    }
-
-    /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
-    static let hearsAllWithin = Duration.seconds(5)
-
-    static func readiness(_ status: ServerStatus, uptime: Duration) -> [HealthCheck] {
-        // A member that has not reconnected to this server yet cannot lead it. If somebody stopped the next server now,
-        // that could be the only member able to lead.
-        let unheard = status.cluster.members.filter { $0.silentMilliseconds == nil }.map(\.name)
-        let hasHeardAll = unheard.isEmpty || uptime > hearsAllWithin
-        let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
-        let behind = max(0, leaderCommit - status.applied)
-        return [
-            HealthCheck(
-                name: "has-leader", isOK: status.leader != nil,
-                detail: status.leader == nil ? "no leader is known in term \(status.term)" : ""),
-            HealthCheck(name: "commits-in-time", isOK: status.commitProblem == nil, detail: status.commitProblem ?? ""),
-            HealthCheck(
-                name: "hears-all", isOK: hasHeardAll,
-                detail: hasHeardAll ? "" : "not heard yet since this server's start: \(unheard.joined(separator: ", "))"
-            ),
-            HealthCheck(
-                name: "disk-has-room", isOK: !status.isDiskFull,
-                detail: status.isDiskFull ? "the disk is full: writes are refused until there is room" : ""),
-            HealthCheck(
-                name: "may-vote", isOK: status.mayVote,
-                detail: status.mayVote
-                    ? "" : "its log lost entries that it may have acknowledged; it is being repaired by the leader"),
-            HealthCheck(
-                name: "caught-up", isOK: behind <= caughtUpWithin,
-                detail: behind <= caughtUpWithin ? "" : "\(behind) entries behind the leader's commit \(leaderCommit)"),
+            HealthCheck("is-voter", problem: votes ? nil : "this server is still joining"),
+            HealthCheck("one-site", problem: list.problem),
         ]
     }
 }

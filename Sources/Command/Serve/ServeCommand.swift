@@ -48,6 +48,8 @@ struct ServeCommand: AsyncParsableCommand {
     var clusterSecretFile: String?
     @Option(help: Setting.announce.help)
     var announce: String?
+    @Option(name: .customLong("announce-http"), help: Setting.announceHTTP.help)
+    var announceHTTP: String?
     @Option(help: Setting.clientFile.help)
     var clientFile: String?
     @Option(help: Setting.members.help)
@@ -164,6 +166,7 @@ struct ServeCommand: AsyncParsableCommand {
             flags: [
                 .data: data, .name: name, .plan: plan, .join: join, .clientFile: clientFile,
                 .clusterServers: clusterServers, .clusterSecretFile: clusterSecretFile, .announce: announce,
+                .announceHTTP: announceHTTP,
                 .members: members, .open: open ? "yes" : nil, .peer: peer, .client: client, .http: http,
                 .httpRedirect: httpRedirect,
                 .transport: transport, .certificate: certificate, .certificateKey: certificateKey,

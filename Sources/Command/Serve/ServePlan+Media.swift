@@ -12,5 +12,7 @@ extension ServePlan {
         let program = "/proc/self/exe"
         gateway.microblog.pictures = PictureProcessor(.program(program), budget: budget) { [log] in log.warn($0) }
         gateway.microblog.videos = VideoProcessor(launcher: program, budget: budget) { [log] in log.warn($0) }
+        gateway.microblog.withoutVideo = budget.allowsVideo ? .noProgram : .tooLittleMemory
+        if budget.allowsVideo, gateway.microblog.videos == nil { log.say("\(VideoObstacle.noProgram)") }
     }
 }

@@ -79,7 +79,7 @@ extension ServePlan {
 
     /// - Parameter data: the server's data directory.
     static func backups(_ settings: Settings, _ data: String) throws(CLIError) -> BackupSetting {
-        try requireOneBackupPlace(settings)
+        try requireOneBackupLocation(settings)
         if let bucket = try bucket(settings, .backupStore) {
             return BackupSetting(location: BackupBucket(files: BucketFiles(bucket)), isNamed: true)
         }
@@ -87,7 +87,7 @@ extension ServePlan {
         return BackupSetting(location: BackupFolder(path: folder ?? data + "/backups"), isNamed: folder != nil)
     }
 
-    static func requireOneBackupPlace(_ settings: Settings) throws(CLIError) {
+    static func requireOneBackupLocation(_ settings: Settings) throws(CLIError) {
         guard settings[.backups] != nil, settings[.backupStore] != nil else { return }
         throw CLIError(
             .wrongUsage,

@@ -84,7 +84,7 @@ extension ServePlan {
     /// - Parameter port: the port at which the server listens. The settings may say 0.
     func page(port: Int) -> String {
         let known = Endpoint(configuration.plan.own.httpAddress)?.reachable(at: "localhost").host ?? "localhost"
-        let place = Endpoint(host: http.host, port: UInt16(port)).reachable(at: known)
-        return "http\(gateway.certificate == nil ? "" : "s")://\(place)"
+        let endpoint = Endpoint(host: http.host, port: UInt16(port)).reachable(at: known)
+        return "http\(gateway.certificate == nil ? "" : "s")://\(listed?.announcedHTTP ?? endpoint.description)"
     }
 }

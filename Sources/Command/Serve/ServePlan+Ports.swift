@@ -10,7 +10,7 @@ extension ServePlan {
     }
 
     /// The addresses whose sockets the service manager keeps open while the server restarts, by the names of the sockets.
-    var keptPorts: [String: ListenAddress] {
+    var storedPorts: [String: ListenAddress] {
         var ports = ["http": http]
         ports["http-redirect"] = httpRedirect
         return ports

@@ -64,7 +64,8 @@ struct ServePlan {
             .peer, settings, plan.own.peerAddress, isOpen: isOpen || configuration.isEncrypted)
         client = try Self.address(.client, settings, plan.own.clientAddress, isOpen: isOpen)
         http = try Self.address(.http, settings, plan.own.httpAddress, isOpen: isOpen)
-        (configuration.peerAddress, configuration.clientAddress) = (peer.description, client.description)
+        configuration.peerAddress = peer.description
+        configuration.clientAddress = client.description
         gateway = try Self.gateway(settings, http, data)
         if let certificate = gateway.certificate { try Self.check(certificate, settings) }
         try Self.orderCertificate(for: &gateway, settings, data, plan.keys)

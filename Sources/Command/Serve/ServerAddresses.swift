@@ -11,38 +11,62 @@ struct ServerAddresses: Equatable, Sendable {
 
     var host: String { Endpoint(peer)?.host ?? "" }
 
-    init(_ place: ServerPlacement) {
-        (peer, client, http) = (place.peerAddress, place.clientAddress, place.httpAddress)
+    init(_ placement: ServerPlacement) {
+        peer = placement.peerAddress
+        client = placement.clientAddress
+        http = placement.httpAddress
     }
     init(_ server: PlannedServer) {
-        (peer, client, http) = (server.peerAddress, server.clientAddress, server.httpAddress)
+        peer = server.peerAddress
+        client = server.clientAddress
+        http = server.httpAddress
     }
-    init(_ member: Member) { (peer, client, http) = (member.peerAddress, member.clientAddress, member.httpAddress) }
+    init(_ member: Member) {
+        peer = member.peerAddress
+        client = member.clientAddress
+        http = member.httpAddress
+    }
 
     /// Reads the setting `announce`; nil if it is not set. A host without ports has the ports at which the server listens.
     static func announced(_ settings: Settings, planned: PlannedServer? = nil) throws(CLIError) -> ServerAddresses? {
         guard let text = settings[.announce] else { return nil }
-        guard var place = ServerPlacement(name: "a", at: text) else {
+        guard var placement = ServerPlacement(name: "a", at: text) else {
             throw CLIError(
                 .wrongUsage,
                 "\(settings.origin(of: .announce)): others cannot connect to \"\(text)\": give HOST, such as 203.0.113.7, or HOST:PEER:CLIENT:HTTP with the forwarded ports"
             )
         }
-        guard text == place.host || text.hasSuffix("]") else { return ServerAddresses(place) }
+        guard text == placement.host || text.hasSuffix("]") else { return ServerAddresses(placement) }
         func port(_ setting: Setting, _ planned: String?) -> UInt16? {
             (settings[setting] ?? planned).flatMap { Endpoint($0) }?.port
         }
-        place.peerPort = port(.peer, planned?.peerAddress) ?? place.peerPort
-        place.clientPort = port(.client, planned?.clientAddress) ?? place.clientPort
-        place.httpPort = port(.http, planned?.httpAddress) ?? place.httpPort
-        return ServerAddresses(place)
+        placement.peerPort = port(.peer, planned?.peerAddress) ?? placement.peerPort
+        placement.clientPort = port(.client, planned?.clientAddress) ?? placement.clientPort
+        placement.httpPort = port(.http, planned?.httpAddress) ?? placement.httpPort
+        return ServerAddresses(placement)
+    }
+
+    /// Reads the setting `announce-http`; nil if it is not set.
+    static func announcedHTTP(_ settings: Settings) throws(CLIError) -> String? {
+        guard let text = settings[.announceHTTP] else { return nil }
+        let origin = settings.origin(of: .announceHTTP)
+        guard settings[.clusterServers] != nil else {
+            throw CLIError(.wrongUsage, "\(origin) is for servers with cluster-servers: use `announce` instead")
+        }
+        guard let endpoint = Endpoint(text), !endpoint.isWildcard, endpoint.port != 0 else {
+            throw CLIError(
+                .wrongUsage, "\(origin): nobody can connect to \"\(text)\": give HOST:PORT, such as localhost:7481")
+        }
+        return endpoint.description
     }
 
     /// The same ports at another host.
     func at(_ host: String) -> ServerAddresses {
         let moved = { (text: String) in Endpoint(text).map { Endpoint(host: host, port: $0.port).description } ?? text }
         var other = self
-        (other.peer, other.client, other.http) = (moved(peer), moved(client), moved(http))
+        other.peer = moved(peer)
+        other.client = moved(client)
+        other.http = moved(http)
         return other
     }
 
@@ -62,12 +86,12 @@ extension ServerPlacement {
         guard let found = forms.lazy.compactMap({ try? Self.parse(list: "\(name)=\($0)") }).first, found.count == 1,
             !Endpoint(host: found[0].host, port: 1).isWildcard, !text.contains(where: \.isWhitespace)
         else { return nil }
-        let place = found[0]
+        let placement = found[0]
         let member = Member(
-            id: NodeID(1), name: name, peerAddress: place.peerAddress, clientAddress: place.clientAddress,
-            httpAddress: place.httpAddress, publicKey: [])
+            id: NodeID(1), name: name, peerAddress: placement.peerAddress, clientAddress: placement.clientAddress,
+            httpAddress: placement.httpAddress, publicKey: [])
         guard member.problem == nil else { return nil }
-        self = place
+        self = placement
     }
 }
 

@@ -13,7 +13,7 @@ enum ServerCheck {
             let settings = hasJoined ? settings.without(.join) : settings
             try SettingsCheck.requireServer(settings)
             try LogDirectory.examine(data, files: PosixFileSystem())
-            if settings[.clusterServers] != nil, try ListedStart.keptPlan(ServerNames(settings), in: data) == nil {
+            if settings[.clusterServers] != nil, try ListedStart.storedPlan(ServerNames(settings), in: data) == nil {
                 return nil
             }
             guard settings[.join] == nil else {

@@ -17,6 +17,9 @@ enum ServerMetrics {
         [
             .gauge("starling_server_has_leader", "1 if this server knows of a leader.", status.leader == nil ? 0 : 1),
             .gauge("starling_server_is_leader", "1 if this server leads.", status.isLeader ? 1 : 0),
+            .gauge(
+                "starling_foreign_servers", "Listed servers that belong to another cluster.",
+                Double(status.cluster.foreignServers.count)),
             .counter(
                 "starling_server_leader_changes_seen_total", "Leader changes that this server has seen.",
                 Double(status.leaderChanges)),
@@ -191,6 +194,10 @@ enum ServerMetrics {
             .gauge(
                 "starling_blobs_missing", "Picture files that this server still has to fetch.",
                 Double(status.blobs.missing)),
+            .gauge(
+                "starling_blobs_scarce", "Picture files with too few copies: the most that any one member still lacks.",
+                number(status.cluster.scarcePictures)),
+            .gauge("starling_blobs_lost", "Picture files that no server has.", number(status.cluster.lostPictures)),
             .counter(
                 "starling_blobs_fetched_total", "Files that came from other servers.", number(status.blobs.fetched)),
         ]

@@ -9,6 +9,7 @@ import Logging
 import ObjectStorage
 import Microblog
 import Raft
+import Timeouts
 import TupleAPI
 import TupleJSON
 import WriteAheadLog
@@ -30,11 +31,11 @@ struct ServerProcess {
         self.plan = plan
         self.endsWithInput = endsWithInput
         let environment = ProcessInfo.processInfo.environment
-        sockets = InheritedSockets(environment, at: plan.keptPorts, ServiceManager(environment))
+        sockets = InheritedSockets(environment, at: plan.storedPorts, ServiceManager(environment))
     }
 
     func run() async throws {
-        let configuration = plan.configuration
+        var configuration = plan.configuration
         let own = configuration.plan
         let log = self.log
         log.say(
@@ -43,6 +44,8 @@ struct ServerProcess {
         )
         if PlanSource.isEmpty(configuration.dataDirectory) {
             log.say("the data directory is empty: this is the first start of server \(own.name)")
+            // Programs connect before the pages decide whether the site waits for a restore.
+            configuration.awaitsRestore = await findsBackups()
         }
         if endsWithInput { try Self.watchInput() }
         try await checkPorts()
@@ -51,7 +54,7 @@ struct ServerProcess {
         if isRestored { log.say("the restored backup is in \(configuration.dataDirectory)") }
         let (removals, removal) = AsyncStream<String>.makeStream()
         // At the first start of a cluster, this call waits for the other servers. A signal simply ends the process until then.
-        let server = try await blocking { () throws(StartFailure) in
+        let server = try await blocking { [configuration] () throws(StartFailure) in
             try Server(
                 configuration,
                 statusJSON: { JSONText.text(of: $0) },
@@ -77,8 +80,10 @@ struct ServerProcess {
         plan.listed?.writeClientFile(of: server.cluster)
         await plan.listed?.probes.close()
         let signals = StopSignals()
-        let snapshots = SnapshotSignal { server.takeSnapshot() }
+        let snapshots = ServerSignal(SIGUSR1) { server.takeSnapshot() }
         defer { snapshots.cancel() }
+        let cuts = plan.gateway.isDemo ? ServerSignal(SIGUSR2) { server.toggleCut() } : nil
+        defer { cuts?.cancel() }
         let announcement = isMember ? nil : announce(server)
         let end = await serveUntilAsked(server, signals, removals)
         announcement?.cancel()
@@ -96,6 +101,11 @@ struct ServerProcess {
         log.say("server \(own.name) has stopped; its data is in \(configuration.dataDirectory)")
     }
 
+    private func findsBackups() async -> Bool {
+        let listing = Task { [place = plan.backups.location] in try await place.backups() }
+        return (try? await listing.value(within: .seconds(2)))?.isEmpty != true
+    }
+
     /// The reason why a server that has read its data cannot serve.
     private func problem(with server: Server, isMember: Bool) -> CLIError? {
         guard plan.mustBeMember, !isMember else { return AddressWatch(plan: plan, server: server).problem }
@@ -109,6 +119,11 @@ struct ServerProcess {
     private func keepPlace(of server: Server) async -> End {
         if let start = plan.listed, await SelfAdmission(start: start, server: server, log: log).run() {
             log.say("the members have changed: the server starts again")
+            return .restart
+        }
+        if let start = plan.listed,
+            await SecretChange(start: start, plan: plan.configuration.plan, server: server, log: log).run()
+        {
             return .restart
         }
         await AddressWatch(plan: plan, server: server).run()
@@ -142,7 +157,7 @@ struct ServerProcess {
 
     /// Throws if a port cannot be opened. Otherwise this would show only after the server has loaded its data, or waited for the others.
     private func checkPorts() async throws(CLIError) {
-        var kept = plan.keptPorts.filter { sockets.holds($0.key) }.map(\.value.description)
+        var kept = plan.storedPorts.filter { sockets.holds($0.key) }.map(\.value.description)
         if plan.listed?.probes.isOpen == true { kept.append(plan.http.description) }
         for (purpose, address) in plan.ports where !kept.contains(address.description) {
             await sockets.waitUntilFree(address)
@@ -201,10 +216,11 @@ struct ServerProcess {
             returning.cancel()
         }
         let manager = ServiceManager(ProcessInfo.processInfo.environment) ?? parent
+        let list = plan.listed.map { ListWatch($0.names, server, log: log) }
         do {
             try open(&configuration, manager)
             gateway = try GatewayServer(
-                store: server.store, cluster: ClusterAdapter(server: server, waitsForVote: plan.listed != nil),
+                store: server.store, cluster: ClusterAdapter(server: server, list: list),
                 configuration: configuration, logger: log.logger)
         } catch {
             return .failed(error)
@@ -234,9 +250,7 @@ struct ServerProcess {
                     await gateway.shareSetupSecret(of: server.name)
                     // After `starling serve > file`, everybody could read the secret in the file.
                     FileReaders.takeFromOthers()
-                    log.say(
-                        "there are no accounts yet: everybody can post under any name. Create the first one, an admin's, at "
-                            + "\(publicAddress ?? plan.page(port: Int(plan.http.port)))/setup?secret=\(secret)")
+                    await showSetupLinks(secret, awaitsRestore: gateway.awaitsRestore())
                 }
                 await telling
                 // This task must not end before the others.
@@ -248,6 +262,11 @@ struct ServerProcess {
                 return .asked
             }
             group.addTask { await keepPlace(of: server) }
+            if let list {
+                group.addTask {
+                    await list.run() ? .removed("server \(server.name) was replaced by a new one") : .asked
+                }
+            }
             group.addTask {
                 for await _ in restarts { return .restart }
                 return .asked
@@ -263,6 +282,19 @@ struct ServerProcess {
             group.cancelAll()
             return first
         }
+    }
+
+    private func showSetupLinks(_ secret: String, awaitsRestore: Bool) {
+        let site = plan.gateway.publicAddress?.description ?? plan.page(port: Int(plan.http.port))
+        guard awaitsRestore else {
+            return log.say(
+                "there are no accounts yet: everybody can post under any name. Create the first one, an admin's, at \(site)/setup?secret=\(secret)"
+            )
+        }
+        log.warn(
+            "this site is empty, but a server has found backups or cannot read their place, so only the setup pages are served. Restore a backup at \(site)/setup/restore?secret=\(secret)"
+        )
+        log.say("or begin a new site: create the first account, an admin's, at \(site)/setup?secret=\(secret)")
     }
 
     /// Stops the server cleanly when the process that started it is gone: then standard input, which nobody writes to, ends.

@@ -41,13 +41,14 @@ struct SettingsCheck {
         case .outgoingHost: _ = try ServePlan.outgoingHosts(settings)
         case .outgoingProxy: _ = try ServePlan.outgoingProxy(settings)
         case .objectStore, .backupStore: _ = try ServePlan.bucketAddress(settings, setting)
-        case .backups: try ServePlan.requireOneBackupPlace(settings)
+        case .backups: try ServePlan.requireOneBackupLocation(settings)
         case .logFormat: _ = try ServerLog.format(settings)
         case .logLevel: _ = try ServerLog.level(settings)
         case .plan: try PlanSource.requireOne(settings)
         case .clusterServers: _ = try ServerNames.placements(settings)
         case .announce: _ = try ServerAddresses.announced(settings)
-        case .clusterSecret, .clusterSecretFile: break
+        case .announceHTTP: _ = try ServerAddresses.announcedHTTP(settings)
+        case .clusterSecret, .clusterSecretFile, .formerClusterSecret: break
         case .clientFile, .operatorFile, .token, .tokenFile, .user, .data, .members, .certificate, .certificateKey,
             .authority, .web, .setupSecret, .acmeEmail, .objectStoreRegion, .objectStoreKey, .objectStoreKeyFile:
             break

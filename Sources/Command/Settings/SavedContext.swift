@@ -46,22 +46,22 @@ struct SavedContext: Codable {
 
     /// The cluster of the server that `starling setup` made on this machine, or nil if there is none. All users may read the client file,
     /// which contains its own servers.
-    private static func ofMachine(_ places: SetupPlan.Places) -> SavedContext? {
-        guard FileManager.default.fileExists(atPath: places.clientFile) else { return nil }
-        let hasOperator = FileManager.default.fileExists(atPath: places.operatorFile)
+    private static func ofMachine(_ paths: SetupPlan.Paths) -> SavedContext? {
+        guard FileManager.default.fileExists(atPath: paths.clientFile) else { return nil }
+        let hasOperator = FileManager.default.fileExists(atPath: paths.operatorFile)
         var context = SavedContext(
-            servers: [], clientFile: places.clientFile, operatorFile: hasOperator ? places.operatorFile : nil,
+            servers: [], clientFile: paths.clientFile, operatorFile: hasOperator ? paths.operatorFile : nil,
             savedBy: "starling setup")
-        context.path = places.clientFile
+        context.path = paths.clientFile
         return context
     }
 
     /// The user's saved context, or else the machine's own. Ignores that of a demo that was killed.
     static func read(
-        _ directories: UserDirectories, machine places: SetupPlan.Places = SetupPlan.Places()
+        _ directories: UserDirectories, machine paths: SetupPlan.Paths = SetupPlan.Paths()
     ) throws(CLIError) -> SavedContext? {
         let path = file(directories)
-        guard let data = FileManager.default.contents(atPath: path) else { return ofMachine(places) }
+        guard let data = FileManager.default.contents(atPath: path) else { return ofMachine(paths) }
         var context: SavedContext
         do {
             context = try JSONDecoder().decode(SavedContext.self, from: data)
@@ -70,7 +70,7 @@ struct SavedContext: Codable {
             throw CLIError(
                 .wrongUsage, "the saved context \(path) cannot be read. Remove it; `starling demo` writes it again.")
         }
-        return ClientFile.isOver(demo: context.pid) ? ofMachine(places) : context
+        return ClientFile.isOver(demo: context.pid) ? ofMachine(paths) : context
     }
 
     /// Saves the context, and replaces any other one.

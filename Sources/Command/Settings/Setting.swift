@@ -18,8 +18,10 @@ enum Setting: String, CaseIterable {
     case clusterServers = "cluster-servers"
     case clusterSecret = "cluster-secret"
     case clusterSecretFile = "cluster-secret-file"
+    case formerClusterSecret = "former-cluster-secret"
     case members
     case announce
+    case announceHTTP = "announce-http"
     case peer
     case client
     case http
@@ -76,8 +78,12 @@ enum Setting: String, CaseIterable {
             _ meaning: String, _ valueName: String, standard: String? = nil, isList: Bool = false,
             isSecret: Bool = false, isOfServer: Bool = true
         ) {
-            (self.meaning, self.valueName, self.standard) = (meaning, valueName, standard)
-            (self.isList, self.isSecret, self.isOfServer) = (isList, isSecret, isOfServer)
+            self.meaning = meaning
+            self.valueName = valueName
+            self.standard = standard
+            self.isList = isList
+            self.isSecret = isSecret
+            self.isOfServer = isOfServer
         }
     }
 
@@ -142,6 +148,13 @@ enum Setting: String, CaseIterable {
         case .clusterSecret:
             Record("The secret that these servers share: at least 32 random characters.", "text", isSecret: true)
         case .clusterSecretFile: Record("A file that contains only the secret that these servers share.", "file")
+        case .formerClusterSecret:
+            Record(
+                "The secret that these servers shared before, while they change to a new one.", "text", isSecret: true)
+        case .announceHTTP:
+            Record(
+                "The address at which browsers and programs reach the pages of a listed server, such as a port that a container publishes.",
+                "address")
         case .announce:
             Record(
                 "The host at which others reach this server, if it listens at another, as behind NAT. With other forwarded "

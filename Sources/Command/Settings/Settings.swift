@@ -21,7 +21,7 @@ struct Settings {
     init(
         flags: [Setting: String?], config: String?,
         environment: [String: String] = ProcessInfo.processInfo.environment,
-        machine: SetupPlan.Places = SetupPlan.Places()
+        machine: SetupPlan.Paths = SetupPlan.Paths()
     ) throws(CLIError) {
         let named = config ?? environment["STARLING_CONFIG"].flatMap { $0.isEmpty ? nil : $0 }
         let path = named.map(UserDirectories.expanded) ?? UserDirectories(environment).config + "/config.yaml"
@@ -62,7 +62,8 @@ struct Settings {
 
     /// The settings of a server that `starling up` starts, with their places in the file. The server itself gets them as environment variables.
     init(of server: UpFile.Server, in file: UpFile) {
-        (configPath, hasConfigFile) = (file.path, true)
+        configPath = file.path
+        hasConfigFile = true
         for setting in Setting.allCases {
             values[setting] =
                 server.settings[setting].map {
@@ -105,18 +106,18 @@ struct Settings {
 
     /// The setting at the beginning of an error message, such as `--http`, or `/etc/starling/a.yaml, line 3: http`.
     func origin(of setting: Setting) -> String {
-        guard let (name, place) = nameAndPlace(of: setting) else { return "--\(setting.key)" }
+        guard let (name, place) = nameAndLocation(of: setting) else { return "--\(setting.key)" }
         return place.map { "\($0): \(name)" } ?? name
     }
 
     /// The setting within a sentence, such as `--http`, or `http in /etc/starling/a.yaml, line 3`.
     func place(of setting: Setting) -> String {
-        guard let (name, place) = nameAndPlace(of: setting) else { return "--\(setting.key)" }
+        guard let (name, place) = nameAndLocation(of: setting) else { return "--\(setting.key)" }
         return place.map { "\(name) in \($0)" } ?? name
     }
 
     /// The name by which the user has set the setting, and the file if there is one; nil if the user has not set it, or by a flag.
-    private func nameAndPlace(of setting: Setting) -> (name: String, place: String?)? {
+    private func nameAndLocation(of setting: Setting) -> (name: String, place: String?)? {
         switch values[setting]?.source {
         case .flag, .standard, nil: nil
         case .environment(let name): (name, nil)
@@ -147,11 +148,11 @@ struct Settings {
     }
 
     /// Reads a whole number from 1.
-    func count(_ setting: Setting, atMost most: Int = 1_000_000_000) throws(CLIError) -> Int {
+    func count(_ setting: Setting, atMost maximum: Int = 1_000_000_000) throws(CLIError) -> Int {
         let text = self[setting] ?? ""
-        guard let count = Int(text), (1...most).contains(count) else {
+        guard let count = Int(text), (1...maximum).contains(count) else {
             throw CLIError(
-                .wrongUsage, "\(origin(of: setting)) must be a whole number from 1 to \(most), not \"\(text)\"")
+                .wrongUsage, "\(origin(of: setting)) must be a whole number from 1 to \(maximum), not \"\(text)\"")
         }
         return count
     }

@@ -51,10 +51,10 @@ enum Certbot {
 
     /// Whether a renewed certificate is for the public name of a server of this machine. After a move, certbot also renews the former one.
     /// - Parameter domains: the certificate's names, separated by spaces.
-    static func isWanted(_ domains: String, in places: SetupPlan.Places) -> Bool {
-        let files = (try? FileManager.default.contentsOfDirectory(atPath: places.settings)) ?? []
+    static func isWanted(_ domains: String, in paths: SetupPlan.Paths) -> Bool {
+        let files = (try? FileManager.default.contentsOfDirectory(atPath: paths.settings)) ?? []
         let names = files.filter { $0.hasSuffix(".yaml") }.compactMap { file in
-            (try? ConfigFile(path: "\(places.settings)/\(file)").values)?[.publicAddress].flatMap(PublicAddress.init)?
+            (try? ConfigFile(path: "\(paths.settings)/\(file)").values)?[.publicAddress].flatMap(PublicAddress.init)?
                 .name
         }
         let renewed = domains.split(separator: " ").map(String.init)
@@ -63,15 +63,15 @@ enum Certbot {
     }
 
     /// Copies a certificate to the place where the service reads it. The service uses it within seconds.
-    static func install(from directory: String, in places: SetupPlan.Places) throws(CLIError) {
+    static func install(from directory: String, in paths: SetupPlan.Paths) throws(CLIError) {
         let certificate = try UserFile.text("\(directory)/fullchain.pem", .certificate)
         let key = try UserFile.text("\(directory)/privkey.pem", .certificate)
         do {
             try FileManager.default.createDirectory(
-                atPath: UserDirectories.parent(places.webKey), withIntermediateDirectories: true,
+                atPath: UserDirectories.parent(paths.webKey), withIntermediateDirectories: true,
                 attributes: [.posixPermissions: 0o755])
-            try Machine.write(key, to: places.webKey)
-            try Machine.write(certificate, to: places.webCertificate)
+            try Machine.write(key, to: paths.webKey)
+            try Machine.write(certificate, to: paths.webCertificate)
         } catch {
             throw CLIError(.failed, "the certificate cannot be given to the service: \(error)")
         }

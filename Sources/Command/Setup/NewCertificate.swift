@@ -11,7 +11,7 @@ struct NewCertificate {
 
     #if TLS
     private static let timeout = Duration.seconds(120)
-    private var data: String { plan.places.data(of: plan.name) }
+    private var data: String { plan.paths.data(of: plan.name) }
 
     /// Begins with the certificate that certbot has renewed so far.
     /// - Returns: whether an earlier order failed. A server that starts again orders a certificate at once.

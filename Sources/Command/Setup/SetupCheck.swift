@@ -21,8 +21,9 @@ struct SetupCheck {
     ///   - former: the values in the current settings file.
     ///   - members: the client addresses of the members of the cluster.
     init(_ plan: SetupPlan, checksName: Bool, former: [Setting: String], members: [String]) {
-        (self.plan, self.checksName) = (plan, checksName)
-        formerPorts = SetupPlan(name: plan.name, settings: former, places: plan.places)?.ports ?? []
+        self.plan = plan
+        self.checksName = checksName
+        formerPorts = SetupPlan(name: plan.name, settings: former, paths: plan.paths)?.ports ?? []
         otherHosts = members.compactMap { Endpoint($0)?.host }.filter { $0 != plan.address }
     }
 
@@ -81,7 +82,7 @@ struct SetupCheck {
         let own = Service(plan.name).isUp ? formerPorts : []
         for port in plan.ports where !own.contains(where: { $0.port == port.port }) {
             guard try !ListenAddress(port.description, "--address", isOpen: true).isFree else { continue }
-            if let other = plan.places.servers.first(where: { $0 != plan.name && Service($0).isUp }) {
+            if let other = plan.paths.servers.first(where: { $0 != plan.name && Service($0).isUp }) {
                 throw CLIError(
                     .failed,
                     "this machine runs server \(other) already, at port \(port.port). To have \(plan.name) instead, run `sudo starling setup --reset --name \(other)` first."
@@ -135,7 +136,7 @@ struct SetupCheck {
         for path in [file, key] where !Machine.serviceReads(path) {
             throw CLIError(
                 .failed,
-                "the service, which runs as the user \(Machine.user), cannot read \(path): copy it to \(plan.places.settings), then `chgrp \(Machine.user)` and `chmod 640` it"
+                "the service, which runs as the user \(Machine.user), cannot read \(path): copy it to \(plan.paths.settings), then `chgrp \(Machine.user)` and `chmod 640` it"
             )
         }
         #else

@@ -157,7 +157,7 @@ struct SetupCommand: AsyncParsableCommand {
         if address == nil { await draft.replaceLostAddress() }
         let questions = SetupQuestions(isAsking: !yes && !dryRun)
         let (plan, machines) = try questions.complete(draft, self)
-        let known = try joining?.status.clientPlan() ?? (try? ClientPlan.read(from: plan.places.clientFile))
+        let known = try joining?.status.clientPlan() ?? (try? ClientPlan.read(from: plan.paths.clientFile))
         let members = known?.servers.filter { $0.name != plan.name }.map(\.clientAddress)
         // With a failover, the name may lead elsewhere until the operator has entered the records that setup prints.
         let hasFailover = plan.failover != nil || draft.formerFailover != nil

@@ -15,15 +15,15 @@ struct SetupDraft {
     /// The failover that the server has now.
     let formerFailover: Failover?
 
-    init(_ command: SetupCommand, _ joining: JoinTarget?, places: SetupPlan.Places = .init()) throws(CLIError) {
-        let servers = places.servers
+    init(_ command: SetupCommand, _ joining: JoinTarget?, paths: SetupPlan.Paths = .init()) throws(CLIError) {
+        let servers = paths.servers
         let name = joining?.invitation.name ?? command.name ?? (servers.count == 1 ? servers[0] : "a")
-        let path = places.settings(of: name)
+        let path = paths.settings(of: name)
         former = FileManager.default.fileExists(atPath: path) ? try ConfigFile(path: path).values : [:]
-        kept = try places.keptPlan(of: name)
-        formerFailover = try FailoverFolder(places).failover(of: name)
-        var plan = SetupPlan(name: name, settings: former, places: places) ?? SetupPlan(name: name, address: "")
-        plan.places = places
+        kept = try paths.storedPlan(of: name)
+        formerFailover = try FailoverFolder(paths).failover(of: name)
+        var plan = SetupPlan(name: name, settings: former, paths: paths) ?? SetupPlan(name: name, address: "")
+        plan.paths = paths
         if let address = command.address { plan.address = address }
         if plan.address.isEmpty, let own = kept.flatMap({ Endpoint($0.own.peerAddress) }) { plan.address = own.host }
         if plan.address.isEmpty { plan.address = Machine.addresses().first?.description ?? "127.0.0.1" }
@@ -62,7 +62,7 @@ struct SetupDraft {
         _ plan: SetupPlan, _ former: [Setting: String], _ kept: ServerPlan?
     ) throws(CLIError) -> SetupPlan.Start {
         if case .joining = plan.start { return plan.start }
-        let data = plan.places.data(of: plan.name)
+        let data = plan.paths.data(of: plan.name)
         let reset = "To start over without it, run `sudo starling setup --reset` first."
         guard let kept else {
             guard plan.start == .plan else {
@@ -80,7 +80,7 @@ struct SetupDraft {
         }
         // An earlier setup was interrupted before it had moved the plan.
         if let path = former[.plan], (try? ServerPlan.read(from: path))?.cluster == kept.cluster { return .plan }
-        if plan.places.isOfCluster(kept.cluster) { return .member }
+        if plan.paths.isOfCluster(kept.cluster) { return .member }
         // A backup was restored, or a survivor became a cluster of its own.
         guard kept.own.clientAddress == plan.clientAddress.description else {
             throw CLIError(

@@ -36,7 +36,7 @@ struct SetupFiles {
     ) throws {
         self.plan = plan
         var former = former
-        let places = plan.places
+        let paths = plan.paths
         if plan.start == .plan, former[.plan] == nil {
             former[.setupSecret] = former[.setupSecret] ?? secret
             let placement = ServerPlacement(
@@ -45,26 +45,26 @@ struct SetupFiles {
             let cluster = try ClusterPlan([placement])
             files = [
                 File(
-                    path: places.plan(of: plan.name), text: Self.text(try cluster.servers[0].encoded()),
+                    path: paths.plan(of: plan.name), text: Self.text(try cluster.servers[0].encoded()),
                     reader: .service, note: "the server's identity, with its secret key",
-                    laterPath: PlanSource.pathOfJoined(places.data(of: plan.name))),
+                    laterPath: PlanSource.pathOfJoined(paths.data(of: plan.name))),
                 File(
-                    path: places.operatorFile, text: Self.text(try cluster.operatorKey.encoded()), reader: .nobodyElse,
+                    path: paths.operatorFile, text: Self.text(try cluster.operatorKey.encoded()), reader: .nobodyElse,
                     note: "the key that may change the cluster"),
                 File(
-                    path: places.clientFile, text: Self.text(try cluster.client.encoded()), reader: .everybody,
+                    path: paths.clientFile, text: Self.text(try cluster.client.encoded()), reader: .everybody,
                     note: "the servers' addresses and public keys, for clients"),
             ]
-        } else if let client = try status?.clientPlan() ?? Self.client(of: kept, places) {
+        } else if let client = try status?.clientPlan() ?? Self.client(of: kept, paths) {
             files = [
                 File(
-                    path: places.clientFile, text: Self.text(try client.encoded()), reader: .everybody,
+                    path: paths.clientFile, text: Self.text(try client.encoded()), reader: .everybody,
                     note: "the servers' addresses and public keys, for clients")
             ]
         }
         files.append(
             File(
-                path: places.settings(of: plan.name),
+                path: paths.settings(of: plan.name),
                 text: SettingsText.make(for: plan.name, plan.settings(former: former)),
                 reader: .service, note: "the server's settings, all explained:"))
         var member = plan
@@ -73,8 +73,8 @@ struct SetupFiles {
     }
 
     /// The client file for data that came from a backup. The present file is of another cluster.
-    private static func client(of kept: ServerPlan?, _ places: SetupPlan.Places) -> ClientPlan? {
-        guard let kept, !places.isOfCluster(kept.cluster) else { return nil }
+    private static func client(of kept: ServerPlan?, _ paths: SetupPlan.Paths) -> ClientPlan? {
+        guard let kept, !paths.isOfCluster(kept.cluster) else { return nil }
         return ClientPlan(cluster: kept.cluster, servers: kept.servers)
     }
 
@@ -87,7 +87,7 @@ struct SetupFiles {
 
     func show() {
         guard !changes.isEmpty else {
-            return Terminal.line("The files in \(plan.places.settings) are up to date.")
+            return Terminal.line("The files in \(plan.paths.settings) are up to date.")
         }
         Terminal.line("This will be written:")
         for file in changes { Terminal.line("  \(file.laterPath ?? file.path)  \(file.note)") }

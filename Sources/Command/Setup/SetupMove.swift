@@ -11,10 +11,11 @@ struct SetupMove {
     /// Returns nil if the address stays. A repeated setup must not undo `starling cluster move`.
     /// - Parameter isRequested: whether `--address` was given.
     init?(_ plan: SetupPlan, _ draft: SetupDraft, isRequested: Bool) {
-        let former = SetupPlan(name: plan.name, settings: draft.former, places: plan.places)
+        let former = SetupPlan(name: plan.name, settings: draft.former, paths: plan.paths)
         guard let kept = draft.kept, plan.start == .member, let former, isRequested || former.address != plan.address
         else { return nil }
-        (self.plan, self.kept) = (plan, kept)
+        self.plan = plan
+        self.kept = kept
     }
 
     /// Call this when the server listens at its new address. Afterwards, its plan file belongs to root.
@@ -36,11 +37,11 @@ struct SetupMove {
             }
             Terminal.line("The cluster knows server \(plan.name) at \(plan.address) now.")
         }
-        let path = PlanSource.pathOfJoined(plan.places.data(of: plan.name))
+        let path = PlanSource.pathOfJoined(plan.paths.data(of: plan.name))
         try NewFile.replace(path, Array(try kept.moved(to: addresses).encoded()), mode: 0o600, forSameReaders: false)
         client.servers = client.servers.map { $0.name == plan.name ? addresses.server($0.name, $0.publicKey) : $0 }
         let file = try ClientPlan(cluster: client.cluster, servers: client.servers).encoded()
-        try NewFile.replace(plan.places.clientFile, Array(file), mode: 0o644, forSameReaders: false)
+        try NewFile.replace(plan.paths.clientFile, Array(file), mode: 0o644, forSameReaders: false)
     }
 }
 

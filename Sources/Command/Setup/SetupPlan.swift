@@ -27,8 +27,8 @@ struct SetupPlan: Equatable {
         case member
     }
 
-    /// The places of all files.
-    struct Places: Equatable {
+    /// The paths of all files.
+    struct Paths: Equatable {
         var settings = "/etc/starling"
         var data = "/var/lib/starling"
 
@@ -61,7 +61,7 @@ struct SetupPlan: Equatable {
         }
 
         /// Reads the plan that a server has in its data directory, or returns nil if there is none.
-        func keptPlan(of server: String) throws(CLIError) -> ServerPlan? {
+        func storedPlan(of server: String) throws(CLIError) -> ServerPlan? {
             let path = PlanSource.pathOfJoined(data(of: server))
             return FileManager.default.fileExists(atPath: path) ? try PlanSource.read(path, name: server) : nil
         }
@@ -82,7 +82,7 @@ struct SetupPlan: Equatable {
     /// Nil if the name leads to fixed addresses.
     var failover: Failover?
     var start = Start.plan
-    var places = Places()
+    var paths = Paths()
 
     static let letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
     static let peerPort: UInt16 = 7440
@@ -131,10 +131,12 @@ struct SetupPlan: Equatable {
     func settings(former: [Setting: String] = [:]) -> [Setting: String] {
         var values = former
         values[.open] = "yes"
-        (values[.plan], values[.join], values[.clientFile]) = (nil, nil, nil)
+        values[.plan] = nil
+        values[.join] = nil
+        values[.clientFile] = nil
         switch start {
-        case .plan: values[.plan] = former[.plan] ?? places.plan(of: name)
-        case .joining(let members): (values[.join], values[.clientFile]) = (members, places.clientFile)
+        case .plan: values[.plan] = former[.plan] ?? paths.plan(of: name)
+        case .joining(let members): (values[.join], values[.clientFile]) = (members, paths.clientFile)
         case .member: break
         }
         values[.peer] = peerListener.description
@@ -148,10 +150,12 @@ struct SetupPlan: Equatable {
         values[.httpRedirect] = isEncrypted ? "*:80" : nil
         values[.publicAddress] = publicAddress?.description
         // Naming the folder turns nightly backups on.
-        if values[.backupStore] == nil { values[.backups] = values[.backups] ?? places.data(of: name) + "/backups" }
+        if values[.backupStore] == nil { values[.backups] = values[.backups] ?? paths.data(of: name) + "/backups" }
         values[.trustedProxies] = nil
-        (values[.webCertificate], values[.webCertificateKey]) = (nil, nil)
-        (values[.acmeServer], values[.acmeEmail]) = (nil, nil)
+        values[.webCertificate] = nil
+        values[.webCertificateKey] = nil
+        values[.acmeServer] = nil
+        values[.acmeEmail] = nil
         switch pages {
         case .plain: break
         case .proxy(let addresses): values[.trustedProxies] = addresses
@@ -168,17 +172,17 @@ extension SetupPlan {
     }
 
     /// Restores the plan from the settings file of an earlier setup. Returns nil if the file lacks the peer address.
-    init?(name: String, settings: [Setting: String], places: Places = Places()) {
+    init?(name: String, settings: [Setting: String], paths: Paths = Paths()) {
         let announced = Self.announcedHost(settings)
         guard let peer = settings[.peer].flatMap({ Endpoint($0) }), !peer.isWildcard || announced != nil else {
             return nil
         }
-        self.init(name: name, address: announced ?? peer.host, listen: announced.map { _ in peer.host }, places: places)
+        self.init(name: name, address: announced ?? peer.host, listen: announced.map { _ in peer.host }, paths: paths)
         publicAddress = settings[.publicAddress].flatMap { PublicAddress($0) }
         if let authority = settings[.acmeServer] {
             (pages, acmeServer, acmeEmail) = (.acme, authority, settings[.acmeEmail])
         } else if let certificate = settings[.webCertificate], let key = settings[.webCertificateKey] {
-            pages = certificate == places.webCertificate ? .acme : .certificate(certificate, key: key)
+            pages = certificate == paths.webCertificate ? .acme : .certificate(certificate, key: key)
             acmeServer = publicAddress.flatMap { Certbot.authority(for: $0.name) } ?? acmeServer
         } else if let proxies = settings[.trustedProxies] {
             pages = .proxy(proxies)

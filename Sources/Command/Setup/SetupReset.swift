@@ -13,7 +13,7 @@ import ZeroMQ
 struct SetupReset {
     /// The server's name, or nil for the only one of this machine.
     let name: String?
-    var places = SetupPlan.Places()
+    var paths = SetupPlan.Paths()
 
     /// A part of the names of files that are moved aside now.
     static var newMark: String { "before-" + Timestamp.now.filter { $0.isLetter || $0.isNumber } }
@@ -30,7 +30,7 @@ struct SetupReset {
         Terminal.line("Server \(name) will stop for good. Posts and accounts that no other server has will be offline.")
         Terminal.line("These files move:")
         for move in moves { Terminal.line("  \(move.from) -> \(move.to)") }
-        let failover = try FailoverFolder(places).failover(of: name).map(FailoverService.init)
+        let failover = try FailoverFolder(paths).failover(of: name).map(FailoverService.init)
         if let failover { Terminal.line("The service \(failover.unit) will stop, too.") }
         if dryRun { return }
         if asks { try confirm(name) }
@@ -43,10 +43,10 @@ struct SetupReset {
 
     /// - Returns: nil if there is no server.
     func chosenServer() throws(CLIError) -> String? {
-        let folders = Self.contents(places.data).filter { name in
-            PlannedServer.isValid(name: name) && !Self.contents(places.data(of: name)).isEmpty
+        let folders = Self.contents(paths.data).filter { name in
+            PlannedServer.isValid(name: name) && !Self.contents(paths.data(of: name)).isEmpty
         }
-        let servers = Set(places.servers + folders).sorted()
+        let servers = Set(paths.servers + folders).sorted()
         if let name, !servers.isEmpty {
             guard servers.contains(name) else {
                 throw CLIError(.notFound, "this machine has no server \(name), but \(QuorumForesight.list(servers))")
@@ -72,11 +72,11 @@ struct SetupReset {
     /// Refuses while other servers count on this one. It would take a place in their majority for good.
     private func requireNoMember(_ name: String) async throws {
         // A server that was removed from its cluster notes this in its data directory.
-        let written = (try? ConfigFile(path: places.settings(of: name)).values)?[.plan]
-        guard let own = try places.keptPlan(of: name) ?? written.flatMap({ try? ServerPlan.read(from: $0) }),
-            !FileManager.default.fileExists(atPath: places.data(of: name) + "/removed")
+        let written = (try? ConfigFile(path: paths.settings(of: name)).values)?[.plan]
+        guard let own = try paths.storedPlan(of: name) ?? written.flatMap({ try? ServerPlan.read(from: $0) }),
+            !FileManager.default.fileExists(atPath: paths.data(of: name) + "/removed")
         else { return }
-        let known = try? ClientPlan.read(from: places.clientFile)
+        let known = try? ClientPlan.read(from: paths.clientFile)
         let others = known.flatMap { $0.cluster == own.cluster ? $0.servers : nil } ?? []
         var settings = ClientSettings()
         settings.cluster = own.cluster.rawValue
@@ -134,7 +134,7 @@ struct SetupReset {
     /// Moves the files of a server that has stopped.
     /// - Throws: if another program runs the server, such as `starling up`. It would begin anew in an empty directory.
     func perform(_ moves: [Move], of name: String) throws(CLIError) {
-        let (data, files) = (places.data(of: name), PosixFileSystem())
+        let (data, files) = (paths.data(of: name), PosixFileSystem())
         if !LogDirectory.isNew(data, files: files) {
             do throws(LogDirectoryError) {
                 try LogDirectory.open(data, files: files, holder: "pid \(getpid()), setup --reset").close()
@@ -154,23 +154,23 @@ struct SetupReset {
     /// The files of a server. Without other servers here, this includes the files that all servers of the machine share.
     /// - Parameter mark: a part of the new names.
     func moves(of name: String, _ mark: String) -> [Move] {
-        var files = [places.settings(of: name), places.plan(of: name)]
-        if places.servers.allSatisfy({ $0 == name }) {
-            files += [places.clientFile, places.operatorFile, UserDirectories.parent(places.webKey)]
+        var files = [paths.settings(of: name), paths.plan(of: name)]
+        if paths.servers.allSatisfy({ $0 == name }) {
+            files += [paths.clientFile, paths.operatorFile, UserDirectories.parent(paths.webKey)]
         }
-        let failover = FailoverFolder(places)
-        if places.servers.allSatisfy({ $0 == name }) || (try? failover.failover(of: name)) != nil {
+        let failover = FailoverFolder(paths)
+        if paths.servers.allSatisfy({ $0 == name }) || (try? failover.failover(of: name)) != nil {
             files.append(failover.path)
         }
         var moves: [Move] = []
         // The data may be on another disk. It comes first, because only its move may be refused.
-        let data = URL(fileURLWithPath: places.data(of: name)).resolvingSymlinksInPath().path
+        let data = URL(fileURLWithPath: paths.data(of: name)).resolvingSymlinksInPath().path
         if !Self.contents(data).isEmpty {
-            moves.append(Move(from: data, to: "\(data).\(mark)", leavesFolder: data != places.data(of: name)))
+            moves.append(Move(from: data, to: "\(data).\(mark)", leavesFolder: data != paths.data(of: name)))
         }
         return moves
             + files.filter { FileManager.default.fileExists(atPath: $0) }.map { file in
-                Move(from: file, to: "\(places.settings)/\(name).\(mark)/\(UserDirectories.name(file))")
+                Move(from: file, to: "\(paths.settings)/\(name).\(mark)/\(UserDirectories.name(file))")
             }
     }
 
@@ -182,8 +182,8 @@ struct SetupReset {
     /// Removes the default cluster of root's commands, if it was this one.
     private func forgetContext() throws(CLIError) {
         let directories = UserDirectories()
-        guard !FileManager.default.fileExists(atPath: places.clientFile),
-            try SavedContext.read(directories)?.clientFile == places.clientFile
+        guard !FileManager.default.fileExists(atPath: paths.clientFile),
+            try SavedContext.read(directories)?.clientFile == paths.clientFile
         else { return }
         unlink(SavedContext.file(directories))
     }

@@ -56,22 +56,22 @@ struct SetupRun {
         guard let written = try settings()[.plan], let bytes = FileManager.default.contents(atPath: written) else {
             return
         }
-        try NewFile.replace(keptPlan, Array(bytes), mode: 0o600, forSameReaders: false)
+        try NewFile.replace(storedPlan, Array(bytes), mode: 0o600, forSameReaders: false)
         try givePlan()
         try noteMember()
         try FileManager.default.removeItem(atPath: written)
     }
 
-    private var keptPlan: String { PlanSource.pathOfJoined(plan.places.data(of: plan.name)) }
+    private var storedPlan: String { PlanSource.pathOfJoined(plan.paths.data(of: plan.name)) }
 
     /// Gives the plan in the data directory to the owner of the directory. Root may have copied it there.
     private func givePlan() throws(CLIError) {
         var owner = stat()
-        guard FileManager.default.fileExists(atPath: keptPlan), stat(plan.places.data(of: plan.name), &owner) == 0
+        guard FileManager.default.fileExists(atPath: storedPlan), stat(plan.paths.data(of: plan.name), &owner) == 0
         else { return }
         // Unlike `chown`, this does not follow a link. The service could put one there to get a file of root's.
-        guard lchown(keptPlan, owner.st_uid, owner.st_gid) == 0 else {
-            throw CLIError(.failed, "\(keptPlan) cannot be given to the service: \(String(cString: strerror(errno)))")
+        guard lchown(storedPlan, owner.st_uid, owner.st_gid) == 0 else {
+            throw CLIError(.failed, "\(storedPlan) cannot be given to the service: \(String(cString: strerror(errno)))")
         }
     }
 
@@ -81,16 +81,16 @@ struct SetupRun {
         member.start = .member
         try Machine.write(
             SettingsText.make(for: plan.name, member.settings(former: try settings())),
-            to: plan.places.settings(of: plan.name))
+            to: plan.paths.settings(of: plan.name))
     }
 
     private func settings() throws(CLIError) -> [Setting: String] {
-        try ConfigFile(path: plan.places.settings(of: plan.name)).values
+        try ConfigFile(path: plan.paths.settings(of: plan.name)).values
     }
 
     /// Checks a server that an earlier setup told to join.
     private func requireMembership(_ status: ClusterStatus) throws {
-        let key = try plan.places.keptPlan(of: plan.name)?.keys.publicKey.z85
+        let key = try plan.paths.storedPlan(of: plan.name)?.keys.publicKey.z85
         guard try status.isMember(plan.name, key: key) else {
             throw CLIError(
                 .failed,
@@ -102,12 +102,12 @@ struct SetupRun {
 
     /// Whether this is the first machine, where `setup` made the operator's key of the cluster.
     private var hasOperatorFile: Bool {
-        (try? OperatorKey.read(from: plan.places.operatorFile)).map { plan.places.isOfCluster($0.cluster) } ?? false
+        (try? OperatorKey.read(from: plan.paths.operatorFile)).map { plan.paths.isOfCluster($0.cluster) } ?? false
     }
 
     /// Writes the current members to the client file, and makes this cluster the default for root's commands.
     private func meetCluster() async throws -> (ConnectionOptions, ClusterStatus) {
-        let (clientFile, operatorFile) = (plan.places.clientFile, hasOperatorFile ? plan.places.operatorFile : nil)
+        let (clientFile, operatorFile) = (plan.paths.clientFile, hasOperatorFile ? plan.paths.operatorFile : nil)
         let connection = try ConnectionOptions.parse(
             ["--client-file", clientFile] + (operatorFile.map { ["--operator-file", $0] } ?? []))
         let status = try await connection.withClient { client in
@@ -128,7 +128,7 @@ struct SetupRun {
     }
 
     private func join(_ joining: JoinTarget) async throws {
-        let own = try ServerPlan.read(from: keptPlan)
+        let own = try ServerPlan.read(from: storedPlan)
         Terminal.progress("joining the cluster\n")
         try await joining.add(own)
         if case .joining = plan.start, await !isReached(own) { try await withdraw(own, from: joining) }
@@ -152,7 +152,7 @@ struct SetupRun {
     private func withdraw(_ own: ServerPlan, from joining: JoinTarget) async throws -> Never {
         try await joining.remove(own)
         try Service(plan.name).disable()
-        let reset = SetupReset(name: plan.name, places: plan.places)
+        let reset = SetupReset(name: plan.name, paths: plan.paths)
         try reset.perform(reset.moves(of: plan.name, SetupReset.newMark), of: plan.name)
         throw CLIError(
             .unavailable,

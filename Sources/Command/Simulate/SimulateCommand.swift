@@ -15,6 +15,7 @@ struct SimulateCommand: AsyncParsableCommand {
               starling simulate --seeds 1000
               starling simulate --seeds 1000 --start 5000 --json
               starling simulate --seed 4711 --trace 50          replays one, with its last steps
+              starling simulate --seed 4711 --html run.html     to step through it in a browser
               starling simulate --day --link-milliseconds 150   a quiet day; then leaders die
               starling simulate --mutations --seeds 300         with each defence switched off
               starling simulate --mutations --seeds 40 --check  only what must be found at random
@@ -35,6 +36,9 @@ struct SimulateCommand: AsyncParsableCommand {
             "With --seed: print this many of the run's last steps, whether it passes or not; nothing is shrunk.",
             valueName: "lines"))
     var trace = 0
+    @Option(
+        help: ArgumentHelp("With --seed: write a page that steps through the run into this file.", valueName: "file"))
+    var html: String?
     @Flag(
         help: """
             Switch off one defence after another, or those of --without, and measure how soon the checks fail, in at most \
@@ -59,6 +63,7 @@ struct SimulateCommand: AsyncParsableCommand {
             seed == nil || seeds == nil
         else { throw ValidationError("give --seed NUMBER or --seeds COUNT, or --mutations, or --day") }
         if let seeds, seeds < 1 { throw ValidationError("--seeds must be at least 1") }
+        if html != nil, seed == nil { throw ValidationError("--html goes with --seed") }
         if check, !mutations { throw ValidationError("--check goes with --mutations") }
         if seed != nil, start != nil { throw ValidationError("--start goes with --seeds") }
         if let seeds, (start ?? 1).addingReportingOverflow(seeds).overflow {
@@ -84,7 +89,12 @@ struct SimulateCommand: AsyncParsableCommand {
     private func runOne(_ seed: UInt64) throws {
         var options = runOptions.simulation
         options.traceLines = trace
+        options.isRecorded = html != nil
         let result = Simulator.run(seed: seed, options: options)
+        if let html, let recording = result.recording {
+            let command = "starling simulate --seed \(seed)\(options.arguments)"
+            try RunViewer(title: "Seed \(seed)", introduction: command, runs: [("The run", recording)]).write(to: html)
+        }
         if json {
             Terminal.line(
                 Self.json(
@@ -101,7 +111,7 @@ struct SimulateCommand: AsyncParsableCommand {
             if !json { (result.trace + ["everything held"]).forEach { Terminal.lines($0) } }
             return
         }
-        throw trace > 0 ? CLIError(.failed, failure.description) : failed([failure])
+        throw trace > 0 || html != nil ? CLIError(.failed, failure.description) : failed([failure])
     }
 
     private func runMany(count: UInt64) async throws {

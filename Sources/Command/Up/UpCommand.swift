@@ -103,7 +103,7 @@ struct UpCommand: AsyncParsableCommand {
             try FileManager.default.createDirectory(atPath: file.logs, withIntermediateDirectories: true)
         } catch {
             throw CLIError(
-                .failed, "\(file.placeOfLogs): \(file.logs) cannot be made: \(error.localizedDescription)")
+                .failed, "\(file.logLocation): \(file.logs) cannot be made: \(error.localizedDescription)")
         }
         return file.servers.map { Watchdog($0, of: file, executable: executable, say: say) }
     }

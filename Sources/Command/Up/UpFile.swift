@@ -18,16 +18,19 @@ struct UpFile {
     }
 
     /// The default directories.
-    struct Places: Equatable {
+    struct Paths: Equatable {
         /// Has the data directory of each server.
         var data: String
         var logs: String
 
-        init(data: String, logs: String) { (self.data, self.logs) = (data, logs) }
+        init(data: String, logs: String) {
+            self.data = data
+            self.logs = logs
+        }
 
         /// - Parameter directory: the one that contains the file. The packaged service may not write to the directory of its settings.
         init(of directory: String) {
-            let service = SetupPlan.Places()
+            let service = SetupPlan.Paths()
             let isOfService = directory == service.settings
             data = isOfService ? service.data : directory + "/data"
             logs = isOfService ? "/var/log/starling" : directory + "/logs"
@@ -37,8 +40,8 @@ struct UpFile {
     let path: String
     private(set) var logs: String
     /// The place of `logs` in the file, for error messages.
-    private(set) var placeOfLogs: String
-    private let places: Places
+    private(set) var logLocation: String
+    private let paths: Paths
     /// At least one server. All have different names and data directories.
     private(set) var servers: [Server] = []
 
@@ -46,10 +49,10 @@ struct UpFile {
         let root = try YAMLFile.read(path)
         self.path = path
         let directory = UserFile.directory(of: path)
-        places = Places(of: directory)
+        paths = Paths(of: directory)
         // systemd sets this variable for `LogsDirectory`.
-        logs = ProcessInfo.processInfo.environment["LOGS_DIRECTORY"] ?? places.logs
-        placeOfLogs = "\(path.inOneLine): logs"
+        logs = ProcessInfo.processInfo.environment["LOGS_DIRECTORY"] ?? paths.logs
+        logLocation = "\(path.inOneLine): logs"
         var defaults = ConfigFile()
         var list: [Node] = []
         for (key, value) in root {
@@ -59,7 +62,7 @@ struct UpFile {
                     throw YAMLFile.failure(path, value, "logs is the name of a directory")
                 }
                 if !text.isEmpty { logs = YAMLFile.path(text, in: directory) }
-                placeOfLogs = "\(YAMLFile.place(path, key)): logs"
+                logLocation = "\(YAMLFile.place(path, key)): logs"
             case "defaults": defaults = try Self.settings(value, path, directory, isServer: false)
             case "servers":
                 guard let items = value.sequence, !items.isEmpty else {
@@ -81,7 +84,7 @@ struct UpFile {
         var own = try Self.settings(item, path, directory, isServer: true)
         guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item, "each server needs a name") }
         own.complete(by: defaults)
-        let data = own.values[.data] ?? "\(places.data)/\(name)"
+        let data = own.values[.data] ?? "\(paths.data)/\(name)"
         if servers.contains(where: { $0.name == name }) {
             throw YAMLFile.failure(path, item, "server \(name) appears twice")
         }

@@ -32,8 +32,8 @@ public struct BlobID: Hashable, Comparable, Sendable, CustomStringConvertible {
         let digits = Array(text.utf8)
         guard digits.count == 2 * SHA256.byteCount else { return nil }
         var bytes: [UInt8] = []
-        for place in stride(from: 0, to: digits.count, by: 2) {
-            guard let high = Self.value(digits[place]), let low = Self.value(digits[place + 1]) else { return nil }
+        for offset in stride(from: 0, to: digits.count, by: 2) {
+            guard let high = Self.value(digits[offset]), let low = Self.value(digits[offset + 1]) else { return nil }
             bytes.append(high << 4 | low)
         }
         self.init(bytes: bytes)

@@ -69,5 +69,8 @@ public struct BlobFailure: Error, Equatable, Sendable, CustomStringConvertible {
     public var kind: Kind
     public var description: String
 
-    public init(_ kind: Kind, _ description: String) { (self.kind, self.description) = (kind, description) }
+    public init(_ kind: Kind, _ description: String) {
+        self.kind = kind
+        self.description = description
+    }
 }

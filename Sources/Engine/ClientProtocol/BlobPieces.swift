@@ -11,7 +11,8 @@ public struct BlobPieceRequest: Equatable, Sendable {
     /// - Precondition: the hash has 32 bytes.
     public init(hash: [UInt8], offset: UInt64) {
         precondition(hash.count == Self.hashBytes, "a blob is named by 32 bytes")
-        (self.hash, self.offset) = (hash, offset)
+        self.hash = hash
+        self.offset = offset
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -36,7 +37,10 @@ public struct BlobPiece: Equatable, Sendable {
     /// The rest of the payload. There are 1 MiB, or fewer at the end of the blob.
     public var bytes: [UInt8]
 
-    public init(total: UInt64?, bytes: [UInt8]) { (self.total, self.bytes) = (total, bytes) }
+    public init(total: UInt64?, bytes: [UInt8]) {
+        self.total = total
+        self.bytes = bytes
+    }
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(total != nil)

@@ -70,8 +70,8 @@ package struct SessionLedger: Sendable {
 
     /// Notes that a command was given up. The acknowledgements that it carried may not have arrived.
     package mutating func abandoned(_ sequence: UInt64) {
-        guard let place = carried.firstIndex(where: { $0.by == sequence }) else { return }
-        untold.append(contentsOf: carried.remove(at: place).numbers.filter { $0 >= floor })
+        guard let index = carried.firstIndex(where: { $0.by == sequence }) else { return }
+        untold.append(contentsOf: carried.remove(at: index).numbers.filter { $0 >= floor })
     }
 
     /// Notes that the client no longer needs the reply of a command. Ignores numbers that are acknowledged already, or were never used.
@@ -100,19 +100,19 @@ package struct SessionLedger: Sendable {
     /// - Returns: false if the number was acknowledged already.
     private mutating func insert(_ sequence: UInt64) -> Bool {
         // Acknowledgements arrive nearly in order, so search from the end.
-        var place = ranges.count
-        while place > 0, ranges[place - 1].lowerBound > sequence { place -= 1 }
-        if place > 0, ranges[place - 1].contains(sequence) { return false }
+        var index = ranges.count
+        while index > 0, ranges[index - 1].lowerBound > sequence { index -= 1 }
+        if index > 0, ranges[index - 1].contains(sequence) { return false }
         countInRanges += 1
-        let joinsLower = place > 0 && ranges[place - 1].upperBound == sequence
-        let joinsUpper = place < ranges.count && ranges[place].lowerBound == sequence + 1
+        let joinsLower = index > 0 && ranges[index - 1].upperBound == sequence
+        let joinsUpper = index < ranges.count && ranges[index].lowerBound == sequence + 1
         switch (joinsLower, joinsUpper) {
         case (true, true):
-            ranges[place - 1] = ranges[place - 1].lowerBound..<ranges[place].upperBound
-            ranges.remove(at: place)
-        case (true, false): ranges[place - 1] = ranges[place - 1].lowerBound..<sequence + 1
-        case (false, true): ranges[place] = sequence..<ranges[place].upperBound
-        case (false, false): ranges.insert(sequence..<sequence + 1, at: place)
+            ranges[index - 1] = ranges[index - 1].lowerBound..<ranges[index].upperBound
+            ranges.remove(at: index)
+        case (true, false): ranges[index - 1] = ranges[index - 1].lowerBound..<sequence + 1
+        case (false, true): ranges[index] = sequence..<ranges[index].upperBound
+        case (false, false): ranges.insert(sequence..<sequence + 1, at: index)
         }
         return true
     }

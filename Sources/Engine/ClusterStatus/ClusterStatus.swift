@@ -40,12 +40,26 @@ package struct ClusterStatus: Sendable, Equatable {
     package var recentSeconds: [Second] = []
     /// The problem of the object store for pictures, if any. It appears only on this server's page.
     package var pictureStoreProblem: PictureStoreProblem?
+    /// The number of picture and video files that tuples refer to, and that no server has.
+    package var lostPictures: UInt64 = 0
+    /// The voters whose slow disks delay every write, by name.
+    package var slowDisks: [String] = []
+    /// The listed servers that belong to another cluster, by name.
+    package var foreignServers: [String] = []
 
-    package init(id: ClusterID, server: String) { (self.id, self.server) = (id, server) }
+    package init(id: ClusterID, server: String) {
+        self.id = id
+        self.server = server
+    }
 
     /// This server as a member; nil while it is not one.
     package var own: MemberStatus? { members.first { $0.name == server } }
     package var voters: [MemberStatus] { members.filter(\.isVoter) }
+
+    /// The members that still have to get picture or video files.
+    package var lackingPictures: [MemberStatus] { members.filter { $0.missingPictures ?? 0 > 0 } }
+    /// At least this many files have too few copies. There may be more if several members lack different files.
+    package var scarcePictures: UInt64 { members.compactMap(\.missingPictures).max() ?? 0 }
 
     /// The address of a server's own page, such as `https://host:port`. Nil if people reach all servers under one name.
     package func address(of member: MemberStatus) -> String? {
@@ -93,7 +107,9 @@ package struct ClusterStatus: Sendable, Equatable {
         package var meaning: Meaning?
 
         package init(millisecondsSince1970: UInt64, text: String, meaning: Meaning? = nil) {
-            (self.millisecondsSince1970, self.text, self.meaning) = (millisecondsSince1970, text, meaning)
+            self.millisecondsSince1970 = millisecondsSince1970
+            self.text = text
+            self.meaning = meaning
         }
     }
 
@@ -104,7 +120,8 @@ package struct ClusterStatus: Sendable, Equatable {
         package var commitMilliseconds: Double?
 
         package init(changes: Double, commitMilliseconds: Double?) {
-            (self.changes, self.commitMilliseconds) = (changes, commitMilliseconds)
+            self.changes = changes
+            self.commitMilliseconds = commitMilliseconds
         }
     }
 
@@ -114,7 +131,8 @@ package struct ClusterStatus: Sendable, Equatable {
         package var milliseconds: Double
 
         package init(percent: Double, milliseconds: Double) {
-            (self.percent, self.milliseconds) = (percent, milliseconds)
+            self.percent = percent
+            self.milliseconds = milliseconds
         }
 
         /// The name, such as `p50`, `p99` or `p99.9`.

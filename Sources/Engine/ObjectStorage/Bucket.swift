@@ -13,7 +13,10 @@ public struct Bucket: Sendable {
     public var setting = "object-store"
 
     public init(_ url: OutgoingURL, region: String = "us-east-1", keyID: String, secret: String) {
-        (self.url, self.region, self.keyID, self.secret) = (url, region, keyID, secret)
+        self.url = url
+        self.region = region
+        self.keyID = keyID
+        self.secret = secret
     }
 
     private var path: [Substring] { url.target.prefix { $0 != "?" }.split(separator: "/") }

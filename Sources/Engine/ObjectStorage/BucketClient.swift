@@ -56,7 +56,10 @@ struct BucketClient: Sendable {
         limits.inAll = Timeouts.inBackground.perTry
         limits.replyBytes = 64 << 20
         limits.connections = 32
-        (self.bucket, self.pauses, self.timeouts, self.now) = (bucket, pauses, timeouts, now)
+        self.bucket = bucket
+        self.pauses = pauses
+        self.timeouts = timeouts
+        self.now = now
         http = OutgoingHTTP(reach: .anywhere, limits: limits)
     }
 

@@ -9,7 +9,8 @@ public struct BucketFiles: Sendable {
 
     /// - Parameter now: seconds since 1970.
     public init(_ bucket: Bucket, now: @escaping @Sendable () -> Int = { time(nil) }) {
-        (self.bucket, client) = (bucket, BucketClient(bucket, timeouts: .inBackground, now: now))
+        self.bucket = bucket
+        client = BucketClient(bucket, timeouts: .inBackground, now: now)
     }
 
     /// - Parameter name: letters, digits, hyphens and full stops.

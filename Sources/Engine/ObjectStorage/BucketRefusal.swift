@@ -19,7 +19,9 @@ struct BucketRefusal {
 
     /// - Parameter now: the time of the request, in seconds since 1970.
     init(_ reply: OutgoingReply, of bucket: Bucket, now: Int) {
-        (self.reply, self.bucket, self.now) = (reply, bucket, now)
+        self.reply = reply
+        self.bucket = bucket
+        self.now = now
         let text = String(decoding: reply.body.prefix(4_096), as: UTF8.self)
         code = XMLText.first("Code", in: text[...]) ?? ""
         // A proxy or another service may answer with a line of plain text, or with a page, which would say nothing here.

@@ -56,8 +56,11 @@ public final class ObjectStorage: BlobStore {
         _ bucket: BucketClient, of cluster: String, instead former: any BlobStore, directory: String,
         isCurrent: @escaping @Sendable () async -> Bool
     ) {
-        (self.bucket, self.former, self.isCurrent) = (bucket, former, isCurrent)
-        (recent, mark) = (RecentBlobs(in: directory), ClusterMark(of: cluster))
+        self.bucket = bucket
+        self.former = former
+        self.isCurrent = isCurrent
+        recent = RecentBlobs(in: directory)
+        mark = ClusterMark(of: cluster)
         former.lend { [recent] id, offset, count in recent.piece(of: id, at: offset, upTo: count) }
     }
 

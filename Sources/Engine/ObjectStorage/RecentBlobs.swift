@@ -45,7 +45,9 @@ final class RecentBlobs: Sendable {
 
     /// - Parameter freeBytes: returns the free bytes of the disk.
     init(in directory: String, limits: Limits, freeBytes: @escaping @Sendable () -> UInt64) {
-        (self.directory, self.limits, self.freeBytes) = (directory, limits, freeBytes)
+        self.directory = directory
+        self.limits = limits
+        self.freeBytes = freeBytes
     }
 
     subscript(id: BlobID) -> BlobFile? {

@@ -40,8 +40,8 @@ struct RequestSignature {
             \(body)
             """
         let scope = [String(time.prefix(8)), bucket.region, "s3", "aws4_request"]
-        let place = scope.joined(separator: "/")
-        let text = "AWS4-HMAC-SHA256\n\(time)\n\(place)\n\(Self.digits(SHA256.hash(canonical)))"
+        let scopeText = scope.joined(separator: "/")
+        let text = "AWS4-HMAC-SHA256\n\(time)\n\(scopeText)\n\(Self.digits(SHA256.hash(canonical)))"
         var key = Array("AWS4\(bucket.secret)".utf8)
         for part in scope { key = SHA256.authenticationCode(of: Array(part.utf8), key: key) }
         let signature = Self.digits(SHA256.authenticationCode(of: Array(text.utf8), key: key))
@@ -49,7 +49,7 @@ struct RequestSignature {
         var signed = request
         signed.headers.append((name: "x-amz-content-sha256", value: body))
         signed.headers.append((name: "x-amz-date", value: time))
-        let proof = "Credential=\(bucket.keyID)/\(place),SignedHeaders=\(names),Signature=\(signature)"
+        let proof = "Credential=\(bucket.keyID)/\(scopeText),SignedHeaders=\(names),Signature=\(signature)"
         signed.headers.append((name: "Authorization", value: "AWS4-HMAC-SHA256 \(proof)"))
         return signed
     }

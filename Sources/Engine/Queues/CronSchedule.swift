@@ -40,8 +40,11 @@ public struct CronSchedule: Sendable {
         guard let zone = TimeZone(ofSchedule: name) else {
             throw .schedule("the time zone '\(name.prefix(100))' is not known: write one such as Europe/Berlin")
         }
-        (minutes, hours) = (numbers[0].sorted(), numbers[1].sorted())
-        (days, months, weekdays) = (numbers[2], numbers[3], Set(numbers[4].map { $0 % 7 }))
+        minutes = numbers[0].sorted()
+        hours = numbers[1].sorted()
+        days = numbers[2]
+        months = numbers[3]
+        weekdays = Set(numbers[4].map { $0 % 7 })
         matchesEither = !fields[2].hasPrefix("*") && !fields[4].hasPrefix("*")
         self.zone = zone
         guard days(from: 0).first(where: { _ in true }) != nil else {

@@ -10,7 +10,9 @@ package struct FailedAttempt: Equatable, Sendable {
     package var traceback: String
 
     package init(number: Int, error: String, traceback: String) {
-        (self.number, self.error, self.traceback) = (number, error, traceback)
+        self.number = number
+        self.error = error
+        self.traceback = traceback
     }
 
     /// - Returns: nil if no attempt of the job has failed.

@@ -23,6 +23,8 @@ public struct JobOptions: Equatable, Sendable {
     public var headers: [String: String] = [:]
     /// The id under which the result is stored, if it is not the job's own.
     package var resultID: String?
+    /// The id of a retried job's first tuple, by which programs and people know it.
+    package var firstID: TupleID?
     /// Options that this release does not know. Programs of later releases have set them.
     package var others: [Value.MapEntry] = []
 
@@ -30,9 +32,14 @@ public struct JobOptions: Equatable, Sendable {
         priority: JobPriority = .normal, attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil,
         unique: String? = nil, then: [String] = [], backoff: [Duration] = [], headers: [String: String] = [:]
     ) {
-        (self.priority, self.attempts, self.limit) = (priority, attempts, limit)
-        (self.keep, self.unique, self.then) = (keep, unique, then)
-        (self.backoff, self.headers) = (backoff, headers)
+        self.priority = priority
+        self.attempts = attempts
+        self.limit = limit
+        self.keep = keep
+        self.unique = unique
+        self.then = then
+        self.backoff = backoff
+        self.headers = headers
     }
 
     /// The most bytes of all names and values of a job's headers.
@@ -77,6 +84,7 @@ extension JobOptions {
             case ("headers", .map(let entries)):
                 for entry in entries { if case .string(let text) = entry.value { headers[entry.key] = text } }
             case ("id", .string(let id)): resultID = id
+            case ("first", .string(let id)): firstID = UInt64(id).map(TupleID.init)
             default: others.append(entry)
             }
         }
@@ -93,6 +101,7 @@ extension JobOptions {
             entries.append(.init(key: "headers", value: .map(Self.sorted(texts))))
         }
         if let resultID { entries.append(.init(key: "id", value: .string(resultID))) }
+        if let firstID { entries.append(.init(key: "first", value: .string(firstID.description))) }
         if let keep { entries.append(.init(key: "keep", value: .double(keep / .seconds(1)))) }
         if let limit { entries.append(.init(key: "limit", value: .double(limit / .seconds(1)))) }
         if !then.isEmpty { entries.append(.init(key: "then", value: .list(then.map { .string($0) }))) }
@@ -107,7 +116,9 @@ extension JobOptions {
     /// The options of the next job of a chain. It inherits all but the unique key.
     package func following(_ id: TupleID) -> JobOptions {
         var next = self
-        (next.unique, next.then, next.resultID) = (nil, Array(then.dropFirst()), resultID ?? id.description)
+        (next.unique, next.firstID) = (nil, nil)
+        next.then = Array(then.dropFirst())
+        next.resultID = resultID ?? id.description
         return next
     }
 }

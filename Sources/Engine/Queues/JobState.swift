@@ -11,7 +11,7 @@ public struct JobState: Equatable, Sendable {
         case done
         /// The job has used all its attempts.
         case failed
-        /// There is no such job, or it was deleted or retried, or its result has expired.
+        /// There is no such job, or it was deleted, or its result has expired.
         case unknown
     }
 
@@ -40,17 +40,18 @@ public struct JobState: Equatable, Sendable {
 extension QueueActions {
     public func state(of id: TupleID) async throws(Failure) -> JobState {
         var state = JobState(id: id)
+        let tuple = try await tupleID(of: id)
         // A job ends in the same transaction that writes its result. So it is found in one place, if this one comes first.
-        let located = try await store.locate(id, in: spaces.jobs).tuple
+        let located = try await store.locate(tuple, in: spaces.jobs).tuple
         if let located, case .job(let text, _)? = QueuedTuple(located.stored.tuple) {
             state.job = text
             try await describe(located, in: &state)
         } else {
-            try await describeEnd(in: &state)
+            try await describeEnd(of: tuple, in: &state)
         }
         guard state.status != .unknown else { return state }
         state.addedAt = Date(timeOf: id)
-        let last = try await FailedAttempt.last(of: id, in: spaces, of: store)
+        let last = try await FailedAttempt.last(of: tuple, in: spaces, of: store)
         state.error = state.error ?? last?.error
         state.traceback = last.flatMap { $0.traceback.isEmpty ? nil : $0.traceback }
         state.attempts = (last?.number ?? 0) + (state.status == .running || state.status == .done ? 1 : 0)
@@ -65,16 +66,16 @@ extension QueueActions {
             return state.status = .delayed
         }
         state.status = .running
-        let id = Value.int(Int64(clamping: state.id.rawValue))
+        let id = Value.job(hidden.stored.id)
         guard let record = try await record(of: id, texts: 3, in: spaces.running) else { return }
         (state.startedAt, state.worker, state.progress) = (record.time, record.texts[0], record.texts[2])
     }
 
-    private func describeEnd(in state: inout JobState) async throws(Failure) {
+    private func describeEnd(of tuple: TupleID, in state: inout JobState) async throws(Failure) {
         let id = Value.string(state.id.description)
         if let result = try await record(of: id, texts: 1, in: spaces.results) {
             (state.status, state.finishedAt, state.result) = (.done, result.time, result.texts[0])
-        } else if let failure = try await record(of: id, texts: 2, in: spaces.failed) {
+        } else if let failure = try await record(of: .string(tuple.description), texts: 2, in: spaces.failed) {
             (state.status, state.finishedAt) = (.failed, failure.time)
             (state.job, state.error) = (failure.texts[0], failure.texts[1])
         }

@@ -11,7 +11,9 @@ public struct QueueActions: Sendable {
     public init(_ queue: String, of store: any TupleStore) { self.init(queue, of: store, reservations: store) }
 
     package init(_ queue: String, of store: any TupleStore, reservations: any TupleStore) {
-        (spaces, self.store, self.reservations) = (QueueSpaces(queue), store, reservations)
+        spaces = QueueSpaces(queue)
+        self.store = store
+        self.reservations = reservations
     }
 
     // MARK: - Pauses
@@ -32,7 +34,7 @@ public struct QueueActions: Sendable {
     // MARK: - Single jobs
 
     /// Adds a failed job again, with its options.
-    /// - Returns: its new id, or nil if there is no such job, or if another job with the same unique key waits or is worked on. In the
+    /// - Returns: its id, which it keeps, or nil if there is no such job, or if another job with the same unique key waits or is worked on. In the
     ///   latter case, the job stays among the failed jobs.
     public func retry(_ id: TupleID) async throws(Failure) -> TupleID? {
         if case .added(let id) = try await retried(id) { id } else { nil }
@@ -53,17 +55,15 @@ public struct QueueActions: Sendable {
     }
 
     package func retried(_ id: TupleID) async throws(Failure) -> Retried {
+        let tuple = try await tupleID(of: id)
+        let options = try await options(ofFailed: tuple)
+        let first = try await jobID(of: tuple)
         do {
-            for case .written(let new, _) in try await store.run(spaces.retrying(id)).done?.results ?? [] {
-                return .added(new)
-            }
-            return .isGone
+            return try await store.run(spaces.retrying(tuple, as: first, options)).done == nil ? .isGone : .added(first)
         } catch {
             guard error.code == .statementFailed else { throw error }
         }
-        // Programs of earlier releases retry or delete a job without its options. A step fails then, too.
-        let record = Template([.literal(.string(id.description)), .type(.string), .type(.string)])
-        return try await store.count(record, in: spaces.failed).count > 0 ? .keyIsTaken : .isGone
+        return .keyIsTaken
     }
 
     /// - Returns: how many jobs were added, and how many were not because of their unique keys.
@@ -89,6 +89,7 @@ public struct QueueActions: Sendable {
     /// Deletes a job that waits, is delayed or has failed. This also frees the unique key of a job that no longer exists.
     /// - Returns: false if there is no such job, or somebody works on it.
     public func delete(_ id: TupleID) async throws(Failure) -> Bool {
+        let id = try await tupleID(of: id)
         let forgetting = Transaction([
             .init(.take(space: spaces.failed, .failed(id)), [.takeIfAny(space: spaces.control, .options(id))])
         ])
@@ -112,7 +113,7 @@ public struct QueueActions: Sendable {
     /// Makes a job that comes later available now.
     /// - Returns: false if there is no such job.
     public func hurry(_ id: TupleID) async throws(Failure) -> Bool {
-        guard let reservation = try await hidden(id)?.reservation else { return false }
+        guard let reservation = try await hidden(tupleID(of: id))?.reservation else { return false }
         let (reply, _) = try await reservations.perform(.reservation(reservation, .release), key: nil)
         return reply != .noMatch
     }

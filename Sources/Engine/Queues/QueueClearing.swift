@@ -77,8 +77,8 @@ extension QueueActions {
                 group.addTask {
                     do throws(Failure) {
                         var count = 0
-                        for place in stride(from: first, to: items.count, by: requestsAtOnce) {
-                            if try await body(items[place]) { count += 1 }
+                        for index in stride(from: first, to: items.count, by: requestsAtOnce) {
+                            if try await body(items[index]) { count += 1 }
                         }
                         return .success(count)
                     } catch {

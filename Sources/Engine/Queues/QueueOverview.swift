@@ -144,17 +144,34 @@ extension QueueActions {
 
     /// The failed jobs, the oldest first.
     public func failed() async throws(Failure) -> [FailedJob] {
-        try await store.readAllPages(Self.given, from: spaces.failed).compactMap { FailedJob($0) }
+        try await failedJobs(store.readAllPages(Self.given, from: spaces.failed))
     }
 
     /// A page of the failed jobs.
     public func failed(_ page: Page) async throws(Failure) -> [FailedJob] {
-        try await store.readAll(Self.given, from: spaces.failed, page: page).tuples.compactMap { FailedJob($0) }
+        try await failedJobs(store.readAll(Self.given, from: spaces.failed, page: page).tuples)
+    }
+
+    private func failedJobs(_ records: [StoredTuple]) async throws(Failure) -> [FailedJob] {
+        guard !records.isEmpty else { return [] }
+        let template = Template([.literal(.string("retried")), .type(.int), .type(.int)])
+        var firstIDs: [TupleID: TupleID] = [:]
+        for link in try await store.readAllPages(template, from: spaces.control) {
+            guard case .int(let job) = link.tuple.fields[1], case .int(let tuple) = link.tuple.fields[2] else {
+                continue
+            }
+            firstIDs[TupleID(UInt64(clamping: tuple))] = TupleID(UInt64(clamping: job))
+        }
+        return records.compactMap { record in
+            guard var job = FailedJob(record) else { return nil }
+            job.id = firstIDs[job.id] ?? job.id
+            return job
+        }
     }
 
     /// The traceback of the last failed attempt; empty if that is not known.
     package func traceback(of id: TupleID) async throws(Failure) -> String {
-        try await FailedAttempt.last(of: id, in: spaces, of: store)?.traceback ?? ""
+        try await FailedAttempt.last(of: tupleID(of: id), in: spaces, of: store)?.traceback ?? ""
     }
 
     static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }
@@ -182,7 +199,7 @@ extension QueueActions {
 extension ListedJob {
     fileprivate init?(_ stored: StoredTuple) {
         guard case .job(let text, let options)? = QueuedTuple(stored.tuple) else { return nil }
-        self.init(id: stored.id, text: text, priority: options.priority)
+        self.init(id: options.firstID ?? stored.id, text: text, priority: options.priority)
     }
 }
 

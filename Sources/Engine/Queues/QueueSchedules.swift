@@ -9,7 +9,11 @@ public struct QueueSchedule: Equatable, Sendable {
     public var options: JobOptions
 
     public init(name: String, cron: String, zone: String, text: String, options: JobOptions) {
-        (self.name, self.cron, self.zone, self.text, self.options) = (name, cron, zone, text, options)
+        self.name = name
+        self.cron = cron
+        self.zone = zone
+        self.text = text
+        self.options = options
     }
 
     package var tuple: Tuple {
@@ -44,7 +48,10 @@ package struct QueueSchedules: Sendable {
     let store: any TupleStore
     let spaces: QueueSpaces
 
-    package init(_ spaces: QueueSpaces, of store: any TupleStore) { (self.spaces, self.store) = (spaces, store) }
+    package init(_ spaces: QueueSpaces, of store: any TupleStore) {
+        self.spaces = spaces
+        self.store = store
+    }
 
     private func template(_ name: TemplateField) -> Template {
         Template([

@@ -31,6 +31,9 @@ package enum QueueTimes {
     package static let failed = Timeout.milliseconds(90 * 86_400_000)
     package static let running = Timeout.milliseconds(7 * 86_400_000)
 
+    /// The link from a retried job's id to its present tuple.
+    package static let retried = Timeout.milliseconds(366 * 86_400_000)
+
     package static let longestBackoff = Duration.seconds(30 * 86_400)
 
     /// The pause in ms before a job returns after so many failures.

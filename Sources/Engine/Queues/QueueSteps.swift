@@ -34,13 +34,8 @@ extension Transaction.TemplateExpression {
     }
 
     /// Matches the options of a failed job.
-    package static func options(
-        _ id: TupleID, priority: Transaction.TemplateField = .plain(.any),
-        options: Transaction.TemplateField = .plain(.any), key: Transaction.TemplateField = .plain(.any)
-    ) -> Self {
-        Self(
-            .plain(.literal(.string("options"))), .plain(.literal(.int(Int64(clamping: id.rawValue)))), priority,
-            options, key)
+    package static func options(_ id: TupleID) -> Self {
+        Self(.plain(.literal(.string("options"))), .plain(.literal(.job(id))), .plain(.any), .plain(.any), .plain(.any))
     }
 }
 
@@ -130,27 +125,27 @@ extension QueueSpaces {
         return [.write(space: failed, .init(given), lease: QueueTimes.failed)] + steps
     }
 
-    /// Adds a failed job again, with its options. A step fails if another job has the same unique key.
-    package func retrying(_ id: TupleID) -> Transaction {
-        func options(_ key: Transaction.TemplateField) -> Transaction.Guard {
-            .take(space: control, .options(id, priority: .bind(1, .string), options: .bind(2, .map), key: key))
-        }
-        let job = Transaction.TupleExpression([.value(.string("job")), .formal(0), .formal(1), .formal(2)])
-        let steps: [Transaction.Step] = [
-            .take(space: failed, .failed(id)), .write(space: jobs, job, lease: .forever),
+    /// Adds a failed job again, in a new tuple. A step fails if another job has the same unique key.
+    /// - Parameter id: the id of the tuple that has failed.
+    func retrying(_ id: TupleID, as first: TupleID, _ options: JobOptions) -> Transaction {
+        var options = options
+        (options.firstID, options.resultID) = (first, options.resultID ?? first.description)
+        let job = Transaction.TupleExpression([
+            .value(.string("job")), .formal(0), .value(.string(options.priority.rawValue)), .value(.map(options.map)),
+        ])
+        let link = [Value.string("retried"), .job(first)]
+        var steps: [Transaction.Step] = [
+            .write(space: jobs, job, lease: .forever), .takeIfAny(space: control, .options(id)),
+            .takeIfAny(space: control, .init(link.map { .plain(.literal($0)) } + [.plain(.type(.int))])),
+            .write(space: control, .init(link.map { .value($0) } + [.id(ofStep: 1)]), lease: QueueTimes.retried),
         ]
-        let holder = Transaction.TemplateExpression([
-            .plain(.literal(.string("unique"))), .known(.formal(3)), .plain(.type(.int)),
-        ])
-        let mark = Transaction.TupleExpression([.value(.string("unique")), .formal(3), .id(ofStep: 2)])
-        let plain = Transaction.TupleExpression([.value(.string("job")), .formal(0)])
-        return Transaction([
-            .init(options(.plain(.literal(.null))), steps),
-            .init(
-                options(.bind(3, .string)),
-                steps + [.absent(space: control, holder), .write(space: control, mark, lease: .forever)]),
-            // The job has no options, or a worker of an earlier release gave it up.
-            .init(.take(space: failed, .failed(id)), [.write(space: jobs, plain, lease: .forever)]),
-        ])
+        if let key = options.unique {
+            let mark = [Value.string("unique"), .string(key)]
+            steps += [
+                .absent(space: control, .init(mark.map { .plain(.literal($0)) } + [.plain(.type(.int))])),
+                .write(space: control, .init(mark.map { .value($0) } + [.id(ofStep: 1)]), lease: .forever),
+            ]
+        }
+        return Transaction([.init(.take(space: failed, .failed(id)), steps)])
     }
 }

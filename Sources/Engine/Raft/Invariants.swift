@@ -56,7 +56,7 @@ extension Node {
                 // After the loss of a majority, an operator's recovery leaves one member alone.
                 let own = after.configuration.members
                 if own.count == 1, before.configuration[own[0].id] != nil { continue }
-                let flaw = after.configuration.flawBehind(before.configuration)
+                let flaw = after.configuration.flawAfter(before.configuration)
                 check(flaw == nil, "the configuration at \(after.index): \(flaw ?? "")")
             }
             let uncommitted = placed.count { $0.index > commit }
@@ -83,7 +83,7 @@ extension Node {
     private func checkLeadership(_ check: (Bool, @autoclosure () -> String) -> Void) {
         check(leader == id, "a leader that follows another")
         check(hardState.vote == id, "a leader that has not voted for itself")
-        check(damage == nil || settings.mutations.contains(.damagedVotes), "a leader with a damaged log")
+        check(damage == nil || isPlanted(.damagedVotes), "a leader with a damaged log")
         check(uncommittedBytes >= 0, "negative uncommitted bytes")
         for peer in progress {
             check(peer.match < peer.next, "peer \(peer.id): match \(peer.match) is not before next \(peer.next)")
@@ -117,7 +117,7 @@ extension Message {
 
 extension Configuration {
     /// Why this configuration cannot follow `before`; nil if it can.
-    fileprivate func flawBehind(_ before: Configuration) -> String? {
+    fileprivate func flawAfter(_ before: Configuration) -> String? {
         if before.members.isEmpty { return nil }  // a server that joined later lacks the first one
         if featureLevel < before.featureLevel { return "a lower feature level" }
         if before.isJoint {

@@ -89,6 +89,10 @@ public struct Mutations: OptionSet, Sendable {
 
     // MARK: Leadership
 
+    /// A leader with a slow disk steps down even if no other server could do better (nothing is written while all disks are slow).
+    public static let slowLeaderAlwaysStepsDown = Mutations(rawValue: 1 << 37)
+    /// Servers begin the next election while the votes of the last one are being written (with slow disks nobody is ever elected).
+    public static let electionsIgnoreDisks = Mutations(rawValue: 1 << 38)
     /// 31: a leader that has told another to stand for election keeps its lease.
     public static let leaseSurvivesTransfer = Mutations(rawValue: 1 << 40)
     /// A server votes although it has heard a leader within the time of a lease.
@@ -138,4 +142,12 @@ public struct Mutations: OptionSet, Sendable {
     public static let foreignMessagesTaken = Mutations(rawValue: 1 << 56)
     /// 30: a snapshot is installed although this server has committed as much.
     public static let oldSnapshotInstalled = Mutations(rawValue: 1 << 57)
+}
+
+extension Node {
+    /// Whether a test has planted this fault. It is never so in a real server.
+    ///
+    /// A rule of the dissertation calls a small function that is named after one safeguard, and only that function has the switch. So the rule
+    /// reads as in the dissertation, and the simulator can still show that each safeguard is needed.
+    func isPlanted(_ fault: Mutations) -> Bool { settings.mutations.contains(fault) }
 }

@@ -19,6 +19,7 @@ public struct Node: Sendable {
     var hardStateWrite = WriteSequence.zero
     var log: Log
     var durability: DurableQueue
+    var disk = DiskSpeed()
     /// Unusable data on the disk, which the first write drops.
     var leftover: Leftover?
     /// Not nil while the log is damaged. Then this node neither votes nor stands for election.
@@ -47,6 +48,7 @@ public struct Node: Sendable {
     var sticksUntil = MonotonicTime.zero
     var ballots = Ballots()
     var preVoteRound: PreVoteRound?
+    var slowElections = SlowElections()
 
     /// The index up to which each member had committed entries on its disk, and when this server learned that.
     var remembered: [NodeID: (index: LogIndex, at: MonotonicTime)] = [:]
@@ -70,6 +72,7 @@ public struct Node: Sendable {
     var nextHeartbeat = MonotonicTime.zero
     var leaderReads = LeaderReads()
     var transfer: Transfer?
+    var outrun: OutrunEntry?
     /// Members that were told to take over in this term, but did not. Perhaps they may not vote.
     var unwilling: [NodeID] = []
     /// Whether this leader has told another member to stand for election. Then it has no lease for the rest of its term.
@@ -132,7 +135,7 @@ public struct Node: Sendable {
             lead(into: &effects)
         case .connectionLost(let peer): connectionLost(to: peer, into: &effects)
         case .wake(let time):
-            tick(time, heedsSilence: settings.mutations.contains(.pauseIsSilence), into: &effects)
+            tick(time, heedsSilence: isPlanted(.pauseIsSilence), into: &effects)
         case .peerLog(let peer, let last, let commit, let madeAfter):
             heedLog(of: peer, last: last, commit: commit, madeAfter: madeAfter, into: &effects)
         case .reminded(let index, let term): heedReminder(of: index, in: term, into: &effects)
@@ -147,7 +150,7 @@ public struct Node: Sendable {
         _ payload: [UInt8], isAwaitedByPeer: Bool = true, into effects: inout Effects
     ) throws(ProposalRefusal) -> (index: LogIndex, term: Term) {
         guard role == .leader else { throw .notLeader(known: leader) }
-        if let transferee, !settings.mutations.contains(.proposalsDuringTransfer) {
+        if let transferee, !isPlanted(.proposalsDuringTransfer) {
             throw .transferring(to: transferee)
         }
         guard uncommittedBytes == 0 || uncommittedBytes + payload.count <= settings.maximumUncommittedBytes else {
@@ -166,16 +169,17 @@ public struct Node: Sendable {
         if role == .leader {
             tickAsLeader(heedsSilence: heedsSilence, into: &effects)
         } else {
-            // For a while, a leader may rely on this server neither to vote for another nor to stand itself.
-            let mayStand = !sticksToLeader || settings.mutations.contains(.stickyServerStands)
-            if now >= electionDeadline, mayStand, heedsSilence { electionTimeoutElapsed(into: &effects) }
+            if now >= electionDeadline, isFreeToStand, heedsSilence { electionTimeoutElapsed(into: &effects) }
             tickFollowerReads(into: &effects)
         }
     }
 
     private mutating func stored(_ sequence: WriteSequence, into effects: inout Effects) {
+        let wasStoringVote = isStoringVote
+        disk.finished(sequence, of: durability, at: now)
         guard durability.complete(through: sequence) else { return }
         durability.release(into: &effects.messages)
+        if role == .candidate, wasStoringVote, !isStoringVote { awaitVotes() }
         if role == .candidate { countOwnVote(into: &effects) }
         if role == .leader { lead(into: &effects) }
         considerRepaired()
@@ -217,8 +221,8 @@ extension Node {
     public func term(at index: LogIndex) -> Term? { log.term(at: index) }
 
     /// The first index of a window that ends with `last` and has at most this many entries and bytes of payload; `last.next` if no entry fits.
-    public func firstIndex(behind last: LogIndex, entries: Int, bytes: Int) -> LogIndex {
-        log.firstIndex(behind: last, entries: entries, bytes: bytes)
+    public func firstIndex(endingWith last: LogIndex, entries: Int, bytes: Int) -> LogIndex {
+        log.firstIndex(endingWith: last, entries: entries, bytes: bytes)
     }
 
     /// Whether followers have yet to be told the commit index. Then the next tick should come soon.
@@ -250,6 +254,9 @@ extension Node {
     public func entries(from: LogIndex, through: LogIndex, maximumBytes: Int) -> [Entry] {
         log.batch(from: from, through: through, maximumBytes: maximumBytes)
     }
+
+    /// Whether the log reaches into the current term. It then has every configuration from before the leader's election.
+    public var hasEntryOfCurrentTerm: Bool { log.lastTerm == term }
 
     public var status: Status {
         Status(

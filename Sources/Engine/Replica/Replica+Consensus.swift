@@ -66,6 +66,8 @@ extension Replica {
             leaseClock.stop()
             sessions.stop()
             effects.notices.append(.lostLeadership(raft.term))
+            if raft.diskHangs { effects.notices.append(.diskTooSlowToLead) }
+            snapshots.catchUps = [:]
             for peer in snapshots.sender.endAll() { followUps.append(.snapshotSent(to: peer, index: nil)) }
         }
         wasLeader = leads
@@ -81,7 +83,9 @@ extension Replica {
 
     private mutating func restartCommands() {
         commands.changeLeader(at: now)
-        (overload.lag, overload.delay) = (ApplyLag(), 0)
+        handOver.changeLeader(at: now)
+        overload.lag = ApplyLag()
+        overload.delay = 0
         tuneWindows()
         guard let leader = raft.leader else { return }
         guard leader == id else { return beginForwarding(to: leader) }

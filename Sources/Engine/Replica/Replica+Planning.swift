@@ -26,8 +26,9 @@ extension Replica {
     /// The milliseconds after which the next pass should come if nothing happens before.
     public var nextPassWithin: Int {
         if needsAnotherPass { return 0 }
-        if raft.owesCommit || !commands.batch.isEmpty { return 1 }
-        if hasUnplannedWork { return Int(Self.shortPause) }
+        if raft.owesCommit { return 1 }
+        if !commands.batch.isEmpty, commands.pace.isTiming(isDiskIdle: lastStored == lastWrite, now: now) { return 1 }
+        if !commands.batch.isEmpty || hasUnplannedWork { return Int(Self.shortPause) }
         let nextRead = reads.deferred.isEmpty ? nil : readPause
         let due = min(raft.nextTick, nextLook, nextReview, nextExpiry, nextRead ?? MonotonicTime(nanoseconds: .max))
         if nextRead == due { return Int(due.since(now) / 1_000_000 + 1) }
@@ -66,13 +67,19 @@ extension Replica {
         return max(next, reads.watches.nextDeadline)
     }
 
+    /// The earliest lease time at which something expires, or a time of day comes.
+    private func nextDeadline(at lease: UInt64) -> UInt64? {
+        guard let time = machine.nextTimeOfDay, !awaitsClocks else { return machine.nextDeadline }
+        return min(machine.nextDeadline ?? .max, lease + time - min(time, wallStamp))
+    }
+
     /// When the leader must propose that something expires, or a follower must tell it of sessions that are alive.
     private var nextExpiry: MonotonicTime {
         // Without a leader, there is nobody to tell.
         if !keepAlives.isEmpty, raft.leader != nil {
             return timers.keepAlives.advanced(byMilliseconds: Self.keepAliveMilliseconds)
         }
-        guard raft.leaderIsCurrent, let deadline = machine.nextDeadline, let lease = leaseClock.now(now),
+        guard raft.leaderIsCurrent, let lease = leaseClock.now(now), let deadline = nextDeadline(at: lease),
             !settings.mutations.contains(.deadlinesNotPlanned)
         else { return MonotonicTime(nanoseconds: .max) }
         // After a proposal, the leader waits until it is applied.

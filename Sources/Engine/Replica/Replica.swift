@@ -27,6 +27,8 @@ public struct Replica: Sendable {
     var leaderlessSince: MonotonicTime
     var wasLeader = false
     var wasRemoved = false
+    var handOver = HandOver()
+    var linkTest: LinkTest?
 
     // MARK: Clients
 
@@ -103,11 +105,12 @@ public struct Replica: Sendable {
         random = SplitMix(seed: ~seed)
         raft = Node(id: id, cluster: cluster, recovered: recovered, settings: settings.raft, now: now, seed: seed)
         lastAtStart = raft.status.last
-        self.machine.begin(behind: recovered.snapshot.index.rawValue)
+        self.machine.begin(after: recovered.snapshot.index.rawValue)
         subscriptions.dispatched = self.machine.lastPosition
     }
 
     public var status: Status { raft.status }
+    public var hasEntryOfCurrentTerm: Bool { raft.hasEntryOfCurrentTerm }
     public var isLeader: Bool { raft.role == .leader }
     public var leader: NodeID? { raft.leader }
     public var configuration: Configuration { raft.configuration }
@@ -150,6 +153,11 @@ public struct Replica: Sendable {
         peers.all(at: now)
     }
 
+    /// Whether both this server and a peer know the messages of a feature level.
+    func supports(_ level: UInt32, _ peer: NodeID) -> Bool {
+        min(max(peers.featureLevel(of: peer) ?? 0, featureLevel), settings.raft.supportedFeatureLevel) >= level
+    }
+
     /// The invariants that are violated, for the simulator.
     public func violatedInvariants() -> [String] {
         var violations = raft.checkInvariants()
@@ -163,7 +171,7 @@ public struct Replica: Sendable {
     /// - Parameter wallMilliseconds: the milliseconds since 1970, by this server's own clock.
     public mutating func advance(to now: MonotonicTime, wallMilliseconds: UInt64) {
         let electionIsDue = raft.nextElection.map { $0 <= now } ?? false
-        let hasStoodStill = standstill.pass(at: now, behind: self.now, isDecisive: electionIsDue)
+        let hasStoodStill = standstill.pass(at: now, after: self.now, isDecisive: electionIsDue)
         self.now = max(self.now, now)
         readClock(wallMilliseconds)
         applying.bytesInPass = 0
@@ -217,6 +225,8 @@ public struct Replica: Sendable {
         case .snapshotProgress(let index, let next, let complete):
             receiveSnapshotProgress(index, nextOffset: next, complete: complete, from: sender)
         case .reminder(let index, let term): step(.reminded(of: index, in: term))
+        case .strain(let strain): peers.received(strain, from: sender, at: now)
+        case .linkTest(let message): receive(message, from: sender)
         case .memory(let bytes): peers.hasMemory(bytes, sender)
         case .snapshotRefused(let index, let reason): receiveSnapshotRefused(index, reason, from: sender)
         }
@@ -243,7 +253,7 @@ public struct Replica: Sendable {
     public mutating func applyCommitted() -> Bool {
         guard !applying.entries.isEmpty, snapshots.installing == nil, mayApply else { return false }
         applyBacklog(inParts: true)
-        guard applying.placeInEntry == 0 else { return true }
+        guard applying.offsetInEntry == 0 else { return true }
         serveReads()
         considerSnapshot()
         return true

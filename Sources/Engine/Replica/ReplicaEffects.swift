@@ -182,6 +182,12 @@ public enum Notice: Sendable, Equatable {
     /// This server cannot commit in time, and refuses commands.
     case overloaded(OverloadCause)
     case overloadEnded
+    /// Every commit waits for the disks of some of these voters.
+    case disksAreSlow([NodeID])
+    /// This server has stopped leading while a write waited for its disk.
+    case diskTooSlowToLead
+    /// This leader hands over, because the successor has proved to have a faster link.
+    case linkTooSlowToLead(successor: NodeID)
     /// A member sent a message that could not be used, for this reason. Reported at most once a second.
     case refused(from: NodeID, String)
 }

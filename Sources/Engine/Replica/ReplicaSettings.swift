@@ -5,7 +5,7 @@ import Raft
 public struct ReplicaSettings: Sendable, Equatable {
     public var raft = Settings()
     /// A command fails if the state machine does not know it after this time, and a read fails if no leader has confirmed it. The time limits of
-    /// admission control are fractions of it: see `CommandQueue.init` and `tuneWindows()`.
+    /// admission control are fractions of it: see `tuneWindows()`. Slow disks extend all of them: see `allowForDisks()`.
     public var answerTimeoutMilliseconds: UInt64 = 4_000
     /// After this time without a leader, this server counts as cut off. Then this also replaces `answerTimeoutMilliseconds` for clients that can ask
     /// another server. It must be longer than an election.
@@ -110,4 +110,12 @@ public struct ReplicaMutations: OptionSet, Sendable {
     public static let appendsRepetitions = ReplicaMutations(rawValue: 1 << 9)
     /// Servers pass on every command at once, however slow the cluster is.
     public static let admitsEverything = ReplicaMutations(rawValue: 1 << 10)
+    /// All callers wait in one queue, in order of arrival.
+    public static let callersShareOneQueue = ReplicaMutations(rawValue: 1 << 11)
+    /// A leader keeps its role, however slow its link is.
+    public static let slowLinkLeadsOn = ReplicaMutations(rawValue: 1 << 12)
+    /// Commands have the same time limits, however slow the disks are.
+    public static let timeoutsIgnoreDisks = ReplicaMutations(rawValue: 1 << 13)
+    /// A leader compacts entries that the receiver of a snapshot still needs.
+    public static let compactionIgnoresCatchUps = ReplicaMutations(rawValue: 1 << 14)
 }

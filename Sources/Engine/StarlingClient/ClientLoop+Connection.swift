@@ -117,7 +117,7 @@ extension ClientLoop {
                 // Frames that arrived before the connection ended are still valid, so read them first.
                 try drain(connection)
                 guard connection === self.connection else { return }
-                try readNews(connection)
+                try readEvents(connection)
             } else if poller.isReadable(connection.socketItem) {
                 try drain(connection)
             }
@@ -126,7 +126,7 @@ extension ClientLoop {
         }
     }
 
-    private func readNews(_ connection: Connection) throws(ZeroMQError) {
+    private func readEvents(_ connection: Connection) throws(ZeroMQError) {
         while let news = try connection.monitor.next() {
             switch news.event {
             case .disconnected: return leave("it closed the connection")

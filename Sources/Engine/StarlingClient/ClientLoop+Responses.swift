@@ -46,7 +46,10 @@ extension ClientLoop {
 
     private func answer(_ response: ClientResponse, _ entry: PendingRequest) -> Answer {
         var answer = Answer(payload: [UInt8](response.payload), position: response.position)
-        if let header = entry.header { (answer.session, answer.sequence) = (header.session, header.sequence) }
+        if let header = entry.header {
+            answer.session = header.session
+            answer.sequence = header.sequence
+        }
         return answer
     }
 
@@ -180,6 +183,7 @@ extension ClientLoop {
     // MARK: Finishing
 
     func finish(_ id: UInt64, _ result: Result<Answer, Failure>) {
+        if case .success = result { pending[id]?.request.outage?.end() }
         guard let entry = remove(id) else { return }
         complete(entry.request, result)
     }

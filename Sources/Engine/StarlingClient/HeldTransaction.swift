@@ -15,8 +15,11 @@ public struct HeldTransaction: Sendable {
         alternative: Int, results: [Reply], position: Position, sequence: UInt64,
         giveBack: @escaping @Sendable (UInt64) async throws(Failure) -> Void
     ) {
-        (self.alternative, self.results, self.position) = (alternative, results, position)
-        (self.sequence, self.giveBack) = (sequence, giveBack)
+        self.alternative = alternative
+        self.results = results
+        self.position = position
+        self.sequence = sequence
+        self.giveBack = giveBack
     }
 
     /// The tuple that the guard found, or nil if it found none.

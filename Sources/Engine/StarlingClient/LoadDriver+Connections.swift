@@ -35,7 +35,7 @@ extension LoadDriver {
             receive()
             if let fatal { throw fatal }
             let now = MachineClock.monotonicNanoseconds
-            tend(at: now)
+            maintainConnections(at: now)
             guard now < until else { throw LoadFailure(description: "not every connection was accepted within 10 s") }
         }
     }
@@ -81,10 +81,10 @@ extension LoadDriver {
     }
 
     /// Replaces connections that are silent or lost, and sends requests again.
-    func tend(at now: UInt64) {
-        if now >= newsAt {
-            newsAt = now + 20_000_000
-            readNews(at: now)
+    func maintainConnections(at now: UInt64) {
+        if now >= eventsReadAt {
+            eventsReadAt = now + 20_000_000
+            readEvents(at: now)
         }
         for index in connections.indices {
             if let connection = connections[index].connection {
@@ -157,7 +157,7 @@ extension LoadDriver {
         }
     }
 
-    private func readNews(at now: UInt64) {
+    private func readEvents(at now: UInt64) {
         for index in connections.indices {
             guard let connection = connections[index].connection else { continue }
             let gone = (try? isGone(connection)) ?? true

@@ -43,7 +43,7 @@ public final class LoadDriver {
     var lastCompletion: UInt64 = 0
     var resends: [Int] = []
     /// The next time to ask the connections' monitors.
-    var newsAt: UInt64 = 0
+    var eventsReadAt: UInt64 = 0
     var histogram = LatencyHistogram()
     var samples: [LoadSample] = []
     private var numbered: NumberedPayload?
@@ -193,7 +193,7 @@ public final class LoadDriver {
             receive()
             if let fatal { throw fatal }
             let now = MachineClock.monotonicNanoseconds
-            tend(at: now)
+            maintainConnections(at: now)
             flush()
             if phase == .measure, now >= reportAt {
                 reportAt += 1_000_000_000

@@ -55,7 +55,7 @@ struct PendingRequest {
     /// A repetition occupies the link. So a request also gets the time that its bytes take at 800 kbit/s, and twice the time after a repetition.
     func answerTimeout(silence: UInt64) -> UInt64? {
         let doublings = request.wait == .none ? UInt64(min(repetitions, 3)) : 0
-        return usualTimeout(silence).map { ($0 + UInt64(request.byteCount / 100)) << doublings }
+        return defaultTimeout(silence).map { ($0 + UInt64(request.byteCount / 100)) << doublings }
     }
 
     /// The milliseconds to wait after a refusal. The pause doubles up to a limit. An election ends soon, but an overload ends only if clients wait.
@@ -66,7 +66,7 @@ struct PendingRequest {
         return code == .busy ? min(1_000, 50 << doublings) : min(300, 10 << doublings)
     }
 
-    private func usualTimeout(_ silence: UInt64) -> UInt64? {
+    private func defaultTimeout(_ silence: UInt64) -> UInt64? {
         switch (request.body, request.wait) {
         // A server reports the outcome of a request to the cluster, however long that takes.
         case (.subscribe, _), (.cluster, _): nil
@@ -89,8 +89,8 @@ struct PendingRequest {
             return false
         case .caller, .opened: break
         }
-        if let end = waitEnd { return now >= end + timeout }
-        return troubleSince.map { now >= $0 + timeout } ?? false
+        let isLate = (waitEnd ?? troubleSince).map { now >= $0 + timeout } ?? false
+        return isLate && request.outage?.goesOn() != true
     }
 }
 

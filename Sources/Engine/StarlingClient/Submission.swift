@@ -49,6 +49,8 @@ struct Request: Sendable {
     /// The number of a held take in the same session. Its tuple is deleted atomically with this command.
     var finishing: UInt64?
     var completion: Completion
+    /// Set for the requests of a worker.
+    let outage = Outage.current
 
     var byteCount: Int {
         switch body {

@@ -17,10 +17,18 @@ package enum JSON: Sendable {
         /// The member as finished JSON text. If set, it replaces the name and the value.
         let written: [UInt8]?
 
-        package init(_ name: String, _ value: JSON) { (self.name, self.value, written) = (name, value, nil) }
+        package init(_ name: String, _ value: JSON) {
+            self.name = name
+            self.value = value
+            written = nil
+        }
 
         /// One or more members as finished JSON text, such as `"a":1,"b":2`, for answers that are made again and again.
-        package init(written: [UInt8]) { (name, value, self.written) = ("", .null, written) }
+        package init(written: [UInt8]) {
+            name = ""
+            value = .null
+            self.written = written
+        }
     }
 
     /// The value of a number without a fraction, however it is written. Do not use this for values of tuples, where 1 and 1.0 are different.

@@ -247,27 +247,27 @@ package struct JSONParser {
     }
 
     private func failure(_ reason: String, at position: Int? = nil) -> MalformedJSON {
-        let place = min(position ?? index, bytes.count)
-        let before = bytes[..<place]
+        let offset = min(position ?? index, bytes.count)
+        let before = bytes[..<offset]
         let line = before.reduce(into: 1) { if $1 == 0x0a { $0 += 1 } }
         let lineStart = before.lastIndex(of: 0x0a).map { $0 + 1 } ?? 0
         var reason = reason
-        if position == nil, let character = character(at: place), "“”„‟‘’‚‛«»‹›".contains(character) {
+        if position == nil, let character = character(at: offset), "“”„‟‘’‚‛«»‹›".contains(character) {
             // Word processors and phones replace straight quotation marks with these.
             reason += "; \(character) is a typographic quotation mark, but JSON needs the straight one: \""
         }
-        return MalformedJSON(reason: reason, line: line, column: place - lineStart + 1)
+        return MalformedJSON(reason: reason, line: line, column: offset - lineStart + 1)
     }
 
     /// Nil if there is no visible character at this place.
-    private func character(at place: Int) -> Character? {
-        let text = String(decoding: bytes[place...].prefix(4), as: UTF8.self)
+    private func character(at offset: Int) -> Character? {
+        let text = String(decoding: bytes[offset...].prefix(4), as: UTF8.self)
         guard let character = text.unicodeScalars.first.map(Character.init), character != "\u{fffd}" else { return nil }
         let isVisible = character.isLetter || character.isNumber || character.isPunctuation || character.isSymbol
         return isVisible ? character : nil
     }
 
-    private func name(at place: Int) -> String {
-        character(at: place).map { "'\($0)'" } ?? "byte \(bytes[place])"
+    private func name(at offset: Int) -> String {
+        character(at: offset).map { "'\($0)'" } ?? "byte \(bytes[offset])"
     }
 }

@@ -65,10 +65,10 @@ extension JSON {
 
     private static func write(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout [UInt8]) {
         var start = 0
-        for place in text.indices where !isPlain(text[place]) {
-            bytes.append(contentsOf: text[start..<place])
-            escape(text[place], into: &bytes)
-            start = place + 1
+        for offset in text.indices where !isPlain(text[offset]) {
+            bytes.append(contentsOf: text[start..<offset])
+            escape(text[offset], into: &bytes)
+            start = offset + 1
         }
         bytes.append(contentsOf: text[start...])
     }

@@ -85,12 +85,12 @@ private struct AlternativeReader {
     }
 
     private mutating func guarded(_ json: JSON) throws(InvalidJSONValue) -> Transaction.Guard {
-        let place = "\(path).guard"
-        let members = try Self.members(json, place, ["take", "read", "hold"])
+        let location = "\(path).guard"
+        let members = try Self.members(json, location, ["take", "read", "hold"])
         guard members.count == 1 else {
-            throw InvalidJSONValue(path: place, reason: "a guard is a take, a read or a hold")
+            throw InvalidJSONValue(path: location, reason: "a guard is a take, a read or a hold")
         }
-        let (space, template) = try find(members[0].value, "\(place).\(members[0].name)")
+        let (space, template) = try find(members[0].value, "\(location).\(members[0].name)")
         switch members[0].name {
         case "take": return .take(space: space, template)
         case "hold": return .hold(space: space, template)
@@ -98,14 +98,14 @@ private struct AlternativeReader {
         }
     }
 
-    private mutating func step(_ json: JSON, _ place: String) throws(InvalidJSONValue) -> Transaction.Step {
+    private mutating func step(_ json: JSON, _ location: String) throws(InvalidJSONValue) -> Transaction.Step {
         let kinds = ["write", "take", "take-if-any", "read", "absent", "replace"]
-        let members = try Self.members(json, place, kinds)
+        let members = try Self.members(json, location, kinds)
         guard members.count == 1 else {
-            throw InvalidJSONValue(path: place, reason: "a step is one of \(kinds.joined(separator: ", "))")
+            throw InvalidJSONValue(path: location, reason: "a step is one of \(kinds.joined(separator: ", "))")
         }
         let (kind, body) = (members[0].name, members[0].value)
-        let inner = "\(place).\(kind)"
+        let inner = "\(location).\(kind)"
         switch kind {
         case "write":
             let fields = try Self.members(body, inner, ["space", "tuple", "lease", "delay", "at"])
@@ -136,25 +136,25 @@ private struct AlternativeReader {
 
     /// The time when a written tuple appears; nil if it appears at once.
     private func appearance(
-        _ members: [JSON.Member], _ place: String
+        _ members: [JSON.Member], _ location: String
     ) throws(InvalidJSONValue) -> Transaction.Appearance? {
         let given = members.filter { $0.name == "delay" || $0.name == "at" }
         guard let member = given.first else { return nil }
         guard given.count == 1 else {
-            throw InvalidJSONValue(path: place, reason: "expected 'delay' or 'at', not both")
+            throw InvalidJSONValue(path: location, reason: "expected 'delay' or 'at', not both")
         }
-        let milliseconds = try Self.milliseconds(member.value, "\(place).\(member.name)")
+        let milliseconds = try Self.milliseconds(member.value, "\(location).\(member.name)")
         guard member.name == "delay" else { return .at(milliseconds: milliseconds) }
         guard milliseconds <= Limits.leaseMilliseconds else {
             throw InvalidJSONValue(
-                path: "\(place).delay",
+                path: "\(location).delay",
                 reason: "a tuple is hidden for at most \(Limits.leaseMilliseconds / 1_000) seconds")
         }
         return milliseconds == 0 ? nil : .after(milliseconds: milliseconds)
     }
 
     /// Converts a number of seconds.
-    private static func milliseconds(_ json: JSON, _ place: String) throws(InvalidJSONValue) -> UInt64 {
+    private static func milliseconds(_ json: JSON, _ location: String) throws(InvalidJSONValue) -> UInt64 {
         let seconds: Double? =
             switch json {
             case .int(let value): Double(value)
@@ -163,113 +163,113 @@ private struct AlternativeReader {
             }
         // This bound is far beyond every date.
         guard let seconds, seconds >= 0, seconds < 1e12 else {
-            throw InvalidJSONValue(path: place, reason: "expected a number of seconds, 0 or more")
+            throw InvalidJSONValue(path: location, reason: "expected a number of seconds, 0 or more")
         }
         return UInt64((seconds * 1_000).rounded(.up))
     }
 
-    private func lease(_ members: [JSON.Member], _ place: String) throws(InvalidJSONValue) -> Timeout {
+    private func lease(_ members: [JSON.Member], _ location: String) throws(InvalidJSONValue) -> Timeout {
         guard let json = members.first(where: { $0.name == "lease" })?.value else { return .forever }
         if case .null = json { return .forever }
-        return .milliseconds(try TupleJSON.lease(json, path: place))
+        return .milliseconds(try TupleJSON.lease(json, path: location))
     }
 
     private mutating func find(
-        _ json: JSON, _ place: String
+        _ json: JSON, _ location: String
     ) throws(InvalidJSONValue) -> (String, Transaction.TemplateExpression) {
-        let members = try Self.members(json, place, ["space", "template"])
-        let space = try self.space(members, place)
-        return (space, try template(try Self.value("template", members, place), "\(place).template"))
+        let members = try Self.members(json, location, ["space", "template"])
+        let space = try self.space(members, location)
+        return (space, try template(try Self.value("template", members, location), "\(location).template"))
     }
 
-    private func space(_ members: [JSON.Member], _ place: String) throws(InvalidJSONValue) -> String {
-        guard case .string(let name) = try Self.value("space", members, place) else {
-            throw InvalidJSONValue(path: "\(place).space", reason: "expected the name of a space")
+    private func space(_ members: [JSON.Member], _ location: String) throws(InvalidJSONValue) -> String {
+        guard case .string(let name) = try Self.value("space", members, location) else {
+            throw InvalidJSONValue(path: "\(location).space", reason: "expected the name of a space")
         }
         do throws(Failure) {
             try SpaceName.validate(name)
         } catch {
-            throw InvalidJSONValue(path: "\(place).space", reason: error.message)
+            throw InvalidJSONValue(path: "\(location).space", reason: error.message)
         }
         return name
     }
 
-    private func tuple(_ json: JSON, _ place: String) throws(InvalidJSONValue) -> Transaction.TupleExpression {
+    private func tuple(_ json: JSON, _ location: String) throws(InvalidJSONValue) -> Transaction.TupleExpression {
         var fields: [Transaction.Field] = []
-        for (index, element) in try TupleJSON.fields(json, path: place, of: "a tuple").enumerated() {
-            let place = "\(place)[\(index)]"
-            if let known = try known(element, place) {
+        for (index, element) in try TupleJSON.fields(json, path: location, of: "a tuple").enumerated() {
+            let location = "\(location)[\(index)]"
+            if let known = try known(element, location) {
                 fields.append(known)
             } else {
-                fields.append(.value(try TupleJSON.value(element, path: place)))
+                fields.append(.value(try TupleJSON.value(element, path: location)))
             }
         }
         return Transaction.TupleExpression(fields)
     }
 
-    private mutating func template(_ json: JSON, _ place: String) throws(InvalidJSONValue)
+    private mutating func template(_ json: JSON, _ location: String) throws(InvalidJSONValue)
         -> Transaction.TemplateExpression
     {
         var fields: [Transaction.TemplateField] = []
-        for (index, element) in try TupleJSON.fields(json, path: place, of: "a template").enumerated() {
-            let place = "\(place)[\(index)]"
-            if let known = try known(element, place) {
+        for (index, element) in try TupleJSON.fields(json, path: location, of: "a template").enumerated() {
+            let location = "\(location)[\(index)]"
+            if let known = try known(element, location) {
                 fields.append(.known(known))
             } else if case .object(let members) = element, members.contains(where: { $0.name == "bind" }) {
-                fields.append(try bind(element, place))
+                fields.append(try bind(element, location))
             } else {
-                fields.append(.plain(try TemplateJSON.field(element, path: place)))
+                fields.append(.plain(try TemplateJSON.field(element, path: location)))
             }
         }
         return Transaction.TemplateExpression(fields)
     }
 
-    private mutating func bind(_ json: JSON, _ place: String) throws(InvalidJSONValue) -> Transaction.TemplateField {
-        let members = try Self.members(json, place, ["bind", "type"])
-        guard case .string(let name) = try Self.value("bind", members, place), !name.isEmpty, name.utf8.count <= 64
+    private mutating func bind(_ json: JSON, _ location: String) throws(InvalidJSONValue) -> Transaction.TemplateField {
+        let members = try Self.members(json, location, ["bind", "type"])
+        guard case .string(let name) = try Self.value("bind", members, location), !name.isEmpty, name.utf8.count <= 64
         else {
-            throw InvalidJSONValue(path: "\(place).bind", reason: "expected a name of 1 to 64 bytes")
+            throw InvalidJSONValue(path: "\(location).bind", reason: "expected a name of 1 to 64 bytes")
         }
         guard !names.contains(name) else {
-            throw InvalidJSONValue(path: "\(place).bind", reason: "'\(name)' is bound already")
+            throw InvalidJSONValue(path: "\(location).bind", reason: "'\(name)' is bound already")
         }
         names.append(name)
         let type = try members.first { $0.name == "type" }.map { member throws(InvalidJSONValue) in
-            try TemplateJSON.type(member.value, path: "\(place).type")
+            try TemplateJSON.type(member.value, path: "\(location).type")
         }
         return .bind(names.count - 1, type)
     }
 
     /// A formal, a sum, or the id of an earlier step; nil if the JSON is none of these.
-    private func known(_ json: JSON, _ place: String) throws(InvalidJSONValue) -> Transaction.Field? {
+    private func known(_ json: JSON, _ location: String) throws(InvalidJSONValue) -> Transaction.Field? {
         guard case .object(let members) = json else { return nil }
-        if let more = members.first(where: { $0.name == "plus" }) { return try sum(members, more.value, place) }
+        if let more = members.first(where: { $0.name == "plus" }) { return try sum(members, more.value, location) }
         guard members.count == 1 else { return nil }
         switch (members[0].name, members[0].value) {
         case ("formal", .string(let name)):
             guard let number = names.firstIndex(of: name) else {
                 throw InvalidJSONValue(
-                    path: place, reason: "the formal '\(name.prefix(64))' is not bound by an earlier step")
+                    path: location, reason: "the formal '\(name.prefix(64))' is not bound by an earlier step")
             }
             return .formal(number)
         case ("id-of", let json) where json.integer != nil:
             guard let step = json.integer.flatMap({ Int(exactly: $0) }) else { return nil }
             return .id(ofStep: step)
-        case ("formal", _): throw InvalidJSONValue(path: place, reason: "expected the name of a formal")
-        case ("id-of", _): throw InvalidJSONValue(path: place, reason: "expected the number of an earlier step")
+        case ("formal", _): throw InvalidJSONValue(path: location, reason: "expected the name of a formal")
+        case ("id-of", _): throw InvalidJSONValue(path: location, reason: "expected the number of an earlier step")
         default: return nil
         }
     }
 
     /// The value of a formal plus a number.
     private func sum(
-        _ members: [JSON.Member], _ more: JSON, _ place: String
+        _ members: [JSON.Member], _ more: JSON, _ location: String
     ) throws(InvalidJSONValue) -> Transaction.Field {
         guard members.count == 2, let formal = members.first(where: { $0.name == "formal" }),
-            case .formal(let number)? = try known(.object([formal]), place)
-        else { throw InvalidJSONValue(path: place, reason: "'plus' needs a 'formal'") }
+            case .formal(let number)? = try known(.object([formal]), location)
+        else { throw InvalidJSONValue(path: location, reason: "'plus' needs a 'formal'") }
         guard let more = more.integer else {
-            throw InvalidJSONValue(path: "\(place).plus", reason: "expected a whole number, not \(more.kind)")
+            throw InvalidJSONValue(path: "\(location).plus", reason: "expected a whole number, not \(more.kind)")
         }
         return .sum(number, more)
     }

@@ -6,7 +6,10 @@ package struct InvalidJSONValue: Error, Equatable, CustomStringConvertible {
     package var path: String
     package var reason: String
 
-    package init(path: String, reason: String) { (self.path, self.reason) = (path, reason) }
+    package init(path: String, reason: String) {
+        self.path = path
+        self.reason = reason
+    }
 
     package var description: String { "\(path): \(reason)" }
 }

@@ -22,7 +22,8 @@ struct AccountArchive: ImportedPictures {
     }
 
     private init(_ packed: PackedAccount, takesVideo: Bool, _ progress: (Int, Int) -> Void) throws(BlogError) {
-        (request, self.takesVideo) = (packed.request, takesVideo)
+        request = packed.request
+        self.takesVideo = takesVideo
         archive = try Archive(packed.file) { (file) throws(BlogError) in
             try Self.unpacked(file, packed.request, progress)
         }
@@ -33,9 +34,9 @@ struct AccountArchive: ImportedPictures {
         }
         self.folder = folder
         try readTexts(packed)
-        for place in export.posts.indices { export.posts[place].pictures = found(export.posts[place].pictures) }
-        for place in export.scheduled.indices {
-            export.scheduled[place].pictures = found(export.scheduled[place].pictures)
+        for index in export.posts.indices { export.posts[index].pictures = found(export.posts[index].pictures) }
+        for index in export.scheduled.indices {
+            export.scheduled[index].pictures = found(export.scheduled[index].pictures)
         }
         (export.avatar, export.header) = (export.avatar.flatMap(name), export.header.flatMap(name))
     }
@@ -45,11 +46,11 @@ struct AccountArchive: ImportedPictures {
         _ file: TemporaryFile, _ request: UploadSpace.Request, _ progress: (Int, Int) -> Void
     ) throws(BlogError) -> TemporaryFile {
         let (output, packedBytes) = (try request.file(), file.byteCount)
-        let (most, total) = (Archive.mostBytes(packed: packedBytes), packedBytes >> 20)
+        let (maximum, total) = (Archive.maximumBytes(packed: packedBytes), packedBytes >> 20)
         var count = 0
         try Archive.inflate(0..<packedBytes, of: file, .gzip) { (piece) throws(BlogError) in
             count += piece.count
-            guard count <= most else { throw Archive.tooLarge }
+            guard count <= maximum else { throw Archive.tooLarge }
             try request.append(piece, to: output)
             progress(min(count >> 20, total), total)
         }
@@ -64,9 +65,7 @@ struct AccountArchive: ImportedPictures {
     ]
 
     /// Mastodon's lists. People pack several of them, or add them to its archive.
-    private static let lists = [
-        "following_accounts.csv", "lists.csv", "muted_accounts.csv", "blocked_accounts.csv", "bookmarks.csv",
-    ]
+    private static let lists = AccountListFile.names.map(\.key) + ["custom_filters.json"]
 
     /// - Returns: the folder with a slash at its end, empty for the top level, or nil if this is no known archive.
     private static func folder(of names: some Collection<String>) -> String? {
@@ -100,30 +99,41 @@ struct AccountArchive: ImportedPictures {
             .contains(String(name))
     }
 
+    /// Only these files can make the import of an archive fail.
+    private static func hasPosts(_ name: Substring) -> Bool {
+        ["starling.json", "outbox.json", "data/js/tweets/", "data/tweet", "data/community-tweet"].contains(
+            where: name.hasPrefix)
+    }
+
     private mutating func readTexts(_ packed: PackedAccount) throws(BlogError) {
-        var (keptBytes, long) = (0, LongTweets())
+        var (retainedBytes, long) = (0, LongTweets())
         /// Whether a file has the full texts of long posts. These files are read first, because the posts need them.
         func isLong(_ name: String) -> Bool { name.dropFirst(folder.count).hasPrefix("data/\(Self.longTweets)") }
         // Archives of Starling have the same data twice, once for programs that know only Mastodon's files.
-        let copies = archive.entries[folder + StarlingFile.name] == nil ? [] : MastodonFile.names
+        let copies = archive.entries[folder + StarlingFile.name] == nil ? [] : MastodonFile.names + Self.lists
         let texts = archive.entries.filter { name, _ in
             let rest = name.dropFirst(folder.count)
             return name.hasPrefix(folder) && Self.isText(rest) && !copies.contains(String(rest))
         }
         for (name, entry) in texts.sorted(by: { (isLong($0.key) ? 0 : 1, $0.key) < (isLong($1.key) ? 0 : 1, $1.key) }) {
             var reader = AccountFileReader(
-                address: packed.address, formerly: packed.formerly, keptBytes: keptBytes, long: long)
+                address: packed.address, formerly: packed.formerly, retainedBytes: retainedBytes, long: long)
             reader.isFederated = packed.isFederated
+            // Mastodon exports an empty file for an empty list.
+            if entry.size == 0, name.hasSuffix(".csv") { continue }
             do throws(BlogError) {
                 try archive.read(entry) { (piece) throws(BlogError) in try reader.add(Array(piece)) }
                 try reader.endPart(fileName: String(name.dropFirst(folder.count)))
-            } catch let problem where problem.kind == .invalid && isLong(name) {
-                // The import works without this file, but long posts have only their beginnings.
-                leftOut.add("Damaged entries", name)
+            } catch let problem
+                where problem.kind == .invalid && texts.count > 1 && !Self.hasPosts(name.dropFirst(folder.count))
+            {
+                leftOut.add("\(String(name.dropFirst(folder.count))): \(problem.phrase)")
+                // The profile would have said whether strangers could follow the account, and read its posts for followers.
+                if name.hasSuffix("actor.json") { reader.assumeApprovedFollowers() }
             } catch {
                 throw BlogError(error.kind, "\(name): \(error.phrase)")
             }
-            (keptBytes, long) = (reader.keptBytes, reader.long ?? long)
+            (retainedBytes, long) = (reader.retainedBytes, reader.long ?? long)
             export.add(reader.export)
             leftOut.add(reader.leftOut)
         }
@@ -207,7 +217,15 @@ extension AccountExport {
         bookmarks += other.bookmarks
         guard other.personal != PersonalExport() else { return }
         let lists = personal.lists + other.personal.lists
+        let (filters, hosts) = (
+            personal.filters + other.personal.filters, personal.blockedHosts + other.personal.blockedHosts
+        )
+        let preferences =
+            other.personal.preferences == Preferences() ? personal.preferences : other.personal.preferences
         personal = other.personal
+        personal.preferences = preferences
         personal.lists = lists
+        personal.filters = filters
+        personal.blockedHosts = hosts
     }
 }

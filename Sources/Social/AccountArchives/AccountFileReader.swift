@@ -29,7 +29,7 @@ package struct AccountFileReader {
     /// The file's own name, such as `outbox.json`.
     private var collection = ""
     private var isOfUse = false
-    private(set) var keptBytes: Int
+    private(set) var retainedBytes: Int
 
     /// The maximum number of bytes that are kept. It is enough for hundreds of thousands of posts.
     static let keptLimit = 64 << 20
@@ -40,14 +40,16 @@ package struct AccountFileReader {
     /// - Parameter address: the beginning of links to this cluster, such as `https://starling.example`.
     /// - Parameter formerly: the same at the cluster's former addresses.
     package init(address: String, formerly: [String] = []) {
-        (hosts, keptBytes) = (([address] + formerly).compactMap { HTMLText.host(of: $0)?.lowercased() }, 0)
+        hosts = ([address] + formerly).compactMap { HTMLText.host(of: $0)?.lowercased() }
+        retainedBytes = 0
     }
 
     /// - Parameter keptBytes: the bytes that were kept from other files of the same archive.
     /// - Parameter long: the full texts of long posts from these files.
-    init(address: String, formerly: [String] = [], keptBytes: Int, long: LongTweets) {
+    init(address: String, formerly: [String] = [], retainedBytes: Int, long: LongTweets) {
         self.init(address: address, formerly: formerly)
-        (self.keptBytes, self.long) = (keptBytes, long)
+        self.retainedBytes = retainedBytes
+        self.long = long
     }
 
     package mutating func add(_ bytes: [UInt8]) throws(BlogError) { try take(decoder.decode(bytes, isLast: false)) }
@@ -61,6 +63,8 @@ package struct AccountFileReader {
         let reasons = counts.dropFirst().reduce(counts[0]) { "\($0); \($1)" }
         throw BlogError(.invalid, "Nothing in this file can be imported. \(reasons).")
     }
+
+    mutating func assumeApprovedFollowers() { export.personal.preferences.approvesFollowers = true }
 
     /// Ends one file of an archive. All its entries may be left out, because other files may have more.
     mutating func endPart(fileName: String) throws(BlogError) {
@@ -164,14 +168,14 @@ package struct AccountFileReader {
             } else if case .object(let members) = value {
                 for member in members { try read(member) }
             }
-            guard keptBytes <= Self.keptLimit else {
+            guard retainedBytes <= Self.keptLimit else {
                 throw .unreadable("it has more than \(Self.keptLimit >> 20) MiB of text. Divide it into several files")
             }
         }
     }
 
     private static func problem(_ piece: JSONPieces.Piece, _ error: MalformedJSON) -> BlogError {
-        let place =
+        let location =
             switch piece.array {
             case nil: Phrase("a member")
             case "": Phrase("entry \(piece.number)")
@@ -179,23 +183,27 @@ package struct AccountFileReader {
             }
         do throws(InputText.NoText) {
             _ = try InputText.text(piece.text)
-            return .unreadable(place, error)
+            return .unreadable(location, error)
         } catch {
-            return .unreadable(place, error)
+            return .unreadable(location, error)
         }
     }
 
     private mutating func read(_ member: JSON.Member) throws(BlogError) {
-        if member.name == "@context" { format = .mastodon }
+        // The profile in an archive of GoToSocial has neither a context nor a type.
+        if ["@context", "preferredUsername"].contains(member.name) { format = .mastodon }
         guard format == .mastodon else { return try StarlingFile.read(member, into: &export) }
         if member.name == "id" { collection = member.value.string ?? "" }
-        if member.name == "type", member.value.string == "Person" { isOfUse = true }
+        if member.name == "preferredUsername" || member.name == "type" && member.value.string == "Person" {
+            isOfUse = true
+        }
         MastodonFile.read(member, into: &export)
     }
 
     private mutating func begin(_ array: String) {
-        if ["@context", "orderedItems"].contains(array) { format = .mastodon }
-        isOfUse = isOfUse || format == .twitter || array == "orderedItems" || StarlingFile.knows(array)
+        let lists = ["orderedItems", "custom_filters"]
+        if array == "@context" || lists.contains(array) { format = .mastodon }
+        isOfUse = isOfUse || format == .twitter || lists.contains(array) || StarlingFile.knows(array)
     }
 
     private mutating func read(_ value: JSON, _ array: String, _ number: Int) throws(BlogError) {
@@ -203,11 +211,12 @@ package struct AccountFileReader {
         case .twitter where TwitterFile.read(profile: value, into: &export): return
         case .twitter:
             if let bytes = long?.add(value) {
-                keptBytes += bytes
+                retainedBytes += bytes
             } else if let post = TwitterFile.post(value, long ?? LongTweets(), &leftOut) {
                 keep(post)
             }
         case .mastodon where array == "attachment": MastodonFile.read(field: value, into: &export.profile)
+        case .mastodon where array == "custom_filters": MastodonFile.read(filter: value, into: &export, &leftOut)
         case .mastodon where array == "orderedItems":
             if let address = value.string {
                 mark(address)
@@ -218,14 +227,14 @@ package struct AccountFileReader {
         case .starling:
             try StarlingFile.read(value, array, number, into: &export)
             let post = ["posts": export.posts.last, "scheduled": export.scheduled.last][array] ?? nil
-            keptBytes += 256 + (post?.message.utf8.count ?? 0)
+            retainedBytes += 256 + (post?.message.utf8.count ?? 0)
         default: return
         }
     }
 
     private mutating func keep(_ post: AccountExport.Post) {
         // Count the text, and an estimate for the other fields.
-        keptBytes += post.message.utf8.count + 256
+        retainedBytes += post.message.utf8.count + 256
         export.posts.append(post)
     }
 
@@ -290,7 +299,8 @@ package struct AccountFileReader {
         // The path is `/posts/7` or `/@ann/7`.
         let path = path(ofOwnLink: post)?.split(separator: "/") ?? []
         guard path.count == 2, path[0] == "posts" || path[0].hasPrefix("@") else {
-            return leftOut.add("Bookmarks of posts on other instances", post)
+            guard isFederated, path.isEmpty else { return leftOut.add("Bookmarks of posts on other instances", post) }
+            return export.bookmarks.append(.init(id: post, user: ""))
         }
         export.bookmarks.append(.init(id: String(path[1]), user: ""))
     }

@@ -19,7 +19,9 @@ package struct BackupArchive: Sendable {
 
     /// - Parameter time: the time that unpacked files show, in milliseconds since 1970.
     init(_ backup: String, from store: any SiteBackups, time: UInt64) async throws {
-        (self.store, self.backup, self.time) = (store, backup, time)
+        self.store = store
+        self.backup = backup
+        self.time = time
         content = try await store.open(backup)
         pictures = try await store.pictures(neededBy: backup).sorted(by: >)
     }

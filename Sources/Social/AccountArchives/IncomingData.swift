@@ -20,7 +20,19 @@ package struct ImportedData: Sendable {
     /// The archive that is still to be read, or nil if there is none.
     var packed: PackedAccount?
     /// The widest visibility that the imported posts may have.
-    package var visibility: Visibility?
+    var visibility: Visibility?
+    var isMembersOnly = false
+
+    /// The choices for `limit(to:)`.
+    package static let audiences: [String] = Visibility.allCases.map(\.rawValue) + ["members"]
+
+    /// - Returns: false if the name is none of `audiences`.
+    @discardableResult
+    package mutating func limit(to audience: String) -> Bool {
+        visibility = Visibility(rawValue: audience)
+        isMembersOnly = audience == "members"
+        return Self.audiences.contains(audience)
+    }
 }
 
 /// Receives uploaded data. An archive is stored on the disk, and any other file is read while it arrives.
@@ -39,7 +51,10 @@ package struct IncomingData {
     /// - Parameter address: the beginning of links to this cluster.
     /// - Parameter formerly: the same at the cluster's former addresses.
     package init(to microblog: Microblog, by name: AccountName, address: String, formerly: [String] = []) {
-        (space, self.name, self.address, self.formerly) = (microblog.archives, name, address, formerly)
+        space = microblog.archives
+        self.name = name
+        self.address = address
+        self.formerly = formerly
         reader = AccountFileReader(address: address, formerly: formerly)
         isFederated = microblog.federation.setting?.state == .on
         reader.isFederated = isFederated

@@ -66,7 +66,9 @@ struct JSONPieces {
             guard case .object(let members)? = try? JSONParser.parse(Array("{".utf8) + text + Array("0}".utf8)) else {
                 throw .unreadable("its JSON is malformed before an array")
             }
-            (array, number, text) = (members[0].name, 0, [])
+            array = members[0].name
+            number = 0
+            text = []
             closers.append(UInt8(ascii: "]"))
             pieces.append(Piece(array: array))
         } else {

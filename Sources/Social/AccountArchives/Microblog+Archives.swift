@@ -11,10 +11,13 @@ extension Microblog {
         var export = upload.export
         var archive: AccountArchive?
         if let packed = upload.packed {
+            await pictures.checkVideo()
             let opened = try await AccountArchive.open(packed, takesVideo: pictures.takesVideo, progress)
-            (export, archive) = (opened.export, opened)
+            export = opened.export
+            archive = opened
         }
         if let visibility = upload.visibility { export.limit(to: visibility) }
+        if upload.isMembersOnly { export.limitToMembers() }
         var result = try await importData(export, from: archive, as: user, progress: progress)
         guard var leftOut = archive?.leftOut else { return result }
         leftOut.add(result.leftOut)

@@ -1,12 +1,14 @@
 import Microblog
 import Blobs
+import Federation
 import TupleJSON
 import Pictures
+import RichText
 import TupleSpace
 import Zlib
 
-/// Everything that a user has written and saved here, with the pictures, as a zip file. It contains `starling.json`, and the files of a Mastodon
-/// archive. It is made while it is read, so that neither memory nor disk holds more than a piece of it.
+/// Everything that a user has written and saved here, with the pictures, as a zip file. It contains `starling.json`, the files of a Mastodon
+/// archive, and Mastodon's lists. It is made while it is read, so that neither memory nor disk holds more than a piece of it.
 package struct OutgoingArchive: Sendable {
     private let microblog: Microblog
     private let name: AccountName
@@ -16,6 +18,7 @@ package struct OutgoingArchive: Sendable {
     private var isOver = false
     /// The texts that are still to be written. They come after the pictures, because they name those that could be read.
     private var texts = [String]()
+    private var lists = Array(AccountListFile.names)
     private var hasPaths = false
 
     /// The pictures that are still to be written.
@@ -28,7 +31,10 @@ package struct OutgoingArchive: Sendable {
     private static let pieceBytes = 256 << 10
 
     init(_ export: AccountExport, of name: AccountName, _ links: SiteLinks, _ microblog: Microblog) {
-        (self.export, self.name, self.links, self.microblog) = (export, name, links, microblog)
+        self.export = export
+        self.name = name
+        self.links = links
+        self.microblog = microblog
         let shown = (export.posts + export.scheduled).flatMap(\.pictures).compactMap(\.id)
         let ofProfile = [export.profile.avatar, export.profile.header].compactMap { $0 }
         pictures = Set(shown + ofProfile).sorted(by: >)
@@ -46,7 +52,8 @@ package struct OutgoingArchive: Sendable {
             if let head = try await begin(id) { return head }
         }
         if !hasPaths { addPaths() }
-        if let name = texts.popLast() { return text(name) }
+        if let name = texts.popLast() { return entry(name, json(name).text) }
+        if let (name, kind) = lists.popLast() { return entry(name, try await list(kind)) }
         guard !isOver else { return nil }
         isOver = true
         return missingNote() + zip.end()
@@ -56,7 +63,7 @@ package struct OutgoingArchive: Sendable {
     private mutating func begin(_ id: TupleID) async throws -> [UInt8]? {
         let picture: ServedPicture?
         do {
-            picture = try await microblog.pictures.picture(id, key: nil, for: name)
+            picture = try await microblog.pictures.picture(id, key: nil, for: .member(name))
         } catch let problem as BlogError where [.notReady, .outOfOrder].contains(problem.kind) {
             missing.append(id)
             return nil
@@ -73,13 +80,13 @@ package struct OutgoingArchive: Sendable {
             sum.add(piece[...])
             read += piece.count
         }
-        let place =
+        let index =
             switch id {
             case export.profile.avatar: "avatar"
             case export.profile.header: "header"
             default: "\(MastodonFile.pictures)\(id)"
             }
-        let path = "\(place).\(type.fileExtension)"
+        let path = "\(index).\(type.fileExtension)"
         paths[id] = path
         current = (content, 0)
         return zip.begin(path, byteCount: content.byteCount, checksum: sum.value, time: microblog.clock.time(of: id))
@@ -88,8 +95,8 @@ package struct OutgoingArchive: Sendable {
     private mutating func addPaths() {
         func named(_ post: AccountExport.Post) -> AccountExport.Post {
             var post = post
-            for place in post.pictures.indices {
-                post.pictures[place].path = post.pictures[place].id.flatMap { paths[$0] }
+            for index in post.pictures.indices {
+                post.pictures[index].path = post.pictures[index].id.flatMap { paths[$0] }
             }
             return post
         }
@@ -97,26 +104,44 @@ package struct OutgoingArchive: Sendable {
         export.scheduled = export.scheduled.map(named)
         export.avatar = export.profile.avatar.flatMap { paths[$0] }
         export.header = export.profile.header.flatMap { paths[$0] }
-        (hasPaths, texts) = (true, MastodonFile.names + [StarlingFile.name])
+        hasPaths = true
+        texts = MastodonFile.names + [StarlingFile.name]
     }
 
-    private mutating func text(_ file: String) -> [UInt8] {
+    private func json(_ file: String) -> JSON {
         let now = microblog.clock.now
-        let json =
-            file == StarlingFile.name
+        return file == StarlingFile.name
             ? export.json(of: name, now: now) : MastodonFile.json(file, export, of: name, links, now: now)
-        let text = Array(json.text.utf8)
-        return zip.begin(file, byteCount: text.count, checksum: CRC32(of: text).value, time: now) + text
+    }
+
+    private func list(_ kind: AccountListFile.Kind) async throws -> String {
+        let site = microblog.federation.ownAddress
+        let domain = site?.accountDomain ?? HTMLText.host(of: links.person(name)).map(String.init) ?? ""
+        var addresses: [String: String] = [:]
+        if let site, kind == .bookmarks {
+            for id in export.bookmarks.compactMap({ UInt64($0.id) }) {
+                addresses["\(id)"] = try await microblog.outbox.uri(of: TupleID(id), at: site)
+            }
+        }
+        return AccountListFile.text(kind, of: export) { name in
+            name.isRemote ? microblog.federation.person(name)?.handle ?? name.text : "\(name)@\(domain)"
+        } address: {
+            addresses[$0.id] ?? links.post($0.id)
+        }
+    }
+
+    private mutating func entry(_ file: String, _ text: String) -> [UInt8] {
+        let bytes = Array(text.utf8)
+        return zip.begin(file, byteCount: bytes.count, checksum: CRC32(of: bytes).value, time: microblog.clock.now)
+            + bytes
     }
 
     /// Lists the missing pictures for users who check the archive before they delete their account.
     private mutating func missingNote() -> [UInt8] {
         guard !missing.isEmpty else { return [] }
         let list = missing.sorted().map { "\($0)\n" }.joined()
-        let text = Array(
-            "These pictures could not be read when this was made. Download it again later.\n\n\(list)".utf8)
-        return zip.begin(
-            "MISSING-PICTURES.txt", byteCount: text.count, checksum: CRC32(of: text).value, time: microblog.clock.now)
-            + text
+        return entry(
+            "MISSING-PICTURES.txt",
+            "These pictures could not be read when this was made. Download it again later.\n\n\(list)")
     }
 }

@@ -12,6 +12,9 @@ package struct SiteLinks: Sendable {
         person: @escaping @Sendable (AccountName) -> String, post: @escaping @Sendable (_ id: String) -> String,
         topic: @escaping @Sendable (String) -> String, html: @escaping @Sendable (FormattedText) -> String
     ) {
-        (self.person, self.post, self.topic, self.html) = (person, post, topic, html)
+        self.person = person
+        self.post = post
+        self.topic = topic
+        self.html = html
     }
 }

@@ -7,15 +7,15 @@ import TupleJSON
 extension BlogError {
     static func unreadable(_ why: Phrase) -> BlogError { BlogError(.invalid, "That file cannot be read: \(why).") }
 
-    /// - Parameter place: the part of the file that contains the text.
-    static func unreadable(_ place: Phrase, _ found: InputText.NoText) -> BlogError {
-        let place = Phrase("\(place), line \(found.line), column \(found.column)")
+    /// - Parameter location: the part of the file that contains the text.
+    static func unreadable(_ location: Phrase, _ found: InputText.NoText) -> BlogError {
+        let location = Phrase("\(location), line \(found.line), column \(found.column)")
         return found.encodingName.map {
-            .unreadable("\(place) is not UTF-8: the file seems to be \($0). Save it as UTF-8 in an editor")
-        } ?? .unreadable("\(place) is not text: the file is damaged, or of another kind")
+            .unreadable("\(location) is not UTF-8: the file seems to be \($0). Save it as UTF-8 in an editor")
+        } ?? .unreadable("\(location) is not text: the file is damaged, or of another kind")
     }
 
-    static func unreadable(_ place: Phrase, _ error: MalformedJSON) -> BlogError {
-        .unreadable("\(place): malformed JSON at line \(error.line), column \(error.column): \(error.reason)")
+    static func unreadable(_ location: Phrase, _ error: MalformedJSON) -> BlogError {
+        .unreadable("\(location): malformed JSON at line \(error.line), column \(error.column): \(error.reason)")
     }
 }

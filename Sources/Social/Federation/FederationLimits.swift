@@ -16,6 +16,11 @@ package enum FederationLimits {
     /// The time before other instances learn of a deletion. Mastodon never accepts a deleted post again, and people
     /// undo deletions.
     package static let deletionMilliseconds = minute
+    /// How long an activity waits after one on which it depends. Instances respond first, and then store several activities at once.
+    package static let dependencyMilliseconds: UInt64 = 2_000
+    /// How long a remote reply is passed on to the followers of the local author. Its text stays in the outbox meanwhile.
+    package static let forwardMilliseconds = hour
+    package static let forwardBytes = 32 << 10
     /// The author of a direct message is told if it has not been delivered within this time.
     package static let undeliveredMilliseconds = hour
     /// The lease of the server that sends for the whole cluster.
@@ -59,7 +64,11 @@ package enum FederationLimits {
     /// The time within which an activity is applied. After it, the response is 503.
     package static let timeout: UInt64 = 10_000
     /// A key is fetched again at most once in this time.
-    package static let keyMilliseconds = hour
+    package static let keyMilliseconds: UInt64 = 10_000
+    /// How long another instance may serve an outdated document. Mastodon's cache keeps it for three minutes.
+    package static let cacheMilliseconds: UInt64 = 200_000
+    /// The pages of a list of followers that are fetched: see `FollowerDigest`.
+    package static let followerPages = 10
     /// A profile is fetched again after this time.
     package static let profileMilliseconds = day
     /// How far the edit of an unknown post may arrive ahead of the post. Instances retry several times within an hour.

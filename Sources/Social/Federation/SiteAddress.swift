@@ -12,7 +12,8 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
         let scheme = "https://"
         let rest = text.dropFirst(scheme.utf8.count)
         guard text.hasPrefix(scheme), !rest.isEmpty, !rest.contains("/") else { return nil }
-        (description, self.accountDomain) = (text, accountDomain ?? String(rest))
+        description = text
+        self.accountDomain = accountDomain ?? String(rest)
     }
 
     /// The host in the ids of local users and posts, such as `blog.example`.
@@ -41,6 +42,8 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     package func inbox(of name: String) -> String { "\(person(name))/inbox" }
     package func outbox(of name: String) -> String { "\(person(name))/outbox" }
     package func followers(of name: String) -> String { "\(person(name))/followers" }
+    /// The followers that belong to the instance that signs the request: see `FollowerDigest`.
+    package func followersAtCaller(of name: String) -> String { "\(person(name))/followers_synchronization" }
     package func following(of name: String) -> String { "\(person(name))/following" }
     package func featured(by name: String) -> String { "\(person(name))/featured" }
     package func quoteRequest(for post: UInt64) -> String { "\(self.post(post))#quote-request" }

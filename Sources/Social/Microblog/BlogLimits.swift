@@ -15,10 +15,10 @@ package enum BlogLimits {
     package static let scheduledPosts = 300
     /// The maximum for one day, UTC.
     package static let scheduledPostsPerDay = 25
-    /// The shortest delay of a scheduled post. A post for an earlier time is published at once.
-    package static let soonestPostMilliseconds: UInt64 = 300_000
     /// The longest delay after which an overdue post is still published.
     static let latestPostMilliseconds: UInt64 = 86_400_000
+    /// How long after a poll's end a server that starts still sends the final totals to other instances.
+    static let finalTotalsMilliseconds: UInt64 = 30 * 86_400_000
 
     /// The ages at which people can have their posts deleted.
     package static let autoDeletionDays = 7...3_650

@@ -42,7 +42,7 @@ package enum Languages {
         let file = web_resource("\(code).json")?.pointee
         let bytes = Array(UnsafeBufferPointer(start: file?.bytes, count: file?.count ?? 0))
         guard case .object(let members)? = try? JSONParser.parse(bytes) else {
-            preconditionFailure("\(code).json is no JSON object")
+            preconditionFailure("\(code).json is not a JSON object")
         }
         return Dictionary(
             members.map { member in

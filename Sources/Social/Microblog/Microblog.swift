@@ -1,6 +1,7 @@
 import Blobs
 import Foundation
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// The microblog at one server: accounts, posts and what people do with them, over a tuplespace. Its data is in tuples, and tuples that must change
@@ -32,11 +33,12 @@ package final class Microblog: Sendable {
     package let site: SiteService
     package let backups: BackupService
     package let restoring: RestoreService
+    package let restoreChoice: RestoreChoice
 
     /// Account archives during their upload, at most one per person.
     package let archives: UploadSpace
     /// Processes imported pictures one at a time. Somebody may import thousands, and other people's uploads must not wait for them.
-    let importTurns = ConcurrencyLimit(1, waiting: 10_000)
+    let importTurns = FairSemaphore.forPictures(permits: 1, waiting: 10_000)
 
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package var clock: ClusterClock { database.clock }
@@ -64,6 +66,8 @@ package final class Microblog: Sendable {
         package var pictures = PictureProcessor(.thisProcess(withVips: false))
         /// Nil if this server takes no video and audio.
         package var videos: VideoProcessor?
+        /// Tells admins why `videos` is nil.
+        package var withoutVideo = VideoObstacle.noProgram
         /// Whether this program can send requests to other sites, which federation and link previews need. A build without TLS cannot.
         #if TLS
         package var sendsRequests = true
@@ -71,10 +75,12 @@ package final class Microblog: Sendable {
         package var sendsRequests = false
         #endif
         /// Tells how remote instances reach this server. Commands have no place, and do not federate.
-        package var place: @Sendable () async -> FederationPlace? = { nil }
+        package var place: @Sendable () async -> FederationEndpoint? = { nil }
         package var mail = MailTransport()
         /// Receives warnings for operators: see `FailureLog`.
         package var log: @Sendable (String) -> Void = { _ in }
+        /// Marks a program that never calls `run`, so that its index stays empty. To read that index is a mistake, and this receives its place in the source.
+        package var onAbsentIndexRead: (@Sendable (String) -> Void)?
 
         package init() {}
     }
@@ -83,11 +89,13 @@ package final class Microblog: Sendable {
         let directory = settings.directory ?? NSTemporaryDirectory()
         let log = FailureLog(settings.log)
         let database = BlogDatabase(
-            store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock),
+            store: store,
+            index: BlogIndex(blobs: settings.blobs, clock: store.clock, onAbsentRead: settings.onAbsentIndexRead),
             sendsRequests: settings.sendsRequests, log: log, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
-            uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)
+            withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),
+            looseImageMilliseconds: settings.looseImageMilliseconds)
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
@@ -100,8 +108,13 @@ package final class Microblog: Sendable {
             database: database, pictures: pictures, sessions: sessions, timelines: timelines)
         let moderation = ModerationService(
             database: database, pictures: pictures, sessions: sessions, posts: posts, accounts: accounts)
-        (self.database, self.pictures, self.sessions, self.timelines) = (database, pictures, sessions, timelines)
-        (self.posts, self.accounts, self.moderation) = (posts, accounts, moderation)
+        self.database = database
+        self.pictures = pictures
+        self.sessions = sessions
+        self.timelines = timelines
+        self.posts = posts
+        self.accounts = accounts
+        self.moderation = moderation
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
         self.federation = federation
@@ -123,6 +136,8 @@ package final class Microblog: Sendable {
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)
+        restoreChoice = RestoreChoice(
+            database: database, site: site, backups: backups, isRestored: settings.restored != nil)
         archives = UploadSpace(directory: directory, limits: .init(bytes: 32 << 30, requestsPerPerson: 1))
     }
 
@@ -146,6 +161,7 @@ package final class Microblog: Sendable {
             await decisions.run()
         }()
         async let latest: Void = restoring.keepLatestState()
+        async let choice: Void = restoreChoice.run()
         async let nightly: Void = backups.run()
         async let mails: Void = mail.run()
         async let reports: Void = moderation.pruneReports()
@@ -160,6 +176,7 @@ package final class Microblog: Sendable {
         await oldPosts
         await restore
         await latest
+        await choice
         await nightly
         await mails
         await reports

@@ -1,3 +1,5 @@
+import Semaphores
+
 /// How much memory the processes for pictures and video may use beside a server. A small server does less at once, and converts no 4K video.
 public struct MediaBudget: Sendable {
     /// Both thresholds are in MiB. They are a little below 2 GiB and 1 GiB, because a machine reports less than it has.
@@ -7,13 +9,13 @@ public struct MediaBudget: Sendable {
     public static let full = MediaBudget(mebibytes: .max)
 
     private let mebibytes: Int
-    private let turns = ConcurrencyLimit(1, waiting: 64)
+    private let turns = FairSemaphore.forPictures(permits: 1, waiting: 64)
 
     /// - Parameter mebibytes: the memory of the server and its child processes.
     public init(mebibytes: Int) { self.mebibytes = mebibytes }
 
     var isSmall: Bool { mebibytes < Self.smallBelow }
-    var allowsVideo: Bool { mebibytes >= Self.videoFrom }
+    public var allowsVideo: Bool { mebibytes >= Self.videoFrom }
 
     public var pictureMebibytes: Int { isSmall ? max(256, mebibytes * 3 / 8) : 1_024 }
     public var videoMebibytes: Int { isSmall ? mebibytes * 3 / 8 : 2_048 }

@@ -16,7 +16,9 @@ public struct PictureAbilities: Equatable, Sendable {
     }
 
     init(formats: Set<PictureFormat>, hasSizes: Bool, sandbox: PictureSandbox) {
-        (self.formats, self.hasSizes, self.sandbox) = (formats, hasSizes, sandbox)
+        self.formats = formats
+        self.hasSizes = hasSizes
+        self.sandbox = sandbox
     }
 
     init?(message: [UInt8]) {

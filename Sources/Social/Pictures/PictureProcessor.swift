@@ -24,7 +24,9 @@ public final class PictureProcessor: Sendable {
 
     /// - Parameter log: receives messages for operators.
     public init(_ worker: Worker, budget: MediaBudget = .full, log: @escaping @Sendable (String) -> Void = { _ in }) {
-        (self.worker, self.budget, self.log) = (worker, budget, log)
+        self.worker = worker
+        self.budget = budget
+        self.log = log
     }
 
     /// The abilities, which are looked up once for all callers. After libvips was installed, the server has to be started again.

@@ -13,8 +13,8 @@ public struct PictureRequest: Equatable, Sendable {
 
         /// The size of an avatar or header that is cut from one of another size.
         func size(from width: Int, _ height: Int) -> (width: Int, height: Int) {
-            let (aspect, most) = shape
-            let width = max(aspect, min(most, width, height * aspect))
+            let (aspect, maximum) = shape
+            let width = max(aspect, min(maximum, width, height * aspect))
             return (width, width / aspect)
         }
 
@@ -33,7 +33,9 @@ public struct PictureRequest: Equatable, Sendable {
     public var keepsFile: Bool
 
     public init(_ use: Use, byteLimit: Int = ProcessedPicture.byteLimit, keepsFile: Bool = false) {
-        (self.use, self.byteLimit, self.keepsFile) = (use, byteLimit, keepsFile)
+        self.use = use
+        self.byteLimit = byteLimit
+        self.keepsFile = keepsFile
     }
 }
 
@@ -44,7 +46,10 @@ public struct PictureVersion: Equatable, Sendable {
     public var bytes: [UInt8]
 
     public init(_ format: PictureFormat, width: Int, height: Int, bytes: [UInt8]) {
-        (self.format, self.width, self.height, self.bytes) = (format, width, height, bytes)
+        self.format = format
+        self.width = width
+        self.height = height
+        self.bytes = bytes
     }
 }
 
@@ -72,6 +77,9 @@ public struct ProcessedPicture: Equatable, Sendable {
     public init(
         full: PictureVersion, small: PictureVersion? = nil, blurhash: String? = nil, isAnimated: Bool = false
     ) {
-        (self.full, self.small, self.blurhash, self.isAnimated) = (full, small, blurhash, isAnimated)
+        self.full = full
+        self.small = small
+        self.blurhash = blurhash
+        self.isAnimated = isAnimated
     }
 }

@@ -10,7 +10,9 @@ package struct FormattedText: Hashable, Sendable {
         package var target: String
 
         package init(_ kind: Kind, _ range: Range<Int>, target: String = "") {
-            (self.kind, self.range, self.target) = (kind, range, target)
+            self.kind = kind
+            self.range = range
+            self.target = target
         }
     }
 
@@ -42,7 +44,10 @@ package struct FormattedText: Hashable, Sendable {
     /// Nested, in the order in which they begin, the outer one first.
     package private(set) var spans: [Span]
 
-    package init(_ text: String = "", spans: [Span] = []) { (self.text, self.spans) = (text, spans) }
+    package init(_ text: String = "", spans: [Span] = []) {
+        self.text = text
+        self.spans = spans
+    }
 
     package var isEmpty: Bool { text.isEmpty }
     package var hasBlocks: Bool { spans.contains { $0.kind.isBlock } }
@@ -54,12 +59,12 @@ package struct FormattedText: Hashable, Sendable {
 
     /// The words that readers of HTML see, for filters.
     package var visibleText: String {
-        var (visible, place) = ("", 0)
-        for span in spans where span.kind == .fallback && span.range.lowerBound >= place {
-            visible += self[place..<span.range.lowerBound]
-            place = span.range.upperBound
+        var (visible, offset) = ("", 0)
+        for span in spans where span.kind == .fallback && span.range.lowerBound >= offset {
+            visible += self[offset..<span.range.lowerBound]
+            offset = span.range.upperBound
         }
-        return place == 0 ? text : visible + self[place..<max(place, text.utf8.count)]
+        return offset == 0 ? text : visible + self[offset..<max(offset, text.utf8.count)]
     }
 
     /// The addresses of the links, in order.
@@ -119,6 +124,30 @@ extension FormattedText {
         }
         return FormattedText(
             kept + "…", spans: within.map { Span($0.kind, $0.range.clamped(to: 0..<end), target: $0.target) })
+    }
+
+    /// Adds the references in all text that is neither markup, code nor a link. No reference crosses the edge of a span.
+    /// - Parameter find: returns the references in a piece of text, in order.
+    package mutating func addReferences(foundBy find: (String) -> [Span]) {
+        let bytes = Array(text.utf8)
+        let edges = Set(spans.flatMap { [$0.range.lowerBound, $0.range.upperBound] } + [0, bytes.count]).sorted()
+        var rest = spans[...]
+        var merged: [Span] = []
+        var literalEnd = 0
+        for (start, end) in zip(edges, edges.dropFirst()) {
+            while let span = rest.first, span.range.lowerBound <= start {
+                if span.kind.isLiteral { literalEnd = max(literalEnd, span.range.upperBound) }
+                merged.append(rest.removeFirst())
+            }
+            guard start >= literalEnd else { continue }
+            // `\@bob` mentions nobody.
+            let isEscaped = start > 0 && bytes[start - 1] == UInt8(ascii: "\\")
+            for new in find(bytes[start..<end].string) where !isEscaped || new.range.lowerBound > 0 {
+                guard merged.count + rest.count < Self.spanLimit else { break }
+                merged.append(Span(new.kind, start + new.range.lowerBound..<start + new.range.upperBound))
+            }
+        }
+        spans = merged + rest
     }
 
     /// Adds a reference, unless its words are code, part of another reference, or cross the edge of a span.

@@ -25,6 +25,7 @@ private struct HTMLParser {
         var kind: FormattedText.Kind?
         var target = ""
         var isMention = false
+        var isHashtag = false
         /// The number of a list's next item.
         var number: Int?
     }
@@ -84,7 +85,10 @@ private struct HTMLParser {
     }
 
     private mutating func flush() {
-        defer { (breaks, spaces) = (0, 0) }
+        defer {
+            breaks = 0
+            spaces = 0
+        }
         guard !isAtStart else { return }
         builder.append(breaks > 0 ? String(repeating: "\n", count: breaks) : String(repeating: " ", count: spaces))
         guard breaks > 0 else { return }
@@ -129,6 +133,8 @@ private struct HTMLParser {
                     $0.utf8.count <= Self.addressBytes && FormattedText.isSafe($0) ? $0 : nil
                 } ?? ""
             element.isMention = classes.contains("mention") && !classes.contains("hashtag")
+            element.isHashtag =
+                classes.contains("hashtag") || tag.text(of: "rel")?.split(separator: " ").contains("tag") == true
             if element.target.isEmpty { element.kind = nil }
         }
         return element
@@ -156,15 +162,18 @@ private struct HTMLParser {
 
     mutating func end(_ name: String) {
         if Self.paragraphs.contains(name) { breaks = max(breaks, 2) }
-        guard let place = elements.lastIndex(where: { $0.name == name }) else { return }
-        let element = elements.remove(at: place)
+        guard let index = elements.lastIndex(where: { $0.name == name }) else { return }
+        let element = elements.remove(at: index)
         guard let kind = element.kind else { return }
-        if kind == .link { return links.endLink(to: element.target, isMention: element.isMention, in: &builder) }
+        if kind == .link {
+            return links.endLink(
+                to: element.target, isMention: element.isMention, isHashtag: element.isHashtag, in: &builder)
+        }
         if kind == .struck { builder.append("~~", as: .fallback) }
         builder.end(kind)
         guard kind.isBlock else { return }
         // The builder has ended the blocks within this one.
-        elements = Array(elements[..<place]) + elements[place...].filter { $0.kind?.isBlock != true }
+        elements = Array(elements[..<index]) + elements[index...].filter { $0.kind?.isBlock != true }
         (breaks, isAtStart) = (gap(around: kind), builder.bytes.isEmpty)
     }
 }

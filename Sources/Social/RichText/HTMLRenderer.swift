@@ -8,7 +8,7 @@ package struct HTMLRenderer {
     }
 
     package var layout: Layout
-    /// Whether the HTML is for apps and other instances. Its links then open apart, and show whole addresses.
+    /// Whether the HTML is for apps and other instances. Its links then open apart, and apps shorten them.
     package var isForApps = false
     /// Whether the reader sees the quoted post, and needs no link to it.
     package var hidesQuoteLink = false
@@ -20,7 +20,8 @@ package struct HTMLRenderer {
 
     /// - Parameter reference: makes the HTML of a mention or hashtag from its span and words; nil leaves them as text.
     package init(_ layout: Layout, reference: @escaping (FormattedText.Span, String) -> String? = { _, _ in nil }) {
-        (self.layout, self.reference) = (layout, reference)
+        self.layout = layout
+        self.reference = reference
     }
 
     package func html(of text: FormattedText) -> String {
@@ -33,6 +34,18 @@ package struct HTMLRenderer {
         guard FormattedText.isSafe(address) else { return html }
         return
             "<a \(isForApps ? "target=\"_blank\" " : "")href=\"\(HTMLText.escaped(address))\" rel=\"nofollow noopener noreferrer\">\(html)</a>"
+    }
+
+    /// An address in the form of Mastodon's links: apps show 30 characters after the scheme, and the text still has all of it.
+    private static func shortened(_ address: String) -> String {
+        let scheme =
+            ["https://www.", "http://www.", "https://", "http://", "xmpp:"].first(where: address.hasPrefix) ?? ""
+        let rest = address.dropFirst(scheme.count)
+        func span(_ name: String, _ text: some StringProtocol) -> String {
+            "<span class=\"\(name)\">\(ReadableText.filter(HTMLText.escaped(String(text))))</span>"
+        }
+        let end = rest.dropFirst(30)
+        return span("invisible", scheme) + span(end.isEmpty ? "" : "ellipsis", rest.prefix(30)) + span("invisible", end)
     }
 
     /// Escapes plain text, such as a name, and replaces the codes of emoji.
@@ -85,10 +98,10 @@ package struct HTMLRenderer {
     /// Renders content that may have paragraphs and blocks.
     private func blocks(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> String
     {
-        var (html, run, place) = ("", "", range.lowerBound)
+        var (html, run, offset) = ("", "", range.lowerBound)
         var isTrimmed = context.parent != nil
-        while let span = next(&spans, in: place..<range.upperBound, context) {
-            run += words(text[place..<span.range.lowerBound], context)
+        while let span = next(&spans, in: offset..<range.upperBound, context) {
+            run += words(text[offset..<span.range.lowerBound], context)
             let element = element(text, span, &spans, context)
             if span.kind.isBlock {
                 html += paragraphs(run, isTrimmed: true, context) + element
@@ -97,9 +110,9 @@ package struct HTMLRenderer {
                 run += layout == .paragraphs ? element.replacing("\n", with: "<br />") : element
             }
             isTrimmed = isTrimmed || span.kind.isBlock || span.kind == .quoteLink
-            place = span.range.upperBound
+            offset = span.range.upperBound
         }
-        return html + paragraphs(run + words(text[place..<range.upperBound], context), isTrimmed: isTrimmed, context)
+        return html + paragraphs(run + words(text[offset..<range.upperBound], context), isTrimmed: isTrimmed, context)
     }
 
     /// - Parameter isTrimmed: whether the line breaks at the ends only separate blocks.
@@ -118,13 +131,13 @@ package struct HTMLRenderer {
 
     private func inline(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> String
     {
-        var (html, place) = ("", range.lowerBound)
-        while let span = next(&spans, in: place..<range.upperBound, context) {
+        var (html, offset) = ("", range.lowerBound)
+        while let span = next(&spans, in: offset..<range.upperBound, context) {
             guard !span.kind.isBlock else { continue }
-            html += words(text[place..<span.range.lowerBound], context) + element(text, span, &spans, context)
-            place = span.range.upperBound
+            html += words(text[offset..<span.range.lowerBound], context) + element(text, span, &spans, context)
+            offset = span.range.upperBound
         }
-        return html + words(text[place..<range.upperBound], context)
+        return html + words(text[offset..<range.upperBound], context)
     }
 
     private func words(_ words: String, _ context: Context) -> String {
@@ -135,7 +148,8 @@ package struct HTMLRenderer {
         -> String
     {
         var context = outer
-        (context.depth, context.parent) = (outer.depth + 1, span.kind)
+        context.depth = outer.depth + 1
+        context.parent = span.kind
         context.isLiteral =
             outer.isLiteral || span.kind == .code || span.kind == .preformatted
             || span.kind == .link && span.target.isEmpty
@@ -148,9 +162,10 @@ package struct HTMLRenderer {
         case .fallback: return ""
         case .link:
             let address = text.address(of: span)
+            if isForApps, span.target.isEmpty, !outer.isInLink { return link(to: address, Self.shortened(address)) }
             // A long address would take several lines on a phone. The host always stays.
             let shown = max(45, address.prefix(8).count + address.dropFirst(8).prefix { $0 != "/" }.count)
-            let isLong = !isForApps && span.target.isEmpty && address.count > shown + 15
+            let isLong = span.target.isEmpty && address.count > shown + 15
             return outer.isInLink
                 ? html : link(to: address, isLong ? HTMLText.escaped(address.prefix(shown)) + "…" : html)
         case .mention, .hashtag: return outer.isInLink ? html : reference(span, text[span.range]) ?? html

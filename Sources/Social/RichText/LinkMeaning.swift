@@ -5,14 +5,16 @@ struct LinkMeaning {
     let hashtags: Set<String>
 
     /// Ends the builder's open link.
-    /// - Parameter isMention: whether the link's class says so.
-    func endLink(to address: String, isMention: Bool, in builder: inout TextBuilder) {
+    /// - Parameter isMention, isHashtag: whether the link's attributes say so.
+    func endLink(to address: String, isMention: Bool, isHashtag: Bool, in builder: inout TextBuilder) {
         guard let words = builder.words(in: .link), !words.isEmpty else { return builder.end(.link) }
         // Some services write the sign before the link.
         let before = builder.bytes.dropLast(words.utf8.count).last.map { Character(Unicode.Scalar($0)) }
         let sign: Character? = [words.first, before].compactMap { $0 }.first { "@#".contains($0) }
         let name = words.drop { $0 == sign }
-        if sign == "#", hashtags.contains(name.lowercased()) {
+        // Mastodon lists a hashtag without its accents, and in some scripts without its vowels.
+        let isWord = (1...200).contains(name.utf8.count) && !name.contains { $0.isWhitespace || $0 == "/" }
+        if sign == "#", hashtags.contains(name.lowercased()) || isHashtag && isWord && !hashtags.isEmpty {
             builder.discard(.link, after: "#")
             builder.append("#\(name)", as: .hashtag)
         } else if sign == "@" || isMention, let mention = mention(named: name, at: address) {

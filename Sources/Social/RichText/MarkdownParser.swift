@@ -1,122 +1,91 @@
 extension FormattedText {
-    /// Reads a subset of Markdown: emphasis, struck words, code, links, headings, quotations and lists. All line breaks stay, and HTML is text.
-    /// The signs of Markdown become fallback, so readers of plain text see the source.
-    /// - Parameter source: the source, with spans for its links, mentions and hashtags. So they are the same as in a plain post.
-    package init(markdown source: FormattedText) {
-        var parser = MarkdownParser(source)
+    /// Reads CommonMark. All line breaks stay, and HTML is text. The markup becomes fallback, so readers of plain text see the source.
+    /// Mentions, hashtags and bare links are found afterwards: see `addReferences`.
+    package init(markdown source: String) {
+        var parser = MarkdownParser(bytes: Array(source.utf8))
         self = parser.parse()
     }
 }
 
-/// Reads the blocks of Markdown, line by line. `MarkdownInline` reads the words within them.
+/// Turns md4c's events into spans over the source.
+///
+/// md4c reports offsets only for text. So a span opens at its first text and closes after its last, and the gap between two texts is markup. A
+/// line without any text stays visible, such as `---` or `2024.`, so that no line of a post disappears.
 private struct MarkdownParser {
-    private typealias Line = ArraySlice<UInt8>
-
-    private let bytes: [UInt8]
-    private var inline: MarkdownInline
-    private var builder = TextBuilder()
-    private var quotations = 0
-    /// The open lists, each with an open item.
-    private var lists: [(indent: Int, isNumbered: Bool)] = []
-    /// Leaves room for inline spans.
-    private static let nestingLimit = 3
-
-    init(_ source: FormattedText) {
-        bytes = Array(source.text.utf8)
-        inline = MarkdownInline(references: source.spans)
+    private struct Element {
+        var kind: FormattedText.Kind?
+        var target: String
+        /// Whether the builder has a span for it.
+        var isBegun = false
     }
 
+    let bytes: [UInt8]
+    private var builder = TextBuilder()
+    /// The open blocks and spans, the innermost last.
+    private var elements: [Element] = []
+    /// The number of `elements` that have had text.
+    private var entered = 0
+    /// The end of the source that was added.
+    private var offset = 0
+    private var indentation = 0
+    /// The last code block or heading that ended after the last text.
+    private var closedBlock: FormattedText.Kind?
+
+    init(bytes: [UInt8]) { self.bytes = bytes }
+
     mutating func parse() -> FormattedText {
-        var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
-
-        while let line = lines.popFirst() {
-            if Self.isFence(line), let end = lines.firstIndex(where: Self.isFence) {
-                code(from: line, to: lines[end])
-                lines = lines[(end + 1)...]
-            } else {
-                read(line)
+        for event in MarkdownEvent.all(in: MarkdownMask(bytes).bytes) {
+            switch event {
+            case .enter(let kind, let target): elements.append(Element(kind: kind, target: target))
+            case .leave: leave()
+            case .indentation(let count): indentation += count
+            case .text(let range): if range.lowerBound >= offset { add(text: range) }
             }
-
-            builder.append("\n")
         }
+        addGap(upTo: bytes.count, isLast: true)
         return builder.finish()
     }
 
-    private static func isFence(_ line: Line) -> Bool {
-        line.starts(with: "```".utf8) && !line.drop { $0 == UInt8(ascii: "`") }.contains(UInt8(ascii: "`"))
+    private mutating func leave() {
+        guard let element = elements.popLast() else { return }
+        entered = min(entered, elements.count)
+        guard element.isBegun, let kind = element.kind else { return }
+        builder.end(kind)
+        if kind == .preformatted || kind == .heading { closedBlock = kind }
     }
 
-    private mutating func hide(_ signs: Line) { if !signs.isEmpty { builder.append(signs.string, as: .fallback) } }
-
-    private mutating func code(from opening: Line, to closing: Line) {
-        quote(0)
-        endLists { _ in true }
-        let (start, signs) = (opening.endIndex + 1, closing.prefix { $0 == UInt8(ascii: "`") })
-        let end = max(start, closing.startIndex - 1)
-        hide(bytes[opening.startIndex..<start])
-        builder.append(bytes[start..<end].string, as: .preformatted)
-        hide(bytes[end..<signs.endIndex])
-        inline.read(closing[signs.endIndex...], into: &builder)
-    }
-
-    private mutating func read(_ line: Line) {
-        var (rest, depth) = (line, 0)
-        while rest.first == UInt8(ascii: ">"), depth < Self.nestingLimit {
-            rest = rest.dropFirst(rest.starts(with: "> ".utf8) ? 2 : 1)
-            depth += 1
+    private mutating func add(text range: Range<Int>) {
+        let blanks = bytes[offset..<range.lowerBound].suffix(indentation).reversed().prefix { $0 == 0x20 || $0 == 9 }
+        let start = range.lowerBound - blanks.count
+        addGap(upTo: start, isLast: false)
+        for index in entered..<elements.count {
+            guard let kind = elements[index].kind else { continue }
+            elements[index].isBegun = builder.begin(kind, target: elements[index].target)
         }
-        quote(depth)
-        let words = rest.drop { $0 == UInt8(ascii: " ") }
-        let indent = words.startIndex - rest.startIndex
-        let hashes = rest.prefix { $0 == UInt8(ascii: "#") }.count
-        let isHeading = (1...6).contains(hashes) && rest.dropFirst(hashes).first == UInt8(ascii: " ")
-        if let (length, number) = Self.marker(words) {
-            beginItem(indent: indent, number: number)
-            rest = words.dropFirst(length)
-        } else if indent > 0, !lists.isEmpty {
-            rest = words
-        } else if !words.isEmpty {
-            endLists { _ in true }
-        }
-        if isHeading, builder.begin(.heading) { rest = rest.dropFirst(hashes + 1) }
-        hide(line[..<rest.startIndex])
-        inline.read(rest, into: &builder)
-        builder.end(.heading)
+        builder.append(bytes[start..<range.upperBound].string)
+        entered = elements.count
+        offset = range.upperBound
+        indentation = 0
+        closedBlock = nil
     }
 
-    /// The beginning of an item, such as `- ` or `3. `.
-    private static func marker(_ words: Line) -> (length: Int, number: String)? {
-        if ["- ", "* ", "+ "].contains(where: { words.starts(with: $0.utf8) }) { return (2, "") }
-        let digits = words.prefix(3).prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-        let isNumber = !digits.isEmpty && [". ", ") "].contains { words[digits.endIndex...].starts(with: $0.utf8) }
-        return isNumber ? (digits.count + 2, digits.string) : nil
-    }
-
-    private mutating func beginItem(indent: Int, number: String) {
-        endLists { $0.indent > indent || $0.indent == indent && $0.isNumbered == number.isEmpty }
-        if let last = lists.last, indent < last.indent + 2 || lists.count == Self.nestingLimit {
-            builder.end(.item)
-        } else {
-            builder.begin(.list, target: number)
-            lists.append((indent, !number.isEmpty))
+    private mutating func addGap(upTo end: Int, isLast: Bool) {
+        guard offset < end else { return }
+        let lines = bytes[offset..<end].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let hasFence = closedBlock == .preformatted || elements[entered...].contains { $0.kind == .preformatted }
+        for (number, line) in lines.enumerated() {
+            if number > 0 { builder.append("\n") }
+            guard !line.isEmpty else { continue }
+            let hasText = number == 0 && offset > 0 || number == lines.count - 1 && !isLast
+            let signs = line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ">") }
+            let isFence = hasFence && signs.contains { "`~".utf8.contains($0) }
+            let isUnderline = closedBlock == .heading && number == 1 && signs.allSatisfy { "=- ".utf8.contains($0) }
+            if hasText || signs.isEmpty || isFence || isUnderline {
+                builder.append(line.string, as: .fallback)
+            } else {
+                builder.append(line.string)
+            }
         }
-        builder.begin(.item)
-    }
-
-    private mutating func endLists(while ends: ((indent: Int, isNumbered: Bool)) -> Bool) {
-        while let last = lists.last, ends(last) {
-            builder.end(.list)
-            lists.removeLast()
-        }
-    }
-
-    private mutating func quote(_ depth: Int) {
-        guard depth != quotations else { return }
-        endLists { _ in true }
-        for _ in 0..<abs(depth - quotations) {
-            if depth > quotations { builder.begin(.quotation) } else { builder.end(.quotation) }
-        }
-        quotations = depth
     }
 }
 

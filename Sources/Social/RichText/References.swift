@@ -4,7 +4,10 @@ package struct Mention: Hashable, Sendable {
     /// The handle without the first `@`, such as `bea@b.example`. In stored posts, local users have no host.
     package var name: String
 
-    package init(id: String, name: String) { (self.id, self.name) = (id, name) }
+    package init(id: String, name: String) {
+        self.id = id
+        self.name = name
+    }
 }
 
 /// A picture that stands for a code such as `:fern:`.
@@ -15,7 +18,13 @@ package struct CustomEmoji: Hashable, Sendable {
     package var code: String
     package var url: String
 
-    package init(_ code: String, url: String) { (self.code, self.url) = (code, url) }
+    package init(_ code: String, url: String) {
+        self.code = code
+        self.url = url
+    }
+
+    /// The same emoji without its animation. Only those of this site have such a version.
+    package var still: CustomEmoji { url.hasPrefix("/media/") ? CustomEmoji(code, url: url + "/small") : self }
 
     package static func isCode(_ code: some StringProtocol) -> Bool {
         codeLength.contains(code.utf8.count)

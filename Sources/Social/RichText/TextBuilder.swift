@@ -39,14 +39,14 @@ struct TextBuilder {
 
     /// Ends the innermost span of a kind. Inline spans within it continue after it, as in browsers.
     mutating func end(_ kind: Kind) {
-        guard let place = open.lastIndex(where: { spans[$0].kind == kind }) else { return }
-        for span in close(from: place).dropFirst() where !span.kind.isBlock { begin(span.kind, target: span.target) }
+        guard let offset = open.lastIndex(where: { spans[$0].kind == kind }) else { return }
+        for span in close(from: offset).dropFirst() where !span.kind.isBlock { begin(span.kind, target: span.target) }
     }
 
-    private mutating func close(from place: Int) -> [FormattedText.Span] {
-        defer { open.removeSubrange(place...) }
-        for index in open[place...] { spans[index].range = spans[index].range.lowerBound..<bytes.count }
-        return open[place...].map { spans[$0] }
+    private mutating func close(from offset: Int) -> [FormattedText.Span] {
+        defer { open.removeSubrange(offset...) }
+        for index in open[offset...] { spans[index].range = spans[index].range.lowerBound..<bytes.count }
+        return open[offset...].map { spans[$0] }
     }
 
     /// The words of the open span of a kind.
@@ -58,10 +58,10 @@ struct TextBuilder {
 
     /// Removes the open inline span of a kind with its content, and with a sign right before it.
     mutating func discard(_ kind: Kind, after sign: Unicode.Scalar) {
-        guard let place = open.lastIndex(where: { spans[$0].kind == kind }) else { return }
-        bytes.removeSubrange(spans[open[place]].range.lowerBound...)
-        spans.removeSubrange(open[place]...)
-        open.removeSubrange(place...)
+        guard let offset = open.lastIndex(where: { spans[$0].kind == kind }) else { return }
+        bytes.removeSubrange(spans[open[offset]].range.lowerBound...)
+        spans.removeSubrange(open[offset]...)
+        open.removeSubrange(offset...)
         guard bytes.last == UInt8(ascii: sign),
             spans.suffix(FormattedText.depthLimit).allSatisfy({ $0.range.upperBound < bytes.count })
         else { return }

@@ -13,6 +13,9 @@ public struct PushReceiver: Sendable {
     public static let secretBytes = 16
 
     public init(endpoint: OutgoingURL, key: [UInt8], secret: [UInt8], isStandard: Bool) {
-        (self.endpoint, self.key, self.secret, self.isStandard) = (endpoint, key, secret, isStandard)
+        self.endpoint = endpoint
+        self.key = key
+        self.secret = secret
+        self.isStandard = isStandard
     }
 }

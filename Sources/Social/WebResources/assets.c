@@ -55,6 +55,24 @@ static const unsigned char menus_js[] = {
 static const unsigned char lost_js[] = {
 #embed "Assets/Script/lost.js"
 };
+static const unsigned char paging_js[] = {
+#embed "Assets/Script/paging.js"
+};
+static const unsigned char position_js[] = {
+#embed "Assets/Script/position.js"
+};
+static const unsigned char frame_js[] = {
+#embed "Assets/Script/frame.js"
+};
+static const unsigned char viewer_html[] = {
+#embed "Viewer/viewer.html"
+};
+static const unsigned char viewer_css[] = {
+#embed "Viewer/viewer.css"
+};
+static const unsigned char viewer_js[] = {
+#embed "Viewer/viewer.js"
+};
 static const unsigned char renew_js[] = {
 #embed "Assets/Script/renew.js"
 };
@@ -183,6 +201,12 @@ const struct web_resource web_assets[] = {
     {"times.js", times_js, sizeof times_js},
     {"menus.js", menus_js, sizeof menus_js},
     {"lost.js", lost_js, sizeof lost_js},
+    {"paging.js", paging_js, sizeof paging_js},
+    {"position.js", position_js, sizeof position_js},
+    {"frame.js", frame_js, sizeof frame_js},
+    {"viewer.html", viewer_html, sizeof viewer_html},
+    {"viewer.css", viewer_css, sizeof viewer_css},
+    {"viewer.js", viewer_js, sizeof viewer_js},
     {"renew.js", renew_js, sizeof renew_js},
     {"live.js", live_js, sizeof live_js},
     {"pictures.js", pictures_js, sizeof pictures_js},

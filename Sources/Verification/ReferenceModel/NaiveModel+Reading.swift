@@ -22,7 +22,7 @@ extension NaiveModel {
         case .memory: return .refused
         // This works only for the present state, because the model does not remember earlier holders.
         case .held(let space, let id):
-            return judge.who.isAdmin ? .count(UInt64(heldPlaces(in: space, before: id).count)) : .refused
+            return judge.who.isAdmin ? .count(UInt64(heldSlots(in: space, before: id).count)) : .refused
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _), .counts(let space),
             .locate(let space, _):
             if judge.isForbidden(NaiveJudge.reading, space) { return .refused }
@@ -49,7 +49,9 @@ extension NaiveModel {
         case .hidden(_, let after, let limit): return page(all.filter { $0.stored.id > after ?? TupleID(0) }, limit)
         case .heldBySessions(_, let limit): return page(held, limit)
         case .nextToAppear(_, let limit):
-            let order = reservations.sorted { ($0.end, $0.id.rawValue) < ($1.end, $1.id.rawValue) }
+            let order = reservations.sorted {
+                rest(of: $0) == rest(of: $1) ? $0.order < $1.order : rest(of: $0) < rest(of: $1)
+            }
             return page(order.compactMap { next in reserved.first { $0.reservation == next.id } }, limit)
         case .locate(_, let id):
             if let hidden = all.first(where: { $0.stored.id == id }) { return page([hidden], 1) }
@@ -70,7 +72,7 @@ extension NaiveModel {
         if let reservation = reservations.first(where: { $0.tuple == item.id }) {
             return HiddenTuple(
                 item.stored, caller: reservation.caller, reservation: reservation.id,
-                milliseconds: reservation.end > leaseTime ? reservation.end - leaseTime : 0)
+                milliseconds: rest(of: reservation))
         }
         let session = sessions.values.first { $0.held.values.contains(item.id) }
         return HiddenTuple(item.stored, caller: session?.caller ?? "")
@@ -89,7 +91,7 @@ extension NaiveModel {
 
     /// Whether exactly this tuple became visible (by a write, a replacement or a return) after `from` and up to `through`, when the caller could read
     /// it.
-    package func appeared(_ stored: StoredTuple, to credential: Credential, behind from: UInt64, through: UInt64)
+    package func appeared(_ stored: StoredTuple, to credential: Credential, after from: UInt64, through: UInt64)
         -> Bool
     {
         items.contains { item in
@@ -174,7 +176,7 @@ extension NaiveModel {
         var size = Size(
             waiters: waiters.count, reservations: reservations.count, sessions: sessions.count, keys: keys,
             level: toldLevel)
-        var deadlines = waiters.compactMap(\.deadline) + reservations.map(\.end)
+        var deadlines = waiters.compactMap(\.deadline) + reservations.filter { !$0.isByClock }.map(\.end)
         if let first = kept.first { deadlines.append(first.end) }
         for item in items where item.standing != .gone {
             if item.standing == .held { size.held += 1 } else { size.visible += 1 }
@@ -197,4 +199,12 @@ extension NaiveModel.Size {
             waiters: machine.waiterCount, reservations: machine.reservationCount, sessions: machine.sessionCount,
             keys: machine.keyCount, level: machine.featureLevel, deadline: machine.nextDeadline)
     }
+}
+
+extension NaiveModel {
+    /// The visible tuples of all spaces, the oldest first.
+    package var visibleTuples: [Tuple] { items.filter { $0.standing == .visible }.map(\.tuple) }
+
+    /// The templates of the waiting takes, in their order. A transaction has none.
+    package var waitingTemplates: [Template?] { waiters.map { $0.transaction == nil ? $0.template : nil } }
 }

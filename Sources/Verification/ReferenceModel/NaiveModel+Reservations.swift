@@ -9,20 +9,29 @@ extension NaiveModel {
         var end: UInt64
         /// The user who made the reservation. If it is empty, anybody who knows the number can use it.
         var caller: String
+        /// Whether `end` is a wall stamp, and not a lease time.
+        var isByClock = false
     }
 
-    mutating func reserve(_ place: Int, for milliseconds: UInt64, _ caller: String) -> Reply {
+    /// The milliseconds until a reservation ends.
+    func rest(of reservation: Reservation) -> UInt64 {
+        let now = reservation.isByClock ? wallStamp : leaseTime
+        return reservation.end > now ? reservation.end - now : 0
+    }
+
+    mutating func reserve(_ place: Int, for milliseconds: UInt64, _ caller: String, isByClock: Bool = false) -> Reply {
         guard case .found(let stored, let position) = take(place, holds: true, by: caller) else { return .noMatch }
         lastID = nextID
         let id = ReservationID(lastID.rawValue)
-        reservations.append(.init(id: id, tuple: stored.id, end: leaseTime + milliseconds, caller: caller))
+        let end = (isByClock ? wallStamp : leaseTime) + milliseconds
+        reservations.append(.init(id: id, tuple: stored.id, end: end, caller: caller, isByClock: isByClock))
         return .reserved(id, stored, position: position)
     }
 
     mutating func act(
         on id: ReservationID, _ action: TupleSpace.Operation.ReservationAction, _ who: NaiveRights.Who
     ) -> Reply {
-        guard let number = reservations.firstIndex(where: { $0.id == id && $0.end > leaseTime }) else {
+        guard let number = reservations.firstIndex(where: { $0.id == id && rest(of: $0) > 0 }) else {
             return .noMatch
         }
         let reservation = reservations[number]
@@ -33,7 +42,8 @@ extension NaiveModel {
         case .complete:
             reservations.remove(at: number)
             if let place = place(of: reservation.tuple) { items[place].standing = .gone }
-        case .extend(let milliseconds): reservations[number].end = leaseTime + milliseconds
+        case .extend(let milliseconds):
+            (reservations[number].end, reservations[number].isByClock) = (leaseTime + milliseconds, false)
         case .release:
             reservations.remove(at: number)
             giveBack([(reservation.tuple, reservation.caller)])
@@ -44,10 +54,8 @@ extension NaiveModel {
     /// Ends the expired reservations, in the order in which they expire.
     mutating func endReservations() {
         while true {
-            let due = reservations.indices.filter { reservations[$0].end <= leaseTime }
-            let first = due.min { a, b in
-                (reservations[a].end, reservations[a].id.rawValue) < (reservations[b].end, reservations[b].id.rawValue)
-            }
+            let due = reservations.indices.filter { rest(of: reservations[$0]) == 0 }
+            let first = due.min { reservations[$0].order < reservations[$1].order }
             guard let first else { return }
             let ended = reservations.remove(at: first)
             giveBack([(ended.tuple, ended.caller)])
@@ -58,13 +66,13 @@ extension NaiveModel {
 
     mutating func dropHeld(in space: String, before id: TupleID, _ who: NaiveRights.Who) -> Reply {
         guard who.isAdmin else { return .refused }
-        let held = heldPlaces(in: space, before: id)
+        let held = heldSlots(in: space, before: id)
         for place in held { items[place].leaseEnd = leaseTime }
         return .count(UInt64(held.count))
     }
 
     /// The places of held tuples that would return to the space.
-    func heldPlaces(in space: String, before id: TupleID) -> [Int] {
+    func heldSlots(in space: String, before id: TupleID) -> [Int] {
         items.indices.filter { place in
             let item = items[place]
             return item.standing == .held && item.space == space && item.id < id && !hasEnded(item)
@@ -97,4 +105,9 @@ extension NaiveModel {
             if one.lease != .none { offer([items.count - 1]) }
         }
     }
+}
+
+extension NaiveModel.Reservation {
+    /// Those that end by lease time come first.
+    var order: (Int, UInt64, UInt64) { (isByClock ? 1 : 0, end, id.rawValue) }
 }

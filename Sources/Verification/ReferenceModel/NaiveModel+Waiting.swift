@@ -7,13 +7,18 @@ extension NaiveModel {
         _ operation: Operation, _ header: CommandHeader, _ who: NaiveRights.Who, _ key: Key?
     ) {
         var waiter = Waiter(session: header.session, sequence: header.sequence, key: key)
-        (waiter.credential, waiter.caller) = (header.caller, who.name)
+        waiter.credential = header.caller
+        waiter.caller = who.name
         let judge = judge(who)
         switch operation {
         case .take(let space, let template, _, let holds):
-            (waiter.space, waiter.template, waiter.holds) = (space, template, holds)
+            waiter.space = space
+            waiter.template = template
+            waiter.holds = holds
         case .reserve(let space, let template, _, let milliseconds):
-            (waiter.space, waiter.template, waiter.reservation) = (space, template, milliseconds)
+            waiter.space = space
+            waiter.template = template
+            waiter.reservation = milliseconds
         case .statement(let transaction):
             waiter.transaction = transaction
             switch NaiveTransaction.verdict(on: transaction, seeing: seen, nextID: nextID, as: judge) {
@@ -137,7 +142,7 @@ extension NaiveModel {
         let caller = waiter.caller
         var results: [Reply] = []
         var offered: [Int] = []
-        var hidden: [(place: Int, milliseconds: UInt64)] = []
+        var hidden: [(place: Int, milliseconds: UInt64, isByClock: Bool)] = []
         for (number, effect) in effects.enumerated() {
             switch effect {
             case .nothing: results.append(.done)
@@ -155,7 +160,8 @@ extension NaiveModel {
                 let (id, position) = enter(space, tuple, lease, by: caller)
                 let delay = delay(until: appearance)
                 if lease != .none, delay == 0 { offered.append(items.count - 1) }
-                if lease != .none, delay > 0 { hidden.append((items.count - 1, delay)) }
+                let isByClock = if case .at? = appearance { toldLevel >= 10 } else { false }
+                if lease != .none, delay > 0 { hidden.append((items.count - 1, delay, isByClock)) }
                 results.append(.written(id: id, position: position))
             case .replace(let seen, let tuple):
                 guard let place = place(of: seen.id) else { continue }
@@ -164,7 +170,7 @@ extension NaiveModel {
                 results.append(.written(id: seen.id, position: replace(place, tuple, by: caller)))
             }
         }
-        for (place, milliseconds) in hidden { _ = reserve(place, for: milliseconds, caller) }
+        for (place, delay, isByClock) in hidden { _ = reserve(place, for: delay, caller, isByClock: isByClock) }
         offer(offered)
         return .statement(alternative: alternative, results: results)
     }

@@ -78,7 +78,7 @@ package struct NaiveModel {
         func hasSameName(as other: Key) -> Bool { caller == other.caller && name == other.name }
     }
 
-    struct KeptReply {
+    struct StoredReply {
         var key: Key
         var reply: Reply
         var end: UInt64
@@ -114,7 +114,7 @@ package struct NaiveModel {
     var isOffering = false
     var sessions: [SessionID: SessionState] = [:]
     /// The replies under idempotency keys, in the order in which they were made, and so in which they expire.
-    var kept: [KeptReply] = []
+    var kept: [StoredReply] = []
     package internal(set) var reservations: [Reservation] = []
     var rights = NaiveRights()
     /// The rights after each entry that changed them.
@@ -262,12 +262,12 @@ package struct NaiveModel {
         if let known = kept.first(where: { $0.key.hasSameName(as: key) }) {
             return reply(header, known.key == key ? known.reply : mismatch)
         }
-        if let place = waiters.firstIndex(where: { $0.key?.hasSameName(as: key) ?? false }) {
-            guard waiters[place].key == key else { return reply(header, mismatch) }
+        if let position = waiters.firstIndex(where: { $0.key?.hasSameName(as: key) ?? false }) {
+            guard waiters[position].key == key else { return reply(header, mismatch) }
             // The later command replaces the earlier one as the waiter.
-            let earlier = (waiters[place].session, waiters[place].sequence)
-            waiters[place].session = header.session
-            waiters[place].sequence = header.sequence
+            let earlier = (waiters[position].session, waiters[position].sequence)
+            waiters[position].session = header.session
+            waiters[position].sequence = header.sequence
             sessions[header.session]?.replies.updateValue(nil, forKey: header.sequence)
             return settle(earlier.0, earlier.1, .failed(Failure(.superseded, "")))
         }
@@ -279,7 +279,7 @@ package struct NaiveModel {
     /// Remembers a reply under a key. A failure changes nothing, and is not remembered.
     mutating func keep(_ reply: Reply, _ key: Key) {
         guard !reply.isFailure else { return }
-        kept.append(KeptReply(key: key, reply: reply, end: leaseTime + Limits.idempotencyLifetimeMilliseconds))
+        kept.append(StoredReply(key: key, reply: reply, end: leaseTime + Limits.idempotencyLifetimeMilliseconds))
     }
 
     mutating func noteWritten(_ tuple: Tuple, _ space: String) {

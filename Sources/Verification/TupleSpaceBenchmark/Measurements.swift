@@ -157,7 +157,10 @@ struct Measurements {
             let started = ContinuousClock.now
             driver.apply(write)
             let took = ContinuousClock.now - started
-            if took > slowest { (slowest, slowestAt) = (took, i) }
+            if took > slowest {
+                slowest = took
+                slowestAt = i
+            }
         }
         report.add("slowest_write_while_growing", slowest.nanoseconds)
         report.add("slowest_write_at_tuple", Double(slowestAt))

@@ -21,8 +21,11 @@ package final class FederationHTTP: Sendable {
         /// The time between two writes of the refusal counts.
         package var refusals = Duration.seconds(60)
 
-        /// The pauses before an unreachable third instance is asked again for the post that an activity names.
-        package var thirdInstance: [Duration] = [.seconds(15), .seconds(60), .seconds(600), .seconds(3_600)]
+        /// The pauses before an unreachable third instance is asked again for the post that an activity names. The first three
+        /// add up to `FederationLimits.cacheMilliseconds`.
+        package var thirdInstance: [Duration] = [
+            .seconds(15), .seconds(60), .seconds(125), .seconds(600), .seconds(3_600),
+        ]
         /// The pauses between two checks of the account domain's redirect.
         package var redirect = (working: Duration.seconds(3_600), broken: Duration.seconds(60))
 
@@ -61,11 +64,15 @@ package final class FederationHTTP: Sendable {
         microblog: Microblog, hosts: [OutgoingHost], limits: RequestLimits, logger: Logger, directory: String? = nil,
         times: Times = Times(), turn: @escaping @Sendable (UInt64) async -> Int
     ) {
-        (self.microblog, self.limits, self.logger, self.times) = (microblog, limits, logger, times)
+        self.microblog = microblog
+        self.limits = limits
+        self.logger = logger
+        self.times = times
         self.turn = turn
         var fetches = OutgoingHTTP.Limits()
         // The beginning of a page is enough to find its document. A truncated document does not parse, and is refused.
-        (fetches.connections, fetches.cutsReplies) = (FederationClient.connections, true)
+        fetches.connections = FederationClient.connections
+        fetches.cutsReplies = true
         client = FederationClient(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
         received = ReceivedActivities(microblog.inbox)
@@ -78,7 +85,8 @@ package final class FederationHTTP: Sendable {
         }
         var answers = OutgoingHTTP.Limits()
         // Only the status of an inbox's response matters.
-        (answers.replyBytes, answers.cutsReplies) = (4 << 10, true)
+        answers.replyBytes = 4 << 10
+        answers.cutsReplies = true
         answers.connections = DeliveryLimits.connections
         inboxes = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: answers)
         blocklists = OutgoingHTTP(reach: .publicHosts(and: hosts))

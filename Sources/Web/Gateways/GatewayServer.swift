@@ -100,7 +100,7 @@ package struct GatewayServer: Sendable {
         let metrics = HTTPMetrics()
         var settings = configuration.microblog
         settings.place = { [address = configuration.publicAddress?.description] in
-            await FederationPlace(address: address, cluster: "\(cluster.snapshot().id)")
+            await FederationEndpoint(address: address, cluster: "\(cluster.snapshot().id)")
         }
         microblog = Microblog(store: store, settings: settings)
         streams = MastodonStreams(microblog: microblog)
@@ -120,7 +120,8 @@ package struct GatewayServer: Sendable {
         let certificate = try configuration.certificate.map {
             try WebCertificate($0, logger: logger)
         }
-        (self.certificate, self.logger) = (certificate, logger)
+        self.certificate = certificate
+        self.logger = logger
         let knownAddresses = { @Sendable [microblog] in
             microblog.site.knownAddresses.compactMap { PublicAddress($0) }
         }
@@ -165,7 +166,8 @@ package struct GatewayServer: Sendable {
         self.configuration = configuration
         let names = HostNames(
             publicAddress: configuration.publicAddress, hasCertificate: certificate != nil, host: configuration.host,
-            servers: { await cluster.snapshot().members.map(\.httpAddress) }, hasAccounts: { await accounts.isSo() },
+            servers: { await cluster.snapshot().members.flatMap { [$0.httpAddress, $0.peerAddress] } },
+            hasAccounts: { await accounts.isSo() },
             knownAddresses: { await accounts.isSo() ? knownAddresses() : [] },
             formerAddresses: { [microblog, own = configuration.publicAddress] in
                 guard await accounts.isSo() else { return [] }
@@ -179,8 +181,9 @@ package struct GatewayServer: Sendable {
                 microblog: microblog, sessions: sessions, limits: limits, accounts: accounts
             ).admit, limits: limits,
             readThreads: ReadThreads(),
-            entrance: { [routes] request in
+            entrance: { [routes, choice = microblog.restoreChoice] request in
                 try await names.check(request)
+                try await SetupGate.check(request, choice)
                 if let redirection = await names.redirection(of: request, routes) { throw ResponseInstead(redirection) }
             },
             errorPage: { await pages.errorPage($0, $1) })
@@ -212,6 +215,9 @@ package struct GatewayServer: Sendable {
             return try await microblog.accounts.confirmNoAccounts() ? false : nil
         } ?? true
     }
+
+    /// Whether the site is empty, has found backups, and serves only the setup pages.
+    package func awaitsRestore() async -> Bool { await microblog.restoreChoice.isPending() }
 
     /// Makes this server's setup secret valid at every server, because a proxy may lead people to any of them.
     /// - Parameter server: this server's name.
@@ -312,11 +318,11 @@ package struct GatewayServer: Sendable {
         }
     }
 
-    /// Waits until this server is ready, but not longer than `readyWithin`.
+    /// Waits until this server can write, but not longer than `readyWithin`.
     private func becomeReady() async {
         let deadline = ContinuousClock.now + configuration.readyWithin
         while ContinuousClock.now < deadline, !Task.isCancelled {
-            if await operations.readiness().allSatisfy(\.isOK) { return }
+            if await operations.checks(for: .writes).allSatisfy(\.isOK) { return }
             // This pause is short, because connections wait at the open port meanwhile.
             try? await Task.sleep(for: .milliseconds(20))
         }

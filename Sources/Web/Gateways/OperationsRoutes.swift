@@ -23,21 +23,10 @@ struct OperationsRoutes: Sendable {
             let isVerbose = try Self.isVerbose(context)
             return Self.response([await cluster.liveness()], isVerbose: isVerbose)
         }
-        routes.on(.get, "/readyz", by: .shared) { context in
-            let isVerbose = try Self.isVerbose(context)
-            var checks = await readiness()
-            checks.append(
-                HealthCheck(
-                    name: "not-stopping", isOK: !openRequests.isStopping,
-                    detail: openRequests.isStopping ? "this server is stopping" : ""))
-            // Without its object store, a server still answers most requests. So this is no reason to send them to
-            // another server.
-            let hasProblem = await cluster.snapshot().pictureStoreProblem != nil
-            let notes = hasProblem ? ["[!]object-store: the log and the page /cluster say what is wrong"] : []
-            return Self.response(checks, notes: notes, isVerbose: isVerbose)
-        }
+        routes.on(.get, "/readyz", by: .shared) { try await report(.ready, $0) }
+        routes.on(.get, "/writez", by: .shared) { try await report(.writes, $0) }
         routes.on(.get, "/health", by: .shared) { _ in
-            let failed = (await readiness()).first { !$0.isOK }
+            let failed = (await checks(for: .writes) + [stopping]).first { !$0.isOK }
             let json = JSON.object([
                 .init("health", .string(failed == nil ? "true" : "false")),
                 .init("reason", .string(failed.map { "\($0.name): \($0.detail)" } ?? "")),
@@ -48,7 +37,8 @@ struct OperationsRoutes: Sendable {
             let counts = openRequests.counts
             let store = microblog.database.store
             let queues = await QueueMetrics.families(
-                admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)))
+                admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)),
+                clock: store.clock)
             let families =
                 await cluster.metrics() + metrics.families(openStreams: counts.streams, waitingRequests: counts.waits)
                 + [push.metrics] + certificateExpiry() + pictures() + [Self.searchMemory]
@@ -95,8 +85,37 @@ struct OperationsRoutes: Sendable {
         )
     }
 
+    private var stopping: HealthCheck {
+        HealthCheck("not-stopping", problem: openRequests.isStopping ? "this server is stopping" : nil)
+    }
+
+    private func report(_ question: HealthCheck.Question, _ context: RequestContext) async throws -> Response {
+        let isVerbose = try Self.isVerbose(context)
+        let checks = await checks(for: question) + [stopping]
+        return Self.response(checks, notes: isVerbose ? await notes(beside: question) : [], isVerbose: isVerbose)
+    }
+
+    /// Problems that are no reason to send requests to another server.
+    private func notes(beside question: HealthCheck.Question) async -> [String] {
+        var notes = await allChecks().filter { !$0.isOK && $0.only ?? question != question }.map {
+            "[!]\($0.name): \($0.detail)"
+        }
+        if await cluster.snapshot().pictureStoreProblem != nil {
+            notes.append("[!]object-store: the log and the page /cluster say what is wrong")
+        }
+        if await microblog.restoreChoice.isPending() {
+            notes.append("[!]awaits-restore: this server is empty and has found backups, so it serves only /setup")
+        }
+        return notes
+    }
+
+    func checks(for question: HealthCheck.Question) async -> [HealthCheck] {
+        await allChecks().filter { $0.only ?? question == question }
+    }
+
     /// Includes whether the index has everything that was written before this server started. Until then, acknowledged posts may be missing here.
-    func readiness() async -> [HealthCheck] {
+    private func allChecks() async -> [HealthCheck] {
+        // Read this first: the server knows which files it needs only once the index is complete.
         let isComplete = microblog.index.isComplete
         return await cluster.readiness() + [
             HealthCheck(

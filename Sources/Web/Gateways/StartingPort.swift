@@ -44,7 +44,8 @@ package final class StartingPort: Sendable {
         let response: Response =
             switch request.uri.path {
             case "/livez": .text("ok\n")
-            case "/readyz": .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
+            case "/readyz", "/writez":
+                .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
             default: .text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
             }
         return request.method == .head ? response.createHeadResponse() : response

@@ -30,7 +30,7 @@ package enum GatewayLimits {
     /// Requests of one address that wait for their responses at the same time. At some milliseconds each, the last of
     /// them waits for a second or two.
     package static let waitingReads = 256
-    package static let waitingReadsInAll = 4_096
+    package static let totalWaitingReads = 4_096
 
     // MARK: Requests of one caller, where there are accounts
 
@@ -73,10 +73,10 @@ package enum GatewayLimits {
     /// Callers whose requests are counted, for each kind of request.
     package static let rememberedCounts = 100_000
     /// Bytes of finished texts that are kept for the next reader, for each kind of text.
-    package static let keptTextBytes = 16 << 20
+    package static let cachedTextBytes = 16 << 20
     /// People at one address who wait for their password check at the same time. The checks run one after the other, and the addresses take turns.
     package static let waitingSignIns = 16
-    package static let waitingSignInsInAll = 256
+    package static let totalWaitingSignIns = 256
 
     // MARK: Pages and streams
 

@@ -18,7 +18,8 @@ package struct RequestRoute: Sendable {
     let timeout: Duration
 
     package init(store: any SharedTupleStore, timeout: Duration) {
-        (self.store, self.timeout) = (store, timeout)
+        self.store = store
+        self.timeout = timeout
     }
 
     package var routes: Routes {

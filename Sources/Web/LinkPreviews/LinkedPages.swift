@@ -32,9 +32,11 @@ package struct LinkedPages: Sendable {
         self.address = address
         let agent = "Starling (link preview\(address.map { "; +\($0)/about" } ?? ""))"
         var limits = OutgoingHTTP.Limits()
-        (limits.replyBytes, limits.cutsReplies) = (Self.pageBytes, true)
+        limits.replyBytes = Self.pageBytes
+        limits.cutsReplies = true
         pages = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits, agent: agent)
-        (limits.replyBytes, limits.cutsReplies) = (Self.pictureBytes, false)
+        limits.replyBytes = Self.pictureBytes
+        limits.cutsReplies = false
         pictures = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits, agent: agent)
     }
 
@@ -59,9 +61,9 @@ package struct LinkedPages: Sendable {
     func page(_ link: String, linksBackTo name: String) async -> Bool? {
         guard let address, let url = OutgoingURL(written: link) else { return nil }
         switch await page(url) {
-        case .page(let html, let place, _):
+        case .page(let html, let location, _):
             // Many sites redirect to any address that a stranger puts into a URL.
-            return place.host == url.host
+            return location.host == url.host
                 && RemotePerson.page(html, linksBackTo: ["\(address)/@\(name)", "\(address)/users/\(name)"])
         case .nothing: return false
         case .silence: return nil

@@ -1,31 +1,37 @@
-import Foundation
+import Glibc
 
-/// Turns the bytes of a page into text. Many pages do not name their encoding, or name a wrong one.
-struct PageEncoding {
-    /// By their names in pages. The numbers are those of Core Foundation, for encodings without a constant.
-    private static let known: [String: String.Encoding] = {
-        let named: [(String, String.Encoding)] = [
-            ("utf-8 utf8", .utf8), ("shift_jis shift-jis sjis x-sjis windows-31j", .shiftJIS),
-            ("euc-jp x-euc-jp", .japaneseEUC), ("iso-2022-jp", .iso2022JP), ("iso-8859-2", .isoLatin2),
-            ("iso-8859-1 latin1 us-ascii ascii windows-1252 cp1252", .windowsCP1252),
-            ("windows-1250 cp1250", .windowsCP1250), ("windows-1251 cp1251", .windowsCP1251),
-            ("windows-1253 cp1253", .windowsCP1253), ("windows-1254 cp1254 iso-8859-9", .windowsCP1254),
+/// Turns the bytes of a page into UTF-8, with the C library's `iconv`. Many pages do not name their encoding, or name a wrong one.
+enum PageEncoding {
+    /// The encodings of the WHATWG Encoding Standard by their names in `iconv`, with the labels that browsers take for them. Labels are without
+    /// punctuation. Other encodings of the library stay out of the reach of strangers' pages.
+    private static let known: [String: String] = {
+        var labels = [
+            "UTF-8": "utf8 unicode11utf8 unicode20utf8 xunicode20utf8",
+            "UTF-16LE": "utf16 utf16le unicode ucs2 csunicode unicodefeff iso10646ucs2",
+            "UTF-16BE": "utf16be unicodefffe",
+            "CP866": "866 cp866 ibm866 csibm866", "KOI8-R": "koi koi8 koi8r cskoi8r", "KOI8-U": "koi8u koi8ru",
+            "MACINTOSH": "mac macintosh xmacroman csmacintosh", "MAC-CYRILLIC": "xmaccyrillic xmacukrainian",
+            "CP874": "windows874 dos874 tis620 iso885911",
+            "GB18030": "gb18030 gbk xgbk gb2312 gb231280 csgb2312 chinese isoir58 csiso58gb231280",
+            "BIG5-HKSCS": "big5 big5hkscs cnbig5 csbig5 xxbig5", "EUC-JP-MS": "eucjp xeucjp cseucpkdfmtjapanese",
+            "ISO-2022-JP": "iso2022jp csiso2022jp", "CP932": "shiftjis sjis xsjis ms932 mskanji windows31j csshiftjis",
+            "CP949": "euckr cseuckr windows949 korean ksc5601 ksc56011987 ksc56011989 csksc56011987 isoir149",
+            "CP1252": "iso88591 latin1 l1 ascii usascii cp819 ibm819 xuserdefined", "CP1254": "iso88599 latin5 l5",
+            "ISO-8859-2": "latin2 l2", "ISO-8859-3": "latin3 l3", "ISO-8859-4": "latin4 l4", "ISO-8859-5": "cyrillic",
+            "ISO-8859-6": "arabic asmo708 ecma114 iso88596e iso88596i", "ISO-8859-7": "greek greek8 elot928 ecma118",
+            "ISO-8859-8": "hebrew visual logical iso88598e iso88598i", "ISO-8859-10": "latin6 l6", "ISO-8859-15": "l9",
         ]
-        let numbered: [(String, UInt)] = [
-            ("iso-8859-5", 0x205), ("iso-8859-6", 0x206), ("iso-8859-7", 0x207), ("iso-8859-8", 0x208),
-            ("iso-8859-15", 0x20F), ("windows-874 tis-620 iso-8859-11", 0x41D), ("windows-1255", 0x505),
-            ("windows-1256", 0x506), ("windows-1257", 0x507), ("windows-1258", 0x508), ("gb2312 gbk gb18030", 0x632),
-            ("euc-kr ks_c_5601-1987", 0x940), ("koi8-r", 0xA02), ("big5 big5-hkscs", 0xA03), ("koi8-u", 0xA08),
-        ]
-        let all = named + numbered.map { ($0.0, String.Encoding(rawValue: 0x8000_0000 | $0.1)) }
-        let pairs = all.flatMap { names, encoding in names.split(separator: " ").map { (String($0), encoding) } }
+        for number in 1250...1258 { labels["CP\(number)", default: ""] += " windows\(number) cp\(number) xcp\(number)" }
+        for part in [2, 3, 4, 5, 6, 7, 8, 10, 13, 14, 15, 16] {
+            labels["ISO-8859-\(part)", default: ""] += " iso8859\(part)"
+        }
+        let pairs = labels.flatMap { name, labels in labels.split(separator: " ").map { (String($0), name) } }
         return Dictionary(pairs) { first, _ in first }
     }()
 
-    private let encoding: String.Encoding?
-
-    /// - Parameter name: as the page or its header has it; nil if neither names one.
-    init(_ name: String?) { encoding = name.flatMap { Self.known[$0.lowercased()] } }
+    private static let byteOrderMarks: [(bytes: [UInt8], name: String)] = [
+        ([0xEF, 0xBB, 0xBF], "UTF-8"), ([0xFF, 0xFE], "UTF-16LE"), ([0xFE, 0xFF], "UTF-16BE"),
+    ]
 
     /// The name in a media type such as `text/html; charset="utf-8"`.
     static func name(in type: String) -> String? {
@@ -34,14 +40,43 @@ struct PageEncoding {
         return name.isEmpty ? nil : String(name)
     }
 
-    func text(_ bytes: ArraySlice<UInt8>) -> String {
-        switch encoding {
-        // Many pages in UTF-8 say nothing, or claim to be in the encoding of old pages.
-        case nil, .windowsCP1252:
-            String(validating: bytes, as: UTF8.self) ?? String(data: Data(bytes), encoding: .windowsCP1252)
-                ?? String(decoding: bytes, as: UTF8.self)
-        case .utf8: String(decoding: bytes, as: UTF8.self)
-        case let encoding?: String(data: Data(bytes), encoding: encoding) ?? String(decoding: bytes, as: UTF8.self)
+    /// - Parameters:
+    ///   - header: the encoding that the header names.
+    ///   - declared: the encoding that the page names itself.
+    /// - Returns: nil if the page is in UTF-8 already, or the library lacks its encoding.
+    static func converted(_ page: [UInt8], header: String?, declared: String?) -> [UInt8]? {
+        func name(_ label: String?) -> String? {
+            label.flatMap { known[$0.lowercased().filter { $0.isLetter || $0.isNumber }] }
         }
+        // A page whose declaration could be read is not in UTF-16.
+        let name =
+            byteOrderMarks.first { page.starts(with: $0.bytes) }?.name ?? name(header)
+            ?? name(declared).map { $0.hasPrefix("UTF") ? "UTF-8" : $0 } ?? "CP1252"
+        // Many pages in UTF-8 say nothing, or claim to be in the encoding of old pages. The last character may be cut.
+        let whole = page.dropLast(page.reversed().prefix(4).prefix { $0 >= 0x80 }.count)
+        if name == "UTF-8" || name == "CP1252" && String(validating: whole, as: UTF8.self) != nil { return nil }
+        return convert(page, from: name)
+    }
+
+    /// Bytes that mean nothing become U+FFFD.
+    private static func convert(_ page: [UInt8], from name: String) -> [UInt8]? {
+        guard let converter = iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else { return nil }
+        defer { iconv_close(converter) }
+        var (input, buffer, text) = (page.map { CChar(bitPattern: $0) }, [CChar](repeating: 0, count: 4_096), [UInt8]())
+        input.withUnsafeMutableBufferPointer { input in
+            var (source, rest) = (input.baseAddress, input.count)
+            while rest > 0 {
+                var (room, problem) = (buffer.count, Int32(0))
+                buffer.withUnsafeMutableBufferPointer { buffer in
+                    var target = buffer.baseAddress
+                    if iconv(converter, &source, &rest, &target, &room) == -1 { problem = errno }
+                }
+                text += buffer.dropLast(room).map { UInt8(bitPattern: $0) }
+                guard problem != 0, problem != E2BIG, rest > 0 else { continue }
+                text += "\u{FFFD}".utf8
+                (source, rest) = (source?.successor(), rest - 1)
+            }
+        }
+        return text
     }
 }

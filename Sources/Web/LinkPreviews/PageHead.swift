@@ -20,13 +20,18 @@ struct PageHead {
     private static let opaque: Set = ["noscript", "template", "textarea", "iframe", "svg"]
 
     private let values: [String: ArraySlice<UInt8>]
-    private let encoding: PageEncoding
 
     /// - Parameters:
     ///   - page: the beginning of a page.
     ///   - type: the value of its header `Content-Type`.
     init(_ page: [UInt8], type: String) {
-        var (name, tags) = (PageEncoding.name(in: type), HTMLTokenizer(page))
+        let (values, declared) = Self.read(page)
+        let converted = PageEncoding.converted(page, header: PageEncoding.name(in: type), declared: declared)
+        self.values = converted.map { Self.read($0).values } ?? values
+    }
+
+    private static func read(_ page: [UInt8]) -> (values: [String: ArraySlice<UInt8>], encoding: String?) {
+        var (name, tags) = (String?.none, HTMLTokenizer(page))
         var values: [String: ArraySlice<UInt8>] = [:]
         /// The first value counts, unless it is empty.
         func keep(_ name: String, _ value: ArraySlice<UInt8>?) {
@@ -51,7 +56,7 @@ struct PageHead {
             default: continue
             }
         }
-        (self.values, encoding) = (values, PageEncoding(name))
+        return (values, name)
     }
 
     /// The encoding that a `meta` element names.
@@ -67,7 +72,7 @@ struct PageHead {
 
     /// The first of these values that the page has.
     private func text(_ names: String...) -> String {
-        names.lazy.compactMap { values[$0] }.first.map { HTMLText.unescaped(encoding.text($0)) } ?? ""
+        names.lazy.compactMap { values[$0] }.first.map { HTMLText.unescaped(String(decoding: $0, as: UTF8.self)) } ?? ""
     }
 
     /// The address of the page's picture, perhaps relative to the page.

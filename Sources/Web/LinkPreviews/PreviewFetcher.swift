@@ -29,8 +29,11 @@ package final class PreviewFetcher: Sendable {
         microblog: Microblog, pages: LinkedPages, turn: Duration, logger: Logger,
         place: @escaping @Sendable (UInt64) async -> Int
     ) {
-        (self.microblog, self.pages, self.turn) = (microblog, pages, turn)
-        (self.logger, self.place) = (logger, place)
+        self.microblog = microblog
+        self.pages = pages
+        self.turn = turn
+        self.logger = logger
+        self.place = place
     }
 
     /// Makes previews, and verifies the links in local profiles, until the task is cancelled.

@@ -17,15 +17,19 @@ package struct MastodonAPI: Sendable {
     let streams: MastodonStreams
     let heartbeat: Duration
     let avatars = AvatarCache()
-    private let kept = ResponseCache<Response>()
+    private let responseCache = ResponseCache<Response>()
     private let keptForSessions = ResponseCache<Response>()
 
     package init(
         microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
         streams: MastodonStreams, heartbeat: Duration
     ) {
-        (self.microblog, self.limits, self.passwords) = (microblog, limits, passwords)
-        (self.openRequests, self.streams, self.heartbeat) = (openRequests, streams, heartbeat)
+        self.microblog = microblog
+        self.limits = limits
+        self.passwords = passwords
+        self.openRequests = openRequests
+        self.streams = streams
+        self.heartbeat = heartbeat
     }
 
     package var routes: Routes {
@@ -74,7 +78,7 @@ package struct MastodonAPI: Sendable {
         let microblog: Microblog
 
         /// The user as whom posts are read. An application without the right to do that sees only what everybody sees.
-        var reader: AccountName? { user.flatMap { $0.session.scopes.allow("read:statuses") ? $0.name : nil } }
+        var reader: Reader? { user.flatMap { $0.session.scopes.allow("read:statuses") ? $0.reader : nil } }
 
         /// - Throws: 401 if nobody is signed in, 422 if the application sends its own token, 403 if the user did not
         ///   give it this right.
@@ -138,15 +142,15 @@ package struct MastodonAPI: Sendable {
         /// - Parameter previous: the query with which the previous page begins.
         private func respond(_ page: JSON, next: String?, previous: String?) -> Response {
             let places = ["max_id", "min_id", "since_id", "offset"]
-            let kept = context.query.filter { !places.contains($0.name) }
+            let otherParameters = context.query.filter { !places.contains($0.name) }
                 .map { "\(PercentCoding.encode($0.name))=\(PercentCoding.encode($0.value))&" }.joined()
-            let links = [(next, "next"), (previous, "prev")].compactMap { place, name in
-                place.map { "<\(entities.origin)\(context.path)?\(kept)\($0)>; rel=\"\(name)\"" }
+            let links = [(next, "next"), (previous, "prev")].compactMap { index, name in
+                index.map { "<\(entities.origin)\(context.path)?\(otherParameters)\($0)>; rel=\"\(name)\"" }
             }
             return respond(page, links.isEmpty ? [:] : [.link: links.joined(separator: ", ")])
         }
 
-        var offset: Int { min(max(parameters["offset"].flatMap(Int.init) ?? 0, 0), 10_000) }
+        var offset: Int { min(max(parameters.hint("offset") ?? 0, 0), 10_000) }
     }
 
     typealias Answer = @Sendable (Call) async throws -> Response
@@ -157,17 +161,33 @@ package struct MastodonAPI: Sendable {
         upTo limit: Int = GatewayLimits.formBytes, withAnyToken: Bool = false, by threads: Routes.Threads? = nil,
         _ answer: @escaping Answer
     ) {
-        // Mastodon takes both methods for each change.
-        if method == .put { on(&routes, .patch, pattern, upTo: limit, withAnyToken: withAnyToken, by: threads, answer) }
-        routes.on(method, pattern, by: threads) { context in
-            guard withAnyToken || !context.showsUnknownToken else {
-                throw APIError.unauthorized("invalid-token", "The access token is invalid")
-            }
-            try await waitForIndex()
-            return try await Self.inLanguage(of: context) {
-                try await answer(call(context, try await Parameters.read(context, upTo: limit)))
+        for method in Self.methods(like: method) {
+            routes.on(method, pattern, by: threads) { context in
+                guard withAnyToken || !context.showsUnknownToken else { throw APIError.invalidToken }
+                try await waitForIndex()
+                return try await Self.inLanguage(of: context) {
+                    let parameters = try await Parameters.read(context, upTo: limit)
+                    guard !withAnyToken, method != .get, let token = parameters["access_token"], !token.isEmpty,
+                        context.applicationToken.isEmpty
+                    else { return try await answer(call(context, parameters)) }
+                    return try await answer(call(try await signIn(context, by: token), parameters))
+                }
             }
         }
+    }
+
+    /// Mastodon takes both PUT and PATCH for each change.
+    static func methods(like method: HTTPRequest.Method) -> [HTTPRequest.Method] {
+        method == .put || method == .patch ? [.put, .patch] : [method]
+    }
+
+    /// Applies a token in the body (RFC 6750, 2.2). The request was admitted before that was read, and has counted for its address.
+    private func signIn(_ context: RequestContext, by token: String) async throws -> RequestContext {
+        guard let user = try await microblog.sessions.user(showing: token) else { throw APIError.invalidToken }
+        if user.role != .admin { try limits.count(.account, of: user.name.text) }
+        var context = context
+        context.caller.identity = BlogCaller.user(user)
+        return context
     }
 
     /// A route for users. The user's right is checked after the body has been read.
@@ -219,7 +239,7 @@ package struct MastodonAPI: Sendable {
             guard call.context.application == nil else {
                 return try await call.context.amongReaders { _ in try await answer(call) }
             }
-            return try await keeping(in: kept, call) { call, known in
+            return try await keeping(in: responseCache, call) { call, known in
                 try await call.context.amongReaders { context in
                     // After a change, many requests arrive at once. The first one makes the response for all.
                     if let known = known() { return known }
@@ -284,13 +304,14 @@ package struct MastodonAPI: Sendable {
         return Call(
             context: context, parameters: parameters, user: user,
             entities: Entities(
-                microblog: microblog, kept: streams.kept, origin: context.origin.baseURL, reader: user?.name,
+                microblog: microblog, cache: streams.cache, origin: context.origin.baseURL, reader: user?.reader,
                 knowsBlur: user?.knowsBlur ?? true, languages: context.request.headers[.acceptLanguage] ?? ""),
             microblog: microblog)
     }
 }
 
 extension APIError {
+    static let invalidToken = APIError.unauthorized("invalid-token", "The access token is invalid")
     static let noRecord = APIError(.notFound, "not-found", "Record not found")
 
     static func invalid(_ why: String) -> APIError {

@@ -14,13 +14,18 @@ package struct RequestAdmission: Sendable {
     package let accounts: AccountPresence
 
     package init(microblog: Microblog, sessions: WebSessions, limits: RequestLimits, accounts: AccountPresence) {
-        (self.microblog, self.sessions, self.limits, self.accounts) = (microblog, sessions, limits, accounts)
+        self.microblog = microblog
+        self.sessions = sessions
+        self.limits = limits
+        self.accounts = accounts
     }
 
     /// - Throws: 403 for a form of another site; 429 if the caller has sent too many requests; 401 if a page of another site uses the tuplespace with an
     ///   unknown token.
     package func admit(_ context: RequestContext) async throws -> Caller {
+        let stage = try await restoreStage(context)
         var caller = try await counted(context)
+        if stage == .awaitsAdmin { try await checkIsAdmin(context) }
         guard caller.identity?.userName == nil, try await needsMember(context) else { return caller }
         if !context.options.isForPrograms, let user = try await sessions.user(context) {
             caller.identity = BlogCaller.user(user)
@@ -28,6 +33,30 @@ package struct RequestAdmission: Sendable {
             throw Self.refusal(ofVisitor: context)
         }
         return caller
+    }
+
+    /// Waits some seconds for a restore to finish. This comes before the caller is identified, because the restore may end their session.
+    /// - Returns: nil if the site is open, or the route works during a restore.
+    private func restoreStage(_ context: RequestContext) async throws -> RestoreStage? {
+        if microblog.restoring.isKnownToBeOver { return nil }
+        let (method, pattern) = (context.request.method, context.pattern)
+        let isOpen = VisitorRoutes.staysOpen(afterRestore: method, pattern)
+        if isOpen, method == .get || method == .head { return nil }
+        guard await accounts.isSo() else { return nil }
+        for _ in 0..<50 {
+            let stage = try await microblog.restoring.stage()
+            guard stage == .running else { return isOpen ? nil : stage }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        throw BlogError.restoring
+    }
+
+    /// Lets only admins' browsers use a site that awaits its admin, and leads them to the page that opens it.
+    private func checkIsAdmin(_ context: RequestContext) async throws {
+        guard !context.options.isForPrograms else { throw BlogError.awaitsReopening }
+        // The account's role counts, because an admin may first have to add a second factor.
+        guard try await sessions.user(context)?.account.role == .admin else { throw BlogError.awaitsReopening }
+        if context.path == "/" { throw ResponseInstead(.redirect("/admin/backups")) }
     }
 
     private func needsMember(_ context: RequestContext) async throws -> Bool {

@@ -7,16 +7,17 @@ package enum VisitorRoutes {
     /// The first components of patterns that are open with everything below them.
     private static let trees: Set<Substring> = [
         "about", "privacy-policy", "terms", "language",
-        "login", "logout", "signup", "setup", "new-password", "forgot-password", "oauth",
+        "login", "logout", "signup", "setup", "new-password", "forgot-password", "stop-mail", "oauth",
         "assets", "site", "favicon.ico", "manifest.webmanifest", "robots.txt", "worker.js", "offline", "arrived",
-        "livez", "readyz", "health", "metrics", "nodeinfo", "openapi.json",
+        "livez", "readyz", "writez", "health", "metrics", "nodeinfo", "openapi.json",
         // Apps load pictures without a token. These are drawn from the address alone, or need a signature.
         "avatars", "headers", "posters", "proxy", "media",
     ]
 
     private static let routes: Set<String> = [
         "GET /.well-known/acme-challenge/:token", "GET /.well-known/change-password", "GET /.well-known/nodeinfo",
-        "GET /.well-known/oauth-authorization-server", "GET /account/deleted", "GET /v1/cluster",
+        "GET /.well-known/oauth-authorization-server", "GET /account/deleted", "GET /auth/password/new",
+        "GET /v1/cluster",
         "GET /api/v1/instance", "GET /api/v2/instance", "GET /api/v1/instance/rules",
         "GET /api/v1/instance/extended_description", "GET /api/v1/instance/privacy_policy",
         "GET /api/v1/instance/terms_of_service", "GET /api/v1/instance/languages", "GET /api/v1/streaming/health",
@@ -26,6 +27,12 @@ package enum VisitorRoutes {
         // The form comes back with its text if the author's session has ended.
         "POST /posts",
     ]
+
+    /// Whether a route also works while a restored site is closed. People can sign in then, but neither sign up nor get anybody's data.
+    package static func staysOpen(afterRestore method: HTTPRequest.Method, _ pattern: String) -> Bool {
+        let closed = ["/media", "/proxy", "/signup", "/posts", "/login/data", "/api/starling/data", "/api/v1/accounts"]
+        return contains(method, pattern) && !closed.contains { pattern.hasPrefix($0) }
+    }
 
     package static func contains(_ method: HTTPRequest.Method, _ pattern: String) -> Bool {
         trees.contains(pattern.dropFirst().prefix { $0 != "/" })

@@ -22,6 +22,9 @@ enum ClusterJSON {
                     ["first_id": .text(first.description), "ahead_ms": number(ahead)]
                 }),
             "tuples": .count(status.tuples), "waiters": .count(status.waiters), "sessions": .count(status.sessions),
+            "scarce_pictures": number(status.scarcePictures), "lost_pictures": number(status.lostPictures),
+            "slow_disks": .array(status.slowDisks.map { .string($0) }),
+            "foreign_servers": .array(status.foreignServers.map { .string($0) }),
             "events": .array(
                 status.events.map {
                     ["time": .text(Timestamp.iso8601(milliseconds: $0.millisecondsSince1970)), "text": .text($0.text)]
@@ -89,6 +92,9 @@ extension ClusterJSON {
         status.tuples = Int(json["tuples"]?.integer ?? 0)
         status.waiters = Int(json["waiters"]?.integer ?? 0)
         status.sessions = Int(json["sessions"]?.integer ?? 0)
+        status.lostPictures = json["lost_pictures"]?.count ?? 0
+        status.slowDisks = (json["slow_disks"]?.elements ?? []).compactMap(\.word)
+        status.foreignServers = (json["foreign_servers"]?.elements ?? []).compactMap(\.word)
         status.events = (json["events"]?.elements ?? []).compactMap { event in
             guard let time = event["time"]?.word.flatMap(Timestamp.milliseconds), let text = event["text"]?.word
             else { return nil }

@@ -1,6 +1,8 @@
+import Foundation
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
+import Semaphores
 import Sodium
 import TupleJSON
 import TupleSpace
@@ -15,7 +17,13 @@ package struct TupleRoutes: Sendable {
     let positions: LatestPosition
     /// The time between two heartbeats on an event stream.
     package let heartbeat: Duration
-    private let largeReads = LargeReads()
+    /// Responses with at most this many tuples do not wait for `largeReads`.
+    private static let smallReadCount = 100
+    /// Responses with many tuples get half of the processors, so that the others are free for writes. A read that takes more than 100 ms
+    /// waits for the cluster, and keeps nobody waiting. The limits on requests bound the queue.
+    private let largeReads = FairSemaphore(
+        permits: max(1, ProcessInfo.processInfo.activeProcessorCount / 2), queueLimit: nil,
+        longestHold: .milliseconds(100))
     /// A space whose tuples no caller may use while the condition holds.
     package var sealed: (space: String, applies: @Sendable () async throws -> Bool)?
 
@@ -236,7 +244,7 @@ package struct TupleRoutes: Sendable {
             return respond(
                 Self.json(result.tuples, more: result.next != nil, next: result.next), position: result.position)
         }
-        return page.limit > LargeReads.smallCount ? try await largeReads.run(answer) : try await answer()
+        return page.limit > Self.smallReadCount ? try await largeReads.run(answer) : try await answer()
     }
 
     private func count(_ context: RequestContext) async throws -> Response {

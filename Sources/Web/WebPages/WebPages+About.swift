@@ -59,7 +59,7 @@ extension WebPages {
             contact: site.contact.isEmpty ? nil : ContactView(site.contact), hasAdmins: !admins.isEmpty,
             admins: admins.prefix(20).map {
                 .init(
-                    name: $0.displayName ?? $0.handle.text, user: $0.name.text, face: Avatar.url(of: $0),
+                    name: $0.plainName, user: $0.name.text, face: Avatar.url(of: $0),
                     url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name))
             },
             joining: viewer.user == nil ? rule.map { Self.joining($0, say) } : nil,

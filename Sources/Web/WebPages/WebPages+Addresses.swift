@@ -1,6 +1,7 @@
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
+import Microblog
 
 /// Redirects from other addresses to the pages' own.
 extension WebPages {
@@ -22,7 +23,8 @@ extension WebPages {
         let links = [
             "/auth/edit": "/account/password", "/settings/profile": "/account",
             "/settings/privacy": "/account/preferences",
-            "/settings/delete": "/account/password",
+            "/settings/delete": "/account/password", "/auth/password/new": "/forgot-password",
+            "/severed_relationships": "/notifications",
             "/mutes": HiddenList.muted.rawValue, "/blocks": HiddenList.blocked.rawValue,
             "/filters": SettingsPage.filters.rawValue, "/domain_blocks": HiddenList.servers.rawValue,
             "/follow_requests": Self.requestsPath, "/settings/migration": SettingsPage.moving.rawValue,
@@ -30,6 +32,7 @@ extension WebPages {
             "/about/more": "/about",
             "/terms": "/about", "/privacy-policy": "/about",
         ]
+        onPage(&routes, "/admin/reports/:id", needs: .moderator) { _, _, _ in .redirect("/moderation") }
         for (path, page) in links { routes.on(.get, path) { _ in .redirect(page) } }
         routes.on(.get, "/.well-known/change-password", .discovery) { _ in .redirect("/account/password") }
     }

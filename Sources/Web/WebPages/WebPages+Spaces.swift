@@ -76,9 +76,9 @@ extension WebPages {
         } catch let failure as Failure {
             view.problem = failure.message.sentence
         } catch let error as MalformedJSON {
-            view.problem = "This is no template: \(error)."
+            view.problem = "This is not a template: \(error)."
         } catch let error as InvalidJSONValue {
-            view.problem = "This is no template: \(error)."
+            view.problem = "This is not a template: \(error)."
         }
         return page(view, template: "spaces", status: view.problem == nil ? .ok : .unprocessableContent)
     }

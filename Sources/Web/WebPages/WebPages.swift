@@ -140,6 +140,6 @@ package struct WebPages: Sendable {
 
     /// - Parameter styles: the sources of further styles, each after a space.
     private static func policy(styles: String) -> String {
-        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'\(styles); object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+        "default-src 'self'; style-src 'self' 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'\(styles); object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
     }
 }

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Text on the wire")
 struct TextTests {
-    @Test("Only UTF-8 is text, also where repairing it would keep its length")
+    @Test("Invalid UTF-8 is refused, even if repairing it would keep its length")
     func validity() {
         // Three bytes that are one broken character are repaired to the three bytes of U+FFFD.
         let broken: [[UInt8]] = [
@@ -12,11 +12,10 @@ struct TextTests {
         for bytes in broken { #expect(read(bytes) == nil, "\(bytes)") }
         for text in ["", "a", "Grüße", "\u{FFFD}", "e\u{301}", "🕊️\0"] { #expect(read(Array(text.utf8)) == text) }
         var random = SplitMix(seed: 1)
+        let alphabet: [UInt8] = [0x61, 0x80, 0xBF, 0xC3, 0xE2, 0xED, 0xA0, 0xF0, 0x90, 0xEF, 0xBD]
         for _ in 0..<20_000 {
-            let bytes = (0..<Int.random(in: 1...6, using: &random)).map { _ in
-                [0x61, 0x80, 0xBF, 0xC3, 0xE2, 0xED, 0xA0, 0xF0, 0x90, 0xEF, 0xBD].randomElement(using: &random) ?? 0x61
-                    as UInt8
-            }
+            let count = Int.random(in: 1...6, using: &random)
+            let bytes: [UInt8] = (0..<count).compactMap { _ in alphabet.randomElement(using: &random) }
             let expected = String(validating: bytes, as: UTF8.self)
             #expect(read(bytes).map { Array($0.utf8) } == expected.map { Array($0.utf8) }, "\(bytes)")
         }

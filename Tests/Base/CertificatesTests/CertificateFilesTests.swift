@@ -6,7 +6,7 @@ import ZeroMQ
 
 @testable import Certificates
 
-@Suite("Files of certificates")
+@Suite("Certificate files")
 final class CertificateFilesTests {
     let directory: String
     let files: CertificateFiles
@@ -42,7 +42,7 @@ final class CertificateFilesTests {
         }
     }
 
-    @Test("with keys in DER stay as they are, short ones too, and those in PEM are text")
+    @Test("are read byte for byte if they are DER, even short ones, and as text otherwise")
     func keys() throws {
         func read(_ bytes: [UInt8]) throws -> [UInt8] {
             try Data(bytes).write(to: URL(fileURLWithPath: "\(directory)/key"))
@@ -54,7 +54,7 @@ final class CertificateFilesTests {
         #expect(try read([0xEF, 0xBB, 0xBF] + Array("0-day\r\n".utf8)) == Array("0-day\n".utf8))
     }
 
-    @Test("are read as they were written, keys for their owner only")
+    @Test("are read back as they were written, and only the owner can read the key")
     func roundTrip() throws {
         let loaded = try files.load(for: key)
         #expect(loaded.authorities == [authority.certificate])
@@ -80,7 +80,7 @@ final class CertificateFilesTests {
         #expect(throws: InputError.self) { try CertificateAuthority(readFrom: other) }
     }
 
-    @Test("keep the authorities that are trusted already when another one's certificate is written")
+    @Test("keep the trusted authorities when a certificate of another authority is written")
     func anotherAuthority() throws {
         let new = try CertificateAuthority(named: "new", days: 100)
         chmod(files.key, 0o640)
@@ -119,7 +119,7 @@ final class CertificateFilesTests {
         #expect(try CertificateFiles.summaries(of: files.certificate).map(\.name) == ["ours"])
     }
 
-    @Test("A certificate for all names of a domain is for those with one more label")
+    @Test("A wildcard certificate covers only names with exactly one more label")
     func certificateNames() {
         #expect(HostPattern.covers("starling.example", "starling.example"))
         #expect(HostPattern.covers("*.example.org", "a.example.org"))
@@ -156,7 +156,7 @@ final class CertificateFilesTests {
         }
     }
 
-    @Test("for another member, or expired, are of no use")
+    @Test("are refused if they are for another member or have expired")
     func notOurs() throws {
         let other = try CurveKeyPair.generate().publicKey
         #expect(throws: InputError.self) { try files.load(for: other) }
@@ -174,7 +174,7 @@ final class CertificateFilesTests {
         }
     }
 
-    @Test("have another stamp whenever one was replaced or written to")
+    @Test("get a new stamp whenever one of them is replaced, written to or deleted")
     func stamps() throws {
         var seen = [files.stamp]
         #expect(files.stamp == seen[0])

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Certificates
 
-@Suite("Orders of certificates")
+@Suite("Certificate orders")
 struct CertificateOrderTests {
     /// What the servers of a site answer. Other names lead elsewhere.
     private final class Site: Sendable {
@@ -28,7 +28,7 @@ struct CertificateOrderTests {
         ) { token, text in site.answers.withLock { $0[token] = text } }
     }
 
-    @Test("bring a certificate for the name, and for former names that still lead here")
+    @Test("get a certificate for the name, and for former names that still point to this site")
     func names() async throws {
         let site = Site("new.example", "old.example")
         let authority = FakeAuthority(fetch: site.fetch)
@@ -57,7 +57,7 @@ struct CertificateOrderTests {
         #expect(authority.issued == 0)
     }
 
-    @Test("get no certificate without the former names while the authority is only out of order")
+    @Test("fail instead of dropping the former names when the authority has an internal error")
     func outOfOrder() async throws {
         let site = Site("new.example", "old.example")
         let authority = FakeAuthority(fetch: site.fetch)
@@ -109,7 +109,7 @@ struct CertificateOrderTests {
         #expect(refusals.withLock { $0 } == 1)
     }
 
-    @Test("wait as long as the authority wants, and say what it is if it is none")
+    @Test("report the authority's Retry-After, and report a server that is not an ACME authority")
     func refusals() async throws {
         func problem(_ send: @escaping CertificateOrder.Send) async -> AuthorityProblem? {
             var order = CertificateOrder(

@@ -38,7 +38,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("say which member they speak for, and on which hosts")
+    @Test("name their member's key and hosts")
     func valid() async throws {
         // The library's own check of dates looks at the real clock.
         let authority = try CertificateAuthority(named: "ours", days: 100)
@@ -52,7 +52,7 @@ struct CertificateTests {
         #expect(!"\(certificate)\(authority)".contains("PRIVATE"))
     }
 
-    @Test("are not believed before their time, after it, nor after their authority's")
+    @Test("are refused outside their validity period, and never outlive their authority")
     func times() async throws {
         let certificate = try authority.issue(for: key, named: "a", hosts: [], days: 30, now: now)
         let late = now + 31 * 86_400
@@ -88,7 +88,7 @@ struct CertificateTests {
         #expect(problem(await check([])) == "certificate: no certificate was presented")
     }
 
-    @Test("that were changed are not believed")
+    @Test("are refused if any signed byte was changed")
     func changed() async throws {
         let ours = try CertificateAuthority(named: "ours", days: 100)
         let bytes = try ours.issue(for: key, named: "a", hosts: [], days: 30).leaf.encoded()

@@ -5,7 +5,7 @@ import Testing
 
 @testable import InputFiles
 
-@Suite("Files that people hand in")
+@Suite("Input files")
 final class InputFileTests {
     private let directory: String
 
@@ -36,7 +36,7 @@ final class InputFileTests {
         }
     }
 
-    @Test("are the same text however they were saved")
+    @Test("give the same text in UTF-8 and UTF-16, with a byte order mark, and with any line ending")
     func encodings() throws {
         let text = "user: jürgen\n# 🐦 ok\n"
         for bytes in [
@@ -66,7 +66,7 @@ final class InputFileTests {
         #expect(problem(try put([0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 2, 3])).contains("binary data"))
     }
 
-    @Test("that cannot be read are told by what they are, and by what to do")
+    @Test("that cannot be read are reported with the reason and the remedy")
     func unreadable() throws {
         #expect(problem(directory).contains("it is a folder; name a file in it"))
         #expect(
@@ -85,7 +85,7 @@ final class InputFileTests {
         try InputFile.check(put([1]))
     }
 
-    @Test("have a bound, which is told with the size; and a file beyond it is not read first")
+    @Test("are refused unread if they exceed the size limit, and the error gives the size and the limit")
     func tooLarge() throws {
         let path = try put([])
         #expect(truncate(path, 1 << 40) == 0)
@@ -94,7 +94,7 @@ final class InputFileTests {
         #expect(problem("/dev/zero", .token).contains("more than 65536 bytes"))
     }
 
-    @Test("may come from a pipe, which gives them once and is asked twice")
+    @Test("may come from a pipe, and can still be read twice")
     func pipes() throws {
         let path = directory + "/pipe"
         #expect(mkfifo(path, 0o600) == 0)
@@ -107,7 +107,7 @@ final class InputFileTests {
         for _ in 0..<2 { #expect(try InputFile.text(path, .token) == "token\n") }
     }
 
-    @Test("that are read in any order cannot come from a pipe, which is told")
+    @Test("that need random access are refused with the reason if they come from a pipe")
     func pipeInAnyOrder() throws {
         var ends: [Int32] = [0, 0]
         #expect(pipe(&ends) == 0)
@@ -118,7 +118,7 @@ final class InputFileTests {
         }
     }
 
-    @Test("with lines of any length are read one after the other, again if need be, and only so much of each is kept")
+    @Test("are read line by line, also a second time, and overlong lines are truncated")
     func lines() throws {
         let long = String(repeating: "é", count: 70_000)
         let text = "one\r\n\r\n\(long)\rfour\nfive"
@@ -156,7 +156,7 @@ final class InputFileTests {
         }
     }
 
-    @Test("have the limits that the manual tells")
+    @Test("have the size limits that the manual lists")
     func limits() throws {
         let page = try String(contentsOf: Repository.url("docs/administration/limits.md"), encoding: .utf8)
         for kind in InputKind.allCases {
@@ -166,7 +166,7 @@ final class InputFileTests {
         }
     }
 
-    @Test("in UTF-16 are the same whatever pieces they come in")
+    @Test("in UTF-16 decode to the same text for any chunk size")
     func pieces() {
         let bytes = Self.utf16("aü🐦b")
         for size in 1...bytes.count {

@@ -20,7 +20,7 @@ final class NewFileTests {
         try #require(FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int)
     }
 
-    @Test("are on the disk with their place in the directory when they are made")
+    @Test("are synced to disk when they are created, and so is their directory")
     func durable() throws {
         var synced: [String] = []
         try NewFile.make(path, [1, 2], mode: 0o600) { descriptor in
@@ -32,7 +32,7 @@ final class NewFileTests {
         #expect(FileManager.default.contents(atPath: path) == Data([1, 2]))
     }
 
-    @Test("are not made where their directory fails, but for file systems that have nothing to sync there")
+    @Test("report a failed sync of their directory, unless the file system does not support it")
     func failingDirectory() throws {
         for (number, problem) in [(1, EIO), (2, EINVAL)] {
             var calls = 0
@@ -51,7 +51,7 @@ final class NewFileTests {
         }
     }
 
-    @Test("have the readers of what was there before, unless the mode alone counts")
+    @Test("keep the permissions of the file that they replace, unless the caller forces the mode")
     func readers() throws {
         try NewFile.make(path, [1], mode: 0o600)
         #expect(try mode(path) == 0o600)

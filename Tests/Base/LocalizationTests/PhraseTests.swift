@@ -10,7 +10,7 @@ struct PhraseTests {
             "{1} likes {2}": [.other: "{2} gefällt {1}"], "a user": [.other: "ein Konto"],
         ])
 
-    @Test("a phrase is said in the language, and in English where that has no words for it")
+    @Test("a phrase is translated, and falls back to English if it has no translation")
     func phrases() {
         let (say, name) = (Self.german, "Ann {1}")
         #expect(say("Reply") == "Antworten" && say("Boost") == "Boost")
@@ -23,7 +23,7 @@ struct PhraseTests {
         #expect(say(Phrase(verbatim: "Reply")) == "Reply")
     }
 
-    @Test("words follow the number before them, as Unicode has it for each language")
+    @Test("plural forms follow Unicode's rules for each language")
     func plurals() {
         let arabic: [(Int, PluralForm)] = [
             (0, .zero), (1, .one), (2, .two), (3, .few), (10, .few), (11, .many), (99, .many), (100, .other),

@@ -1,8 +1,9 @@
 import OutgoingHTTP
 import Synchronization
 import Testing
+import Waiting
 
-@Suite("Requests at once")
+@Suite("Concurrent requests")
 struct HostTurnsTests {
     /// Tasks that are in the middle of something until the test lets them go.
     private final class Gate: Sendable {
@@ -31,28 +32,23 @@ struct HostTurnsTests {
         }
     }
 
-    private func eventually(_ condition: () -> Bool) async throws {
-        for _ in 0..<12_000 where !condition() { try await Task.sleep(for: .milliseconds(5)) }
-        #expect(condition())
-    }
-
-    @Test("are a few to one host and more to all, and each gets its turn")
+    @Test("are limited per host and in total, and every request runs eventually")
     func bounds() async throws {
         let (turns, gate) = (HostTurns(perHost: 2, inAll: 3), Gate())
         try await withThrowingTaskGroup(of: Void.self) { group in
             for host in ["a", "a", "a"] {
                 group.addTask { _ = await turns.run(host) { (await gate.pass(host), true) } }
             }
-            try await eventually { gate.inside == ["a", "a"] }
+            try await eventually("the requests have their turns") { gate.inside == ["a", "a"] }
             for host in ["b", "b"] { group.addTask { _ = await turns.run(host) { (await gate.pass(host), true) } } }
-            try await eventually { gate.inside == ["a", "a", "b"] }
+            try await eventually("the requests have their turns") { gate.inside == ["a", "a", "b"] }
             gate.open()
             try await group.waitForAll()
         }
         #expect(gate.inside == ["a", "a", "a", "b", "b"])
     }
 
-    @Test("to slow hosts leave room for one that answered at once last time, but for no other")
+    @Test("to slow hosts leave a slot free only for a host that replied promptly last time")
     func slowHosts() async throws {
         let gate = Gate()
         for (time, isPrompt) in [(Duration.seconds(60), true), (.zero, false)] {
@@ -62,10 +58,10 @@ struct HostTurnsTests {
                 for host in ["a", "b", "c"] {
                     group.addTask { _ = await turns.run(host) { (await slow.pass(host), true) } }
                 }
-                try? await eventually { slow.inside == ["a", "b", "c"] }
+                try? await eventually("the requests have their turns") { slow.inside == ["a", "b", "c"] }
                 let next = Task { await turns.run("good") { (await gate.pass("good"), nil) } != nil }
                 if isPrompt {
-                    try? await eventually { gate.inside == ["good"] }
+                    try? await eventually("the requests have their turns") { gate.inside == ["good"] }
                     gate.open()
                 } else {
                     next.cancel()
@@ -76,12 +72,12 @@ struct HostTurnsTests {
         }
     }
 
-    @Test("are one to a host that did not answer, and none for a task that was cancelled")
+    @Test("are limited to one for a host that did not reply, and a cancelled request is never sent")
     func silentHosts() async throws {
         let (turns, gate) = (HostTurns(perHost: 2, inAll: 3), Gate())
         #expect(await turns.run("a") { (1, false) } == 1)
         let first = Task { await turns.run("a") { (await gate.pass("a"), true) } != nil }
-        try await eventually { gate.inside == ["a"] }
+        try await eventually("the requests have their turns") { gate.inside == ["a"] }
         let second = Task { await turns.run("a") { (await gate.pass("a"), true) } != nil }
         second.cancel()
         #expect(await second.value == false)

@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 import WebBasics
 
-@Suite("Questions for addresses")
+@Suite("DNS lookups")
 struct NameLookupTests {
     @Test("Slow lookups leave room for names that resolved at once last time")
     func slowNames() async throws {

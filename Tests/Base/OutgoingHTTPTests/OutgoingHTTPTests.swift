@@ -23,7 +23,7 @@ struct OutgoingHTTPTests {
         return OutgoingHTTP(reach: .publicHosts(and: hosts), limits: limits, authority: authority)
     }
 
-    @Test("arrive whole, under the name of the host, and bring back the answer")
+    @Test("arrive intact with the Host header, and return the response")
     func exchange() async throws {
         let receiver = try await Receiver.start { _, _ in
             .init(202, headers: [("Retry-After", "7")], body: Array("thanks".utf8))
@@ -36,7 +36,7 @@ struct OutgoingHTTPTests {
         #expect(request.header("user-agent") == "Starling")
     }
 
-    @Test("with a long body arrive whole, and may name who sends them")
+    @Test("arrive intact with a long body, and may set their own User-Agent")
     func longBody() async throws {
         let receiver = try await Receiver.start()
         let body = (0..<1_000_003).map { UInt8(truncatingIfNeeded: $0 >> 8 ^ $0) }
@@ -86,7 +86,7 @@ struct OutgoingHTTPTests {
         #expect(receiver.requests.count == 1)
     }
 
-    @Test("end in time, and with a bounded answer")
+    @Test("fail if they time out, or if the response exceeds the size limit")
     func bounds() async throws {
         let receiver = try await Receiver.start { request, _ in
             request.target == "/slow" ? .init(after: .seconds(60)) : .init(body: [UInt8](repeating: 0, count: 1_001))
@@ -113,7 +113,7 @@ struct OutgoingHTTPTests {
     }
 
     @Test(
-        "for pages may go without encryption, but only to names and usual ports, and can read the beginning of a long answer"
+        "for pages may use plain HTTP, but only with host names and default ports, and may truncate long responses"
     )
     func pages() async throws {
         let receiver = try await Receiver.start { _, _ in .init(200, body: Array(repeating: 7, count: 3_000_000)) }
@@ -134,7 +134,7 @@ struct OutgoingHTTPTests {
         #expect(receiver.requests.count == 2)
     }
 
-    @Test("go only to whom the certificate names, signed by an authority that is trusted")
+    @Test("over TLS need a certificate for the host from a trusted authority")
     func certificates() async throws {
         let authority = try CertificateAuthority(named: "a test", days: 2)
         let own = try authority.issue(

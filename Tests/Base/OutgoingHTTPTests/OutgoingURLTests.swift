@@ -4,7 +4,7 @@ import WebBasics
 
 @Suite("Addresses of requests")
 struct OutgoingURLTests {
-    @Test("are taken apart, and written as they were")
+    @Test("are parsed into their parts, and printed in normal form")
     func parts() throws {
         let url = try #require(OutgoingURL("HTTPS://Push.Example/a%20b/?c=d&e"))
         #expect(url.isSecure && url.host == "push.example" && url.port == 443 && url.target == "/a%20b/?c=d&e")
@@ -32,7 +32,7 @@ struct OutgoingURLTests {
         #expect(OutgoingURL(text) == nil)
     }
 
-    @Test("are read as people and pages write them")
+    @Test("may contain Unicode and spaces, or be relative to a page")
     func references() throws {
         for (text, written) in [
             ("https://bücher.example/東京/%E6?a b#c", "https://xn--bcher-kva.example/%E6%9D%B1%E4%BA%AC/%E6?a%20b"),

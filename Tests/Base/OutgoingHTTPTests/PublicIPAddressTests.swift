@@ -32,7 +32,7 @@ struct PublicIPAddressTests {
         ("ff00::", "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", false),
     ]
 
-    @Test("is public or not, as IANA's registries say")
+    @Test("An address in a special-purpose block is public only if IANA's registries say so")
     func special() throws {
         for (first, last, isReachable) in Self.registries {
             for text in [first, last] {
@@ -45,7 +45,7 @@ struct PublicIPAddressTests {
         #expect(MemoryLayout<IPAddress>.alignment == 8)
     }
 
-    @Test("is public beside those blocks")
+    @Test("An address outside the special-purpose blocks is public")
     func usual() throws {
         for text in [
             "1.1.1.1", "9.255.255.255", "11.0.0.0", "100.63.255.255", "100.128.0.0", "126.255.255.255", "128.0.0.0",
@@ -56,7 +56,7 @@ struct PublicIPAddressTests {
         }
     }
 
-    @Test("is judged by where it ends, if it leads from version 6 to version 4")
+    @Test("An IPv4-mapped or NAT64 address is public only if its IPv4 address is")
     func translated() throws {
         for prefix in ["::ffff:", "64:ff9b::"] {
             for (inner, isPublic) in [

@@ -4,7 +4,7 @@ import WebBasics
 
 @Suite("Clients for many hosts")
 struct RecentEntriesTests {
-    @Test("leave one by one, the least recently used first")
+    @Test("are evicted from the cache one by one, the least recently used first")
     func order() {
         var entries = RecentEntries<String, Int>(limit: 3)
         for (number, host) in ["a", "b", "c"].enumerated() { entries.set(number, for: host) }
@@ -15,7 +15,7 @@ struct RecentEntriesTests {
         #expect(["a", "c", "d"].map { entries.use($0) } == [0, nil, 3])
     }
 
-    @Test("stay at an address of the host while it answers there")
+    @Test("keep using one address of a host until it fails, and then try the next")
     func addresses() throws {
         let all = try ["192.0.1.1", "192.0.1.2", "192.0.1.3"].map { try #require(IPAddress($0)) }
         #expect(try OutgoingHTTP.address(among: all, of: "a.example") == all[0])

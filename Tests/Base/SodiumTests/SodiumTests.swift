@@ -50,7 +50,7 @@ struct SodiumTests {
         }
     }
 
-    @Test("Random bytes do not come again")
+    @Test("Two calls return different random bytes")
     func random() {
         #expect(RandomBytes.make(32).count == 32)
         #expect(RandomBytes.make(32) != RandomBytes.make(32))

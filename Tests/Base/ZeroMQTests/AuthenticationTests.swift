@@ -32,7 +32,7 @@ struct AuthenticationTests {
         return dealer
     }
 
-    @Test("The owner of an allowed key gets in, and every message tells whose it is")
+    @Test("A client with an allowed key is admitted, and its messages carry that key")
     func allowed() throws {
         authenticator.setPolicy(.allow([client.publicKey]), forDomain: "peers")
         let (router, endpoint) = try curveRouter()

@@ -31,7 +31,7 @@ struct ConnectionTests {
         return (first.bytes, frame)
     }
 
-    @Test("All frames of a connection bear one mark, which no later one has, though it has the same routing id")
+    @Test("All frames of a connection have one mark, and a later connection with the same routing id has another")
     func marks() throws {
         let owner = try dealer([7])
         var marks: Set<ConnectionMark> = []

@@ -42,7 +42,7 @@ struct EndpointTests {
         #expect(sentence.hasPrefix("\"\(text)\" is not HOST:PORT, as in ") && sentence.contains(part), "\(sentence)")
     }
 
-    @Test("One host in several spellings is one")
+    @Test("Different spellings of one host have the same normal form")
     func spellings() {
         func same(_ texts: String...) -> Bool { Set(texts.map { Endpoint($0)?.normal }).count == 1 }
         #expect(same("localhost:1", "LocalHost:1", "localhost.:1", "127.0.0.1:1", "[::1]:1", "[0:0::1]:1"))
@@ -51,7 +51,7 @@ struct EndpointTests {
         #expect(!same("db1:1", "db2:1") && !same("db1:1", "db1:2") && !same("127.0.0.1:1", "127.0.0.2:1"))
     }
 
-    @Test("It is known which addresses are this machine's alone, and which nobody can connect to")
+    @Test("Loopback addresses, wildcard addresses and host names are told apart")
     func places() {
         let hosts = [
             "127.0.0.1", "127.1.2.3", "::1", "LocalHost", "*", "0.0.0.0", "0::0", "10.0.0.1", "fe80::1", "db1",

@@ -7,7 +7,7 @@ struct PollerTests {
     let context: Context
     init() throws { context = try Context() }
 
-    @Test("A waker wakes the poller, many wakes are one, and draining takes them back")
+    @Test("A waker wakes the poller, many wakes count as one, and draining resets it")
     func waker() throws {
         let waker = try Waker()
         let poller = Poller()
@@ -70,7 +70,7 @@ struct PollerTests {
         #expect(poller.isReadable(c))
     }
 
-    @Test("fails on a socket whose context has ended, also after somebody has seen that failure")
+    @Test("Polling fails on a socket whose context has ended, even after a receive has reported that")
     func ended() throws {
         let context = try Context()
         let (router, _) = try boundRouter(context)

@@ -1,7 +1,7 @@
 import Testing
 import Zlib
 
-@Suite("Packed bytes")
+@Suite("Compressed data")
 struct ZlibTests {
     private struct Enough: Error {}
 
@@ -21,7 +21,7 @@ struct ZlibTests {
         return inflater.isOver ? output : nil
     }
 
-    @Test("the checksum is that of the standard, in parts too")
+    @Test("CRC-32 agrees with the standard's check value, also when computed in parts")
     func checksum() {
         #expect(CRC32(of: Array("123456789".utf8)).value == 0xCBF4_3926)
         var sum = CRC32()
@@ -29,7 +29,7 @@ struct ZlibTests {
         #expect(sum.value == 0xCBF4_3926 && CRC32().value == 0)
     }
 
-    @Test("come out as they went in, in pieces of any length", arguments: [0, 1, 70_000, 65_536 * 3])
+    @Test("survives a round trip in chunks of any size", arguments: [0, 1, 70_000, 65_536 * 3])
     func roundTrip(count: Int) {
         let bytes = (0..<count).map { Self.text[$0 % Self.text.count] }
         #expect(deflated(bytes).count < count / 50 + 20)
@@ -39,13 +39,13 @@ struct ZlibTests {
         }
     }
 
-    @Test("may be in several parts, with something behind them")
+    @Test("may consist of several gzip members, followed by padding")
     func parts() {
         let packed = gzipped([1, 2]) + gzipped([]) + gzipped([3]) + [0, 0, 0]
         for step in [1, 7, .max] { #expect(unpacked(packed, .gzip, by: step) == [1, 2, 3]) }
     }
 
-    @Test("are refused if they are damaged or cut short")
+    @Test("is refused if it is damaged or truncated")
     func damaged() {
         let whole = gzipped(Self.text)
         #expect(unpacked(whole.dropLast(), .gzip) == nil && unpacked([], .gzip) == nil)
@@ -58,7 +58,7 @@ struct ZlibTests {
         #expect(unpacked([0xFF, 0xFF], .deflate) == nil)
     }
 
-    @Test("end where the reader has enough, however much would come")
+    @Test("is decompressed only until the reader stops, however large it is")
     func enough() {
         var count = 0
         #expect(throws: Enough.self) {

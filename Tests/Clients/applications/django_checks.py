@@ -5,10 +5,16 @@ import sys
 import threading
 import time
 from datetime import timedelta
+from unittest import mock
 
+from django.conf import settings
 from django.core.management import call_command
+from django.test import override_settings
 from django.utils import timezone
-from django_tasks import default_task_backend, signals, task
+
+from starling.django.interface import signals, tasks
+
+default_task_backend, task = tasks.default_task_backend, tasks.task
 
 order = []
 ended = threading.Event()
@@ -89,3 +95,34 @@ def check_extremes():
     assert (large.return_value, broken_text.return_value) == ("ü" * 300_000, "\ud800" * 2)
     assert late.errors[0].exception_class is TimeoutError and ended.wait(60), late.errors
     assert finished == ["FAILED", "SUCCESSFUL", "FAILED", "SUCCESSFUL", "FAILED"], finished
+
+
+@override_settings(TASKS={"default": settings.TASKS["default"] | {"QUEUES": ["default", "mail"]}})
+def check_options():
+    backend, queue = default_task_backend, default_task_backend.client.queue("default")
+    backend.options |= {
+        "attempts": 1,
+        "backoff": 0,
+        "tasks": {"django_checks.flaky": {"attempts": 2}, "django_checks.repeat": {"unique": True}},
+        "schedules": {"sum": {"task": "django_checks.add", "cron": "@yearly", "args": [1, 2]}},
+    }
+    retried, failed, mail = flaky.enqueue("flaky"), broken.enqueue(), add.using(queue_name="mail").enqueue(3, 4)
+    first, same, other = repeat.enqueue("a", 2), repeat.enqueue("a", 2), repeat.enqueue("b", 2)
+    assert first.id == same.id != other.id
+    unknown = queue.add('{"task": "shop.tasks.of_tomorrow", "args": [], "kwargs": {}, "priority": 0, "run_after": null}')
+    call_command("starling_worker", "--queue", "default", "--queue", "mail", timeout=0)
+
+    for result in (retried, failed, mail):
+        result.refresh()
+    assert (retried.status, failed.status, failed.attempts, mail.return_value) == ("SUCCESSFUL", "FAILED", 1, 7)
+    assert queue.state(unknown).status == "delayed" and queue.delete(unknown)
+    unknown = queue.add('{"task": "shop.tasks.of_tomorrow", "args": [], "kwargs": {}, "priority": 0, "run_after": null}')
+    with mock.patch("starling.django.worker.UNKNOWN", 0.5):
+        # The task returns several times within the timeout, which must end the worker nonetheless.
+        call_command("starling_worker", timeout=3)
+    assert queue.delete(unknown)
+    assert queue.retry(int(failed.id.rpartition(":")[2])) and backend.get_result(failed.id).status == "READY"
+    assert [schedule.cron for schedule in queue.schedules()] == ["@yearly"]
+    backend.options |= {"schedules": {}}
+    call_command("starling_worker", timeout=0)
+    assert not queue.schedules()

@@ -4,6 +4,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -12,9 +13,11 @@ import urllib.request
 from pathlib import Path
 
 from promises.cluster import Cluster
+from promises.outage import Outage
 
 ROOT = Path(__file__).resolve().parents[3]
-PYTHON = ROOT / ".build/python/applications/bin/python"
+# Debian 12's Python is too old for Django 6. STARLING_DJANGO_PYTHON names another one that has it.
+PYTHON = os.environ.get("STARLING_DJANGO_PYTHON", ROOT / ".build/python/applications/bin/python")
 MANAGE = ROOT / "Examples/django-shop/manage.py"
 SOON = 120
 
@@ -23,7 +26,7 @@ class ApplicationTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="applications-")))
-        cluster = cls.enterClassContext(Cluster(os.environ["STARLING_PROGRAM"], cls.folder))
+        cluster = cls.cluster = cls.enterClassContext(Cluster(os.environ["STARLING_PROGRAM"], cls.folder))
         paths = os.pathsep.join(map(str, (ROOT / "Clients/python", Path(__file__).parent)))
         cls.environment = cluster.environment | {"STARLING_CLIENT_FILE": str(cluster.client_file), "PYTHONPATH": paths}
         # As `npm install` does.
@@ -73,6 +76,24 @@ class ApplicationTests(unittest.TestCase):
         self.start("node", "server.js", PORT=str(port))
         self.shop(port, self.start("node", "worker.js"), "done", "failed")
         self.assertRegex(self.output(self.start("node", "--test", "receipts.test.js")), "pass 1")
+
+    def test_each_invoice_is_written_once_through_outages_and_killed_workers(self):
+        def run(name, *arguments):
+            return self.start(sys.executable, ROOT / "Examples/invoices" / name, *arguments)
+
+        workers, orders, lines = [run("worker.py") for _ in range(2)], run("orders.py", "1000"), []
+        for count in (100, 300):
+            while len(lines) < count:
+                lines.append(orders.stdout.readline())
+            workers.pop(0).kill()
+            Outage(self.cluster, 1).last(60, meanwhile=lambda: workers.append(run("worker.py")))
+        lines += orders.stdout.readlines()
+        self.assertEqual(lines, [f"invoice {number}: {number + 250} cents\n" for number in range(1000)])
+        self.assertEqual(len(self.cluster.tuples("invoices%20results", 2)), 1000)
+        self.assertEqual([worker.poll() for worker in workers], [None, None])
+
+    def test_tasks_have_options_schedules_and_queues_of_their_own(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_options()"))
 
     def test_the_backend_has_all_of_djangos_interface(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check()"))

@@ -117,7 +117,7 @@ class Cluster:
         deadline = time.monotonic() + STARTING
         while time.monotonic() < deadline and self.processes[name].poll() is None:
             with contextlib.suppress(*BROKEN):
-                self.ask(name, "/readyz")
+                self.ask(name, "/health")
                 return
             time.sleep(0.05)
         raise RuntimeError(f"server {name} is not ready: {(self.folder / f'{name}.log').read_text(errors='replace')[-2000:]}")

@@ -207,3 +207,58 @@ class JobPromises(QueuePromise):
         self.wait(lambda: "report" in worker.begun)
         # The schedule's next run is delayed, too.
         self.wait(self.ticks)
+
+    def test_a_job_keeps_its_id_through_retries(self):
+        (id,) = self.add({"name": "bad", "fails": True}, attempts=1)
+        worker = self.work()
+        for runs in (1, 2):
+            self.wait(lambda runs=runs: len(worker.failures) == runs)
+            self.wait_until(id, "failed")
+            self.assertEqual([failed for failed, *_ in self.one.ask("failed", queue=self.place)], [id])
+            self.assertEqual(self.one.ask("retry", queue=self.place, job=id), id)
+        self.wait(lambda: len(worker.failures) == 3)
+        self.assertEqual(worker.log.read_text().count(f"job {id} of queue"), 3)
+
+    def test_a_job_that_is_put_off_uses_no_attempt(self):
+        (id,) = self.add({"name": "busy", "later": 1}, attempts=1)
+        worker = self.work()
+        self.wait(lambda: len(worker.begun) >= 3)
+        self.assertEqual(worker.failures, [])
+        self.assertIn(self.state(id)[0], ("delayed", "waiting", "running"))
+
+    def test_jobs_can_be_cancelled_while_they_run_or_wait(self):
+        running, waiting, following = self.add({"name": "long", "waits": 600}, {"name": "never"}, {"name": "next"}, attempts=3)
+        worker = self.work()
+        self.wait(lambda: worker.begun)
+        self.assertEqual([self.one.ask("cancel", queue=self.place, job=id) for id in (waiting, running)], [True, True])
+        self.assertIn("cancelled", self.wait_until(running, "failed")[3])
+        self.wait_until(following, "done")
+        self.assertEqual(worker.begun, ["long", "next"])
+        self.assertFalse(self.one.ask("cancel", queue=self.place, job=following))
+
+    def test_a_job_that_kills_its_worker_takes_no_neighbour_along(self):
+        def work():
+            worker = self.start()
+            self.addCleanup(worker.kill)
+            worker.later("work", queue=self.place, concurrency=4)
+            return worker
+
+        good = self.add(*({"name": f"{number}", "waits": 5} for number in range(3)), attempts=1)
+        worker = work()
+        self.wait(lambda: len(worker.begun) == 3)
+        (bad,) = self.add({"name": "kills", "dies": True}, attempts=1)
+        # It dies beside the others, and then alone.
+        for _ in range(2):
+            worker.process.wait(FORGOTTEN)
+            worker = work()
+        self.wait_until(bad, "failed")
+        for id in good:
+            self.wait_until(id, "done")
+
+    def test_a_limiter_is_known_by_its_name(self):
+        def permits(player, calls):
+            return player.ask("permits", name=self.place, calls=calls, seconds=3600, tries=20)
+
+        self.assertEqual(self.one.ask("permits", name=self.place, calls=10, seconds=3600, tries=3), 3)
+        self.assertEqual([permits(self.other, 5), permits(self.one, 2), permits(self.other, 8)], [2, 0, 3])
+        self.assertEqual(len([each for each in self.cluster.tuples("limits", 4) if each[:2] == ["limit", self.place]]), 1)

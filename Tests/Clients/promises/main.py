@@ -11,6 +11,8 @@ from pathlib import Path
 
 from .cluster import Cluster
 from .job_promises import JobPromises
+from .outage import Outage
+from .outage_promises import OutagePromises
 from .players import Library, kinds
 from .promises import Promises
 from .queue_promises import QueuePromises
@@ -34,7 +36,7 @@ def run():
     chosen = options.players or [name for name in known if not again or name in dict(again)]
     if missing := [name for name in chosen if not Path(known[name].command[0]).exists()]:
         parser.error(f"what plays for {', '.join(missing)} is not there: {known[missing[0]].command[0]}")
-    suites = (Promises, QueuePromises, JobPromises)
+    suites = (Promises, QueuePromises, JobPromises, OutagePromises)
     found = [(suite, name) for suite in suites for name in unittest.TestLoader().getTestCaseNames(suite)]
     promises = [(suite, name) for suite, name in found if options.only in name]
     if not promises:
@@ -55,7 +57,10 @@ def run():
             ]
             # All at once, their players would overload a small machine while they start.
             later = [test for test in tests if isinstance(test, JobPromises)]
-            failed = play([test for test in tests if test not in later], len(tests)) + play(later, 15)
+            last = [test for test in tests if isinstance(test, OutagePromises)]
+            failed = play([test for test in tests if test not in later + last], len(tests)) + play(later, 15)
+            OutagePromises.outage = Outage(cluster, max(1, len(last)))
+            failed += play(last, len(last))
             if options.failed:
                 options.failed.write_text("".join(f"{test.library.name} {test._testMethodName}\n" for test in failed))
             sys.exit(bool(failed))

@@ -89,8 +89,10 @@ class QueuePromises(QueuePromise):
         options = self.cluster.tuples(f"{self.place}%20control", 5)
         self.assertEqual(options, [["options", {"int": id}, "high", {"map": {"attempts": 1, "unique": "key"}}, "key"]])
         again = self.one.ask("retry", queue=self.place, job=id)
+        self.assertEqual(again, id)
+        before[0][3]["map"] |= {"id": id, "first": id}
         self.assertEqual(self.cluster.tuples(f"{self.place}%20jobs", 4), before)
-        self.assertEqual(self.add({"name": "other"}, unique="key"), [again])
+        self.assertEqual(self.add({"name": "other"}, unique="key"), [id])
         self.assertEqual(self.cluster.tuples(f"{self.place}%20control", 5), [])
 
     def test_a_worker_that_stops_finishes_the_job_at_hand(self):

@@ -127,6 +127,9 @@ class Player:
     async def failed(self, queue):
         return [[str(id), job, error] for id, job, error in await self.call(self.client.queue(queue).failed)]
 
+    async def cancel(self, queue, job):
+        return await self.call(self.client.queue(queue).cancel, job)
+
     async def retry(self, queue, job):
         again = await self.call(self.client.queue(queue).retry, int(job))
         return None if again is None else str(again)
@@ -143,6 +146,8 @@ class Player:
             time.sleep(job.get("waits", 0))
         if job.get("fails"):
             raise ValueError(job["name"])
+        if job.get("later"):
+            raise starling.RetryLater(job["later"])
         if job.get("permanent"):
             raise starling.PermanentError(job["name"])
         if "returns" in job:
@@ -156,6 +161,10 @@ class Player:
 
     async def lock(self, name, timeout):
         return await self.acquire(name, self.client.lock(name, lease=SESSION), timeout)
+
+    async def permits(self, name, calls, seconds, tries):
+        limiter = self.client.limiter(name, calls, seconds)
+        return sum([await self.call(limiter.wait, 0) for _ in range(tries)])
 
     async def holds(self, name):
         return self.locks[name].is_held

@@ -32,6 +32,7 @@ struct PlayedJob {
         // Without letting other tasks run.
         if seconds("computes") > 0 { usleep(UInt32(seconds("computes") * 1_000_000)) }
         if seconds("waits") > 0 { try await Task.sleep(for: .seconds(seconds("waits"))) }
+        if seconds("later") > 0 { throw RetryLater(after: .seconds(seconds("later"))) }
         if case .bool(true)? = members["fails"] { throw Failed(description: name) }
         if case .bool(true)? = members["permanent"] { throw PermanentError(name) }
         if case .bool(true)? = members["nothing"] { return "" }

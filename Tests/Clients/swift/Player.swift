@@ -11,7 +11,8 @@ func connect() throws -> StarlingClient {
     var settings = ClientSettings()
     settings.sessionTimeout = UInt64(session * 1_000)
     // So that a time-out is not taken for an error that is told at once.
-    settings.operationTimeout = 180_000
+    settings.operationTimeout =
+        (ProcessInfo.processInfo.environment["STARLING_REQUEST_TIMEOUT"].flatMap { UInt64($0) } ?? 180) * 1_000
     settings.token = ProcessInfo.processInfo.environment["STARLING_TOKEN"] ?? ""
     return try StarlingClient(settings: settings)
 }
@@ -69,9 +70,18 @@ actor Player {
         case "abandon":
             await jobs[try request.number("job")]?.release()
             return .null
+        case "permits":
+            let limiter = client.limiter(
+                try request.text("name"), calls: Int(try request.number("calls")),
+                in: .seconds(try request.number("seconds")))
+            var allowed: Int64 = 0
+            for _ in 0..<(try request.number("tries")) where try await limiter.wait(timeout: .none) { allowed += 1 }
+            return .int(allowed)
         case "subscribe": return try await subscribe(request)
         case "knows":
-            return .bool(try request.texts("requests").allSatisfy((Self.queueRequests + Self.lockRequests).contains))
+            return .bool(
+                try request.texts("requests").allSatisfy(
+                    (Self.queueRequests + Self.lockRequests + ["permits"]).contains))
         case _ where Self.queueRequests.contains(request.what): return try await queue(request)
         default: return try await coordinate(request)
         }
@@ -80,7 +90,7 @@ actor Player {
     // MARK: Queues
 
     private static let queueRequests = [
-        "add", "work", "stop", "result", "failed", "retry", "state", "counts", "clear", "schedule",
+        "add", "work", "stop", "result", "failed", "retry", "cancel", "state", "counts", "clear", "schedule",
     ]
 
     private func queue(_ request: Request) async throws -> JSON {
@@ -129,6 +139,7 @@ actor Player {
                 "schedule", try request.text("cron"), try request.text("job"), priority: options.priority,
                 unique: options.unique)
             return .null
+        case "cancel": return .bool(try await queue.actions.cancel(TupleID(UInt64(try request.text("job")) ?? 0)))
         case "retry":
             let id = TupleID(UInt64(try request.text("job")) ?? 0)
             return try await queue.actions.retry(id).map { .string($0.description) } ?? .null

@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test("The first clients run on three servers, one of which is killed in the midst of what they say")
+    @Test("Legacy clients keep working on three servers, although one is killed during their conversation")
     func conversation() async throws {
         try await withCluster(servers: 3) { cluster in
             let ports = [Ports.base(), Ports.base()]
@@ -99,7 +99,7 @@ import Testing
     }
 
     @Test(
-        "Clients of the first design find all by name and write a post once; each operation is told once by multicast")
+        "Clients of the first design find adaptors by name and write a post once; each operation is multicast once")
     func firstDesign() async throws {
         try await withCluster(servers: 1) { cluster in
             let (group, port) = ("224.0.0.1", Ports.base())
@@ -131,11 +131,10 @@ import Testing
         }
     }
 
-    @Test("The last version's client loses and doubles nothing when the leader dies, and is answered within its second")
+    @Test("The last version's client loses and repeats nothing when the leader dies; at most one post times out")
     func lastVersion() async throws {
-        // A busy machine may take more than a second by itself, now and then.
-        for _ in 1...3 where try await unanswered() <= 1 { return }
-        Issue.record("[timed out] it was not answered in time, again and again")
+        let count = try await unanswered()
+        #expect(count <= 1, "[timed out] \(count) posts got no answer within a second")
     }
 
     /// - Returns: the number of the last version's posts that got no answer within its timeout of a second. One was in
@@ -170,7 +169,7 @@ import Testing
         var leader: String?
     }
 
-    @Test("Wrong files and flags are refused with a sentence that names the place")
+    @Test("Invalid files and flags are refused with a message that names the mistake")
     func usage() async throws {
         let directory = try TemporaryDirectory()
         func errors(_ arguments: [String]) async throws -> String {

@@ -7,7 +7,7 @@ import Testing
         #"{"write":[["signed-in"],[{"caller-in":0}]],"take":[[{"caller-in":0},{"role":"moderator"}]]}"#
     private static let hi = #"["alice","distsys","hi"]"#
 
-    @Test("Tokens and policies say at every door who may do what, and a token that is taken back is worth nothing")
+    @Test("Tokens and policies apply on the command line and over HTTP, and a revoked token is refused")
     func rights() async throws {
         try await withCluster(servers: 3) { cluster in
             func token(_ arguments: String...) async throws -> (text: String, digest: String) {
@@ -110,7 +110,7 @@ import Testing
         let directory = try TemporaryDirectory()
         let help = try await Program.run(["admin", "--help"], in: directory)
         let words = help.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-        #expect(words.contains("For `token` and `policy`, the token of a user with the role admin is enough."))
+        #expect(words.contains("For `token` and `policy`, the token of a user with the role admin is enough, except"))
         let plan = try await Program.run(
             ["cluster", "plan", "--servers", "a=127.0.0.1:\(Ports.base())", "--out", "plan"], in: directory)
         #expect(plan.code == 0, "\(plan.errors)")

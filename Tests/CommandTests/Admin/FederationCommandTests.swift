@@ -1,7 +1,7 @@
 import Testing
 
 @Suite struct FederationCommandTests {
-    @Test("Operators learn what is missing, and nothing is changed by then")
+    @Test("Operators learn which prerequisites are missing, and federation stays off without them")
     func problems() async throws {
         try await withCluster(servers: 1) { cluster in
             let state = try await cluster.run(["admin", "federation"])

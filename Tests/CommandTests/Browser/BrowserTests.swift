@@ -7,7 +7,7 @@ import Testing
 @Suite("The page in a browser", .serialized)
 struct BrowserTests {
     @Test(
-        "people sign up, post, answer, follow and see each other's news, also when a server dies; everybody can use every page"
+        "people sign up, post, reply, follow and get notifications, also when a server dies; every page is accessible"
     )
     func journey() async throws {
         try await run("journey.py", servers: 3) { cluster in
@@ -37,19 +37,39 @@ struct BrowserTests {
         try await run("composing.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
-    @Test("an admin, a phone user, a screen-reader user and a heavy reader do what they came for", .thorough)
+    @Test("an admin, a phone user, a screen-reader user and a heavy reader complete their typical tasks", .thorough)
     func people() async throws {
         // Look at them in `.build/people/index.html`.
         try await run("people.py", servers: 1) { _ in [Repository.url(".build/people").path] }
     }
 
+    @Test("a newcomer on a phone joins, reads 100 posts, and finds their place again in five ways")
+    func place() async throws {
+        try await run("place.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
+    }
+
+    @Test("a student steps through a lesson and a failing seed, offline and by keyboard")
+    func viewer() async throws {
+        let cluster = try await TestCluster(servers: 1)
+        defer { cluster.end() }
+        _ = try await Program.run(["lab", "figure-8", "--html", "lesson.html"], in: cluster.directory)
+        _ = try await Program.run(
+            ["simulate", "--seed", "1", "--without", "commitWithoutMajority", "--html", "seed.html"],
+            in: cluster.directory)
+        let result = try await Program.run(
+            at: PythonEnvironment.program(of: "browser"),
+            [Repository.url("Tests/CommandTests/Browser/viewer.py").path, "lesson.html", "seed.html"],
+            in: cluster.directory, within: 300)
+        #expect(result.code == 0 && result.output.contains("all is well"), "\(result.output)\n\(result.errors)")
+    }
+
     /// - Parameter arguments: what the script needs besides the secret of the first account and the address of the first server.
     private func run(
-        _ script: String, servers: Int, _ arguments: (TestCluster) -> [String]
+        _ script: String, servers: Int, flags: [String] = [], _ arguments: (TestCluster) -> [String]
     ) async throws {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
-        try await cluster.startAll(["--password-rounds", "10"])
+        try await cluster.startAll(["--password-rounds", "10"] + flags)
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)
         let result = try await Program.run(

@@ -64,7 +64,7 @@ def open_menu(page, message):
 
 def check_access(page, *what, within="html"):
     found = Axe().run(page, within, {"runOnly": RULES}).response["violations"]
-    assert not found, (what, [(one["id"], one["nodes"][0]["html"]) for one in found])
+    assert not found, (what, [(one["id"], one["nodes"][0]["html"], one["nodes"][0]["failureSummary"]) for one in found])
 
 
 def token(base, name):

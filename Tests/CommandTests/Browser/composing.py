@@ -60,7 +60,11 @@ def post_photos(page):
     page.locator("#description1").fill("First")
     say(page, "Four photos")
     expect(page.locator("#description2")).to_be_focused()
+    # To axe, a control that has scrolled halfway under one of the bars is too small. So it gets a screen on which nothing scrolls.
+    screen = page.viewport_size
+    page.set_viewport_size(screen | {"height": 3_000})
     check_access(page, "reminder")
+    page.set_viewport_size(screen)
     press(page, "Continue without")
     expect(page.locator("article .picture")).to_have_count(4)
 

@@ -77,7 +77,7 @@ def get_past_faults(context, server: str) -> None:
     # A slow page is requested once, and a lost request is repeated.
     for fault, path, count in (("slow", "/about", 1), ("lost", "/home", 2)):
         relay.faults[f"GET {path}"] = fault
-        page.locator(f'a[href="{path}"]').first.click()
+        page.locator(f'a[href="{path}"]:visible').first.click()
         expect(page).to_have_url(relay.address + path)
         assert len(relay.times(f"GET {path}")) == count, relay.requests
 

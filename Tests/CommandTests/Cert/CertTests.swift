@@ -65,7 +65,7 @@ import Testing
         }
     }
 
-    @Test("A certificate of a foreign authority lets nobody in; both sides say so, and the right one heals it at once")
+    @Test("A peer with a certificate of an untrusted authority is refused, and the right one works without a restart")
     func foreign() async throws {
         let cluster = try await TestCluster(servers: 3)
         defer { cluster.end() }

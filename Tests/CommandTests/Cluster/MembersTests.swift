@@ -59,8 +59,9 @@ import Testing
             try await cluster.waitUntil("d", says: "waits to be added: starling cluster add d")
             let unasked = try await cluster.run(["cluster", "add", "d"])
             #expect(unasked.code == 2 && unasked.errors.contains("give --key"), "\(unasked.errors)")
+            // One key in 85 begins with a dash.
             let wrong = try await cluster.run([
-                "cluster", "add", "d", "--wait", "0", "--key", String(repeating: "0", count: 40),
+                "cluster", "add", "d", "--wait", "0", "--key", "-" + String(repeating: "0", count: 39),
             ])
             #expect(wrong.code == 3 && wrong.errors.contains("no server asks to join as d"), "\(wrong.errors)")
             let key = try #require(try await Self.status(cluster) { !$0.joining.isEmpty }.joining.first?.publicKey)
@@ -113,7 +114,7 @@ import Testing
         }
     }
 
-    @Test("A new server under the name of a dead member is not taken for that")
+    @Test("A new server with the name of a dead member is added only after that member is removed")
     func deadName() async throws {
         try await withCluster(servers: 3) { cluster in
             cluster.kill("c")
@@ -131,7 +132,7 @@ import Testing
         }
     }
 
-    @Test("Only an operator changes the cluster, and is told which file says who that is")
+    @Test("Changing the cluster needs the operator file of this cluster, with the right key")
     func permission() async throws {
         try await withCluster(servers: 1) { cluster in
             let none = try await cluster.run(["cluster", "transfer", "--operator-file", ""])
@@ -184,7 +185,7 @@ import Testing
         }
     }
 
-    @Test("Leadership goes to whoever is named, and is said to be there already when asked again")
+    @Test("Leadership moves to the named server, and a second transfer reports that it leads already")
     func transfer() async throws {
         try await withCluster(servers: 3) { cluster in
             let before = try await Self.status(cluster)
@@ -344,7 +345,7 @@ import Testing
     }
 
     @Test(
-        "A server that waits to be added asks with the addresses it has now, and does not wait where nobody can add it")
+        "A joining server announces its current addresses, and exits if it reaches no cluster that could add it")
     func waits() async throws {
         try await withCluster(servers: 1) { cluster in
             let first = try cluster.startJoining("d")
@@ -367,7 +368,7 @@ import Testing
         }
     }
 
-    @Test("The watch tells of a change as it happens")
+    @Test("`cluster watch` reports the leader's death as it happens")
     func watch() async throws {
         try await withCluster(servers: 3) { cluster in
             let arguments = ["cluster", "watch", "--interval", "0.1", "--client-file", "plan/client.json"]

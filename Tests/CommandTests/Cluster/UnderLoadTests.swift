@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test(
-        "A rolling upgrade: old and new servers side by side under load, what only the new know is refused until the last is new",
+        "A rolling upgrade under load fails no request, and new features are refused until the last server is upgraded",
         .thorough)
     func upgrade() async throws {
         let old = ["--feature-level", "5"]
@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test("A machine that died for good is replaced; its wiped disk makes no second self of it")
+    @Test("A dead machine is replaced under load, and cannot return as the same member with a wiped disk")
     func replacesADeadMachine() async throws {
         try await withCluster(servers: 3) { cluster in
             let writers = try Writers(cluster)

@@ -7,13 +7,16 @@ import Testing
     private struct RunningDemo {
         let program: RunningProgram
         let directory: TemporaryDirectory
+        private let input = Pipe()
 
         init(in directory: TemporaryDirectory, base: Int) async throws {
             self.directory = directory
             program = try RunningProgram(
-                ["demo", "--data", "\(directory.path)/demo", "--port-base", String(base)], in: directory)
+                ["demo", "--data", "\(directory.path)/demo", "--port-base", String(base)], in: directory, input: input)
             try await program.waitUntil(says: "What to try")
         }
+
+        func type(_ line: String) throws { try input.fileHandleForWriting.write(contentsOf: Data("\(line)\n".utf8)) }
 
         /// Process ids of the servers, as their logs say.
         var servers: [Int32] {
@@ -36,7 +39,7 @@ import Testing
         }
     }
 
-    @Test("A demo ends cleanly and finds all as it was") func aDemoEndsCleanlyAndFindsAllAsItWas() async throws {
+    @Test("A demo stops cleanly and keeps its data") func aDemoEndsCleanlyAndFindsAllAsItWas() async throws {
         let directory = try TemporaryDirectory()
         let base = Ports.base(for: 3)
         for round in 1...2 {
@@ -103,7 +106,41 @@ import Testing
         #expect(result.code == 0 && result.output.contains("server b was killed (signal 9). Keep"), "\(result)")
     }
 
-    @Test("The whole story holds") func theWholeStoryHolds() async throws {
+    @Test("A server that is cut off or paused is left out until `heal`, and the others take posts")
+    func cutPauseAndHeal() async throws {
+        let directory = try TemporaryDirectory()
+        let base = Ports.base(for: 3)
+        let demo = try await RunningDemo(in: directory, base: base)
+        let pid = demo.servers[1]
+        func isReady() -> Bool { Ports.ask("/health", port: base + 41).hasPrefix("HTTP/1.1 200") }
+        func isPaused() -> Bool {
+            (try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8))?.contains(") T ") == true
+        }
+        func waitUntil(_ what: Comment, _ holds: () -> Bool) async throws {
+            let deadline = Date(timeIntervalSinceNow: 60)
+            while !holds() {
+                try #require(Date() < deadline, what)
+                try await Task.sleep(for: .milliseconds(50))
+            }
+        }
+        for command in ["cut", "pause"] {
+            // The second command must not undo the first.
+            for _ in 1...2 { try demo.type("\(command) b") }
+            try await waitUntil("b is left out") { command == "cut" ? !isReady() : isPaused() }
+            let post = try await Program.run(["post", "--user", "me", "--topic", "t", command], in: directory)
+            #expect(post.code == 0, "\(post.errors)")
+            try demo.type("heal")
+            try await waitUntil("b has caught up") {
+                !isPaused() && isReady() && Ports.ask("/topics/t", port: base + 41).contains(command)
+            }
+        }
+        // A paused server must not hold up the end.
+        try demo.type("pause b")
+        try demo.type("quit")
+        #expect(try await demo.program.end() == 0, "\(demo.program.said)")
+    }
+
+    @Test("`demo --check` passes all its checks") func theWholeStoryHolds() async throws {
         let directory = try TemporaryDirectory()
         let fortunes = try directory.write(
             "Short.\n%\n" + String(repeating: "Long. ", count: 200) + "\n", to: "fortunes/wise")

@@ -69,7 +69,7 @@ import Testing
         """
 
     @Test(
-        "Leases, takes by id and of all, patterns, pages and transactions are done from Python",
+        "The Python client uses leases, take by id, take-all, patterns, paging and transactions",
         .enabled(if: isAvailable)
     )
     func operationsOfTheSpecification() async throws {
@@ -82,7 +82,7 @@ import Testing
         }
     }
 
-    @Test("Workers do each job once though the leader dies, and one of them", .enabled(if: isAvailable))
+    @Test("Workers do each job once, although the leader and one worker die", .enabled(if: isAvailable))
     func deaths() async throws {
         try await withCluster(servers: 3) { cluster in
             let count = 600

@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test("says what it can play, and what is wrong with what it was given")
+    @Test("lists its recipes, and reports an unknown recipe or an unusable client file")
     func usage() async throws {
         let directory = try TemporaryDirectory()
         let help = try await run(["--help"], in: directory)

@@ -38,7 +38,7 @@ struct ManifestTests {
         #expect(MemoryLayout<TupleDigest>.alignment == 8)
     }
 
-    @Test("comes to what was written and not taken, in the order of writing")
+    @Test("yields the tuples that were written and not taken, in the order of writing")
     func contents() async throws {
         let manifest = try manifest(
             line("start", "druby://x"), line("adapter", "http://x"), line("write", #"["a","one"]"#),
@@ -48,7 +48,7 @@ struct ManifestTests {
         #expect(manifest.problems.count == 0 && manifest.lines == 9 && manifest.total == 3)
     }
 
-    @Test("has a post once that was written to everybody's tuplespace, and each of which told of it")
+    @Test("yields a post once, although it was written to every user's tuplespace and each one logged it")
     func everybody() async throws {
         let writes = ["alice", "bob", "carol"].map { line("write", #"["alice","hi"]"#, $0) }.joined(separator: "\n")
         #expect(try await texts(manifest(writes)) == ["hi"])
@@ -60,7 +60,7 @@ struct ManifestTests {
             try await texts(manifest(line("write", #"["alice","hi"]"#), line("take", #"["alice","hi"]"#, "bob"))) == [])
     }
 
-    @Test("leaves out the names, and replays if told so")
+    @Test("can skip the name server's tuples, and count repeated writes once")
     func options() async throws {
         let lines = [
             line("write", #"["users",{}]"#, "nameserv"), line("write", #"["a","b"]"#), line("write", #"["a","b"]"#),
@@ -70,7 +70,7 @@ struct ManifestTests {
         #expect(try await texts(manifest(lines, skipping: ["nameserv"], once: true)) == ["b"])
     }
 
-    @Test("takes the tuple as JSON, too, and tells which lines it cannot use")
+    @Test("accepts a tuple as plain JSON, too, and reports unusable lines by number")
     func problems() async throws {
         let manifest = try manifest(
             line("eat", "[]"), line("write", "[1,"), line("write", "[]"), #"{"name":"a"}"#, "[1]", "rubbish",
@@ -88,7 +88,7 @@ struct ManifestTests {
     private func inLatin(_ text: String) -> [UInt8] { text.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) } }
 
     @Test(
-        "holds back what a line may have taken back that cannot be used, and nothing else",
+        "holds back only the tuples that an unusable line may have taken",
         arguments: [
             (#"{"name":"a","event":"take","message":"[\"a\",\"Jürgen\"]"}"#, ["Jürgen?", "Jörg", "Ann", "new"]),
             (#"{"name":"a","event":"take","message":"[\"a\",\"Jür"#, ["Jürgen?", "Jörg?", "Ann?", "new"]),
@@ -113,7 +113,7 @@ struct ManifestTests {
         #expect(summary.written == 4 - summary.heldBack.count)
     }
 
-    @Test("with a line that is longer than any tuple's is read on behind it")
+    @Test("reports a line that is too long, and continues after it")
     func longLine() async throws {
         let long = line("write", "[\"a\",\"\(String(repeating: "x", count: InputKind.token.bytes))\"]")
         let lines = [line("write", #"["a","one"]"#), long, line("write", #"["a","two"]"#)].joined(separator: "\n")
@@ -125,7 +125,7 @@ struct ManifestTests {
 
     // They get into each other's way only now and then.
     @Test(
-        "is imported once, however often, by however many, and whatever somebody took since", arguments: 0..<30)
+        "is imported once, even by repeated or concurrent imports, and taken tuples do not return", arguments: 0..<30)
     func importing(_ round: Int) async throws {
         let store = InMemoryTupleStore()
         _ = try await store.write(Tuple([.string("a"), .int(3)]), to: "blog", key: nil)
@@ -150,7 +150,7 @@ struct ManifestTests {
         #expect(try await store.count(blog, in: "blog").count == 40)
     }
 
-    @Test("is imported but for a tuple that leaves no room for its mark, which is told")
+    @Test("is imported except for a tuple too large to carry the import's mark, which is reported")
     func tooLarge() async throws {
         let store = InMemoryTupleStore()
         let large = Tuple([.string("a"), .string(String(repeating: "x", count: Limits.tupleBytes - 20))])

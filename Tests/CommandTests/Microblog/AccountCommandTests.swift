@@ -5,7 +5,7 @@ import Testing
 struct AccountCommandTests {
     private let password = "a horse on the battery"
 
-    @Test("are made by the operator, and from then on everybody is somebody, at every door")
+    @Test("are created by the operator, and from then on every interface requires a signed-in user to write")
     func accounts() async throws {
         try await withCluster(servers: 3, ["--password-rounds", "10"]) { cluster in
             let open = try await cluster.run(["post", "--user", "mallory", "--topic", "t", "before"])
@@ -122,7 +122,7 @@ struct AccountCommandTests {
         }
     }
 
-    @Test("topics are kept for some, and invitations let one in")
+    @Test("an operator restricts a topic to some users, and creates an invitation")
     func topics() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             for (name, role) in [("alice", "admin"), ("bob", "user")] {
@@ -154,7 +154,7 @@ struct AccountCommandTests {
         }
     }
 
-    @Test("an operator suspends many, gives somebody's data away, and deletes accounts")
+    @Test("an operator suspends several accounts, exports a user's data, and deletes accounts")
     func manyAccounts() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             for (name, role) in [("alice", "admin"), ("pills1", "user"), ("pills2", "user")] {
@@ -184,7 +184,7 @@ struct AccountCommandTests {
         }
     }
 
-    @Test("a login goes where people reach the pages, unless it is told another place")
+    @Test("login uses the site's public address, unless --web names another one")
     func publicAddress() async throws {
         let settings = ["--password-rounds", "10", "--public-address", "http://127.0.0.1:1"]
         try await withCluster(servers: 1, settings) { cluster in

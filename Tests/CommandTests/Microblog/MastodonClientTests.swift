@@ -27,7 +27,7 @@ struct MastodonClientTests {
     }
 
     @Test(
-        "Mastodon.py goes through everything, and on at another server when the first is killed",
+        "Mastodon.py completes its scenario, and continues at another server when the first is killed",
         arguments: ["clients"] + (TestPlan.isThorough ? ["old-clients"] : []))
     func mastodonPy(_ environment: String) async throws {
         try await converse(environment, "mastodon_py.py") { cluster in
@@ -35,18 +35,18 @@ struct MastodonClientTests {
         }
     }
 
-    @Test("Mastodon.py does all that an app has menus for, and a phone is told while its app is closed")
+    @Test("Mastodon.py uses the features in an app's menus, and a phone gets push notifications")
     func functions() async throws {
         let phone = Ports.base()
         try await converse("clients", "mastodon_functions.py", serving: Self.pushing(to: phone)) { _ in ["\(phone)"] }
     }
 
-    @Test("a program hears by WebSocket at one server what is said at another")
+    @Test("a WebSocket client at one server receives what is posted at another")
     func webSockets() async throws {
         try await converse("clients", "streams.py") { ["http://\($0.httpAddress("b"))"] }
     }
 
-    @Test("toot goes through everything", arguments: ["new"] + (TestPlan.isThorough ? ["/usr/bin/toot"] : []))
+    @Test("The toot client completes its scenario", arguments: ["new"] + (TestPlan.isThorough ? ["/usr/bin/toot"] : []))
     func toot(_ program: String) async throws {
         let path = program == "new" ? try PythonEnvironment.program("toot", of: "clients") : program
         try await converse("clients", "toot_cli.py") { _ in [path] }

@@ -9,7 +9,7 @@ struct PostCommandTests {
         var posts: [Post]
     }
 
-    @Test("takes text and names as people have them, and shows what was written")
+    @Test("accepts @user, #topic, a byte order mark and CRLF, and shows the normalized post")
     func plain() async throws {
         try await withCluster(servers: 1) { cluster in
             let text = "\u{feff}zebra one\r\ntwo\r\n"

@@ -9,7 +9,7 @@ import Testing
 @testable import starling
 
 /// A place where each backup is only the list of its pictures.
-private final class PlaceInMemory: BackupPlace {
+private final class PlaceInMemory: BackupLocation {
     struct State {
         var backups: [String: Set<BlobID>]
         var pictures: Set<BlobID>
@@ -59,7 +59,7 @@ private final class PlaceInMemory: BackupPlace {
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {}
 }
 
-@Suite("Places for backups")
+@Suite("Backup destinations")
 struct BackupPlaceTests {
     private static let names = (1...3).map { "starling-2026-12-2\($0)-030000.snapshot" }
     private let old = BlobID(of: [1])
@@ -87,7 +87,7 @@ struct BackupPlaceTests {
         #expect(place.names == [Self.names[0], Self.names[2]])
     }
 
-    @Test("A cluster deletes its own old backups, and not those of another one in the same place")
+    @Test("A cluster deletes its own old backups, and not those of another cluster at the same destination")
     func twoClusters() async throws {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(
@@ -96,7 +96,7 @@ struct BackupPlaceTests {
         #expect(place.names == [Self.names[0], Self.names[2]])
     }
 
-    @Test("The pictures of a backup stay that another server makes at the same time")
+    @Test("Cleaning up keeps the pictures of a backup that another server makes at the same time")
     func twoServers() async throws {
         let place = PlaceInMemory(.init(backups: [Self.names[0]: []], pictures: [old])) { [new] state in
             state.backups[Self.names[1]] = [new]
@@ -118,7 +118,7 @@ struct BackupPlaceTests {
         #expect(try await folder.deleteUnusedPictures().deleted == 1)
     }
 
-    @Test("A backup that a crash interrupted goes with a later one, but not one that may still be written")
+    @Test("A later backup deletes an old unfinished one, but not one that may still be in progress")
     func unfinished() async throws {
         let directory = try TemporaryDirectory()
         let files = try Self.names.prefix(2).map { try directory.write("half", to: $0 + ".tmp") }

@@ -127,6 +127,9 @@ private struct Posts: Decodable {
             #expect(sound.code == 0 && sound.output.contains("every batch of the log is intact"), "\(sound.errors)")
             let records = try await operate(cluster, ["log", "inspect", "data-a", "--records"])
             #expect(records.code == 0 && records.output.contains("commit mark"), "\(records.output)")
+            for words in ["term 1, voted for node ", "hello"] {
+                #expect(records.output.contains(words), "\(records.output)")
+            }
             let snapshots = try await operate(cluster, ["snapshot", "inspect", "data-a"])
             #expect(snapshots.code == 0 && snapshots.output.contains("no snapshot yet"), "\(snapshots.output)")
 

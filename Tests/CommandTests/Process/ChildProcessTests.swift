@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Processes that a command starts")
 struct ChildProcessTests {
-    @Test("are over when they have ended, whoever still has their input", .timeLimit(.minutes(1)))
+    @Test("count as ended on exit, even if their own child still holds their input", .timeLimit(.minutes(1)))
     func heirs() async throws {
         let directory = try TemporaryDirectory()
         let log = "\(directory.path)/log"

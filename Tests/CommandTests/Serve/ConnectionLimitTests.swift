@@ -4,7 +4,7 @@ import Testing
 
 @Suite("How many connections a server accepts") struct ConnectionLimitTests {
     @Test(
-        "As many as it would, unless they left too few files for its own",
+        "The configured maximum is lowered if it would leave the server too few file descriptors",
         arguments: [
             (Int.max, 32_768, 10_000), (65_536, 32_768, 10_000), (4_096, 2_880, 960), (1_024, 576, 192), (300, 111, 37),
         ])

@@ -24,12 +24,16 @@ import Testing
 
     private func serve(
         _ number: Int, of listed: ClosedRange<Int>, _ base: Int, data: String? = nil, flags: [String] = [],
-        secret: String = ListedStartTests.secret
+        secret: String = ListedStartTests.secret, former: String = ""
     ) throws -> RunningProgram {
         let list = listed.map { "s\($0)=127.0.0.1:\(base + $0)" }.joined(separator: ",")
         return try RunningProgram(
             ["serve", "--name", "s\(number)", "--data", data ?? "s\(number)", "--cluster-servers", list] + flags,
-            in: directory, environment: ["STARLING_CLUSTER_SECRET": secret, "STARLING_SETUP_SECRET": "sesame"])
+            in: directory,
+            environment: [
+                "STARLING_CLUSTER_SECRET": secret, "STARLING_FORMER_CLUSTER_SECRET": former,
+                "STARLING_SETUP_SECRET": "sesame",
+            ])
     }
 
     private func waitUntilOK(_ path: String, at port: Int) async throws {
@@ -112,12 +116,55 @@ import Testing
         servers[0].kill()
         let refused = try start(0, secret: Self.secret + "x")
         #expect(try await refused.end() == 2 && refused.said.contains("give the original secret"))
-        try FileManager.default.removeItem(atPath: "\(directory.path)/s0")
+        try FileManager.default.moveItem(atPath: "\(directory.path)/s0", toPath: "\(directory.path)/former")
         servers[0] = try start(0)
         try await ready(0)
         #expect(servers[0].said.contains("joins it as a new member"))
         #expect(
             try await Program.run(["tuple", "read", "notes", "[null]"] + client, in: directory).output.contains("kept"))
+
+        // The replaced volume returns to servers that have forgotten its server.
+        for server in servers { server.kill() }
+        servers = [try start(1), try start(2), try serve(0, of: 0...2, base, data: "former")]
+        #expect(try await servers[2].end() == 6)
+    }
+
+    @Test("A listed server announces its pages at another address, and prints links with it")
+    func announcedPages() async throws {
+        let base = Ports.base(for: 1)
+        let server = try serve(0, of: 0...0, base, flags: ["--announce-http", "localhost:9"])
+        defer { server.kill() }
+        try await server.waitUntil(says: "http://localhost:9/setup?secret=")
+        try await server.waitUntil(says: "the pages are announced at localhost:9")
+    }
+
+    @Test("Servers change their secret, also one that was down, and the former keys then open nothing")
+    func newSecret() async throws {
+        let (base, new) = (Ports.base(for: 3), Self.secret + " the second")
+        var servers = try (0..<3).map { try serve($0, of: 0...2, base) }
+        defer { for server in servers { server.kill() } }
+        for number in 0..<3 { try await waitUntilOK("/readyz", at: base + 40 + number) }
+        let client = ["--client-file", "s1/client.json", "--servers", "127.0.0.1:\(base + 21)"]
+        #expect(try await Program.run(["tuple", "write", "notes", #"["kept"]"#] + client, in: directory).code == 0)
+        try FileManager.default.copyItem(atPath: "\(directory.path)/s0/plan.json", toPath: "\(directory.path)/stolen")
+
+        for server in servers { server.kill() }
+        for group in [[0, 1], [2]] {
+            for number in group {
+                servers[number] = try serve(number, of: 0...2, base, secret: new, former: Self.secret)
+            }
+            for number in group { try await servers[number].waitUntil(says: "no longer gives", within: 90) }
+        }
+        for server in servers { server.kill() }
+        servers = try (0..<3).map { try serve($0, of: 0...2, base, secret: new) }
+        for number in 0..<3 { try await waitUntilOK("/readyz", at: base + 40 + number) }
+        #expect(
+            try await Program.run(["tuple", "read", "notes", "[null]"] + client, in: directory).output.contains("kept"))
+        for (file, code) in [("stolen", 4), ("s0/plan.json", 0)] {
+            let result = try await Program.run(
+                ["admin", "token", "list", "--operator-file", file] + client, in: directory)
+            #expect(result.code == code, "\(result)")
+        }
     }
 
     @Test("A second server with the same name writes nothing, and joins once its name is corrected")
@@ -141,14 +188,14 @@ import Testing
         let (own, data) = (try names().own, directory.path)
         let plan = ServerPlan(cluster: ClusterID(1), name: "a", keys: own.keys, servers: [own.server], operators: [])
         try plan.write(to: PlanSource.pathOfJoined(data))
-        #expect(try ListedStart.keptPlan(names(), in: data) == nil)
+        #expect(try ListedStart.storedPlan(names(), in: data) == nil)
         try FileManager.default.createDirectory(atPath: data + "/restored-accepted", withIntermediateDirectories: false)
-        #expect(try ListedStart.keptPlan(names(), in: data)?.cluster == plan.cluster)
+        #expect(try ListedStart.storedPlan(names(), in: data)?.cluster == plan.cluster)
         let mistakes: [(Setting, String, String)] = [
             (.name, "b", "correct --name"), (.clusterSecret, Self.secret + "x", "give the original secret"),
         ]
         for (setting, value, part) in mistakes {
-            let error = #expect(throws: CLIError.self) { try ListedStart.keptPlan(names([setting: value]), in: data) }
+            let error = #expect(throws: CLIError.self) { try ListedStart.storedPlan(names([setting: value]), in: data) }
             #expect(error?.text.contains(part) == true, "\(value)")
         }
     }
@@ -162,6 +209,36 @@ import Testing
         servers[0].kill()
         servers[0] = try serve(0, of: 0...1, base)
         try await servers[0].waitUntil(says: "server s1 of --cluster-servers belongs to cluster", within: 30)
+    }
+
+    @Test("A server notices a second cluster that starts later, and is unready until that one is emptied")
+    func laterCluster() async throws {
+        let base = Ports.base(for: 2)
+        var servers = [try serve(0, of: 0...0, base)]
+        defer { for server in servers { server.kill() } }
+        try await waitUntilOK("/readyz", at: base + 40)
+        servers[0].kill()
+        servers[0] = try serve(0, of: 0...1, base)
+        try await waitUntilOK("/readyz", at: base + 40)
+        servers.append(try serve(1, of: 1...1, base))
+        try await servers[0].waitUntil(says: "they serve different sites", within: 30)
+        #expect(Ports.ask("/readyz", port: base + 40).contains("[-]one-site failed: server s1"))
+        #expect(Ports.ask("/cluster", port: base + 40).contains("The servers serve two sites"))
+        servers[1].kill()
+        servers[1] = try serve(1, of: 0...1, base, data: "emptied")
+        for number in 0...1 { try await waitUntilOK("/readyz", at: base + 40 + number) }
+    }
+
+    @Test("Of two clusters, only one with most listed servers may serve, and an empty server joins neither")
+    func choosing() throws {
+        let (one, other) = (ClusterStatus(id: ClusterID(1), server: "b"), ClusterStatus(id: ClusterID(2), server: "c"))
+        var clusters = ListedClusters(own: one.id, count: 3)
+        clusters.note(["b": .silent, "c": .running(other)])
+        #expect(!clusters.mayServe)
+        clusters.note(["b": .running(one), "c": .silent])
+        #expect(clusters.mayServe && clusters.foreign.map(\.name) == ["c"])
+        let call = RollCall(names: try names(), answers: ["b": .running(one), "c": .running(other)])
+        #expect("\(call.decision)".contains("they serve different sites"))
     }
 
     @Test("The key of a listed server cannot be rotated")
@@ -192,6 +269,16 @@ import Testing
 
         first = try serve(0, of: 0...0, base, flags: backups)
         try await waitUntilOK("/readyz", at: base + 40)
+        try await first.waitUntil(says: "/setup/restore?secret=sesame")
+        // The wait outlasts a restart, after which the data directory is no longer empty.
+        first.kill()
+        first = try serve(0, of: 0...0, base, flags: backups)
+        try await waitUntilOK("/readyz", at: base + 40)
+        #expect(Ports.ask("/api/v1/accounts/verify_credentials", port: base + 40).hasPrefix("HTTP/1.1 503"))
+        let write = try await Program.run(
+            ["tuple", "write", "notes", "[1]", "--client-file", "s0/client.json"], in: directory,
+            environment: ["STARLING_REQUEST_TIMEOUT": "1"])
+        #expect(write.code != 0 && write.errors.contains("restores a backup"), "\(write.errors)")
         let saved = try FileManager.default.contentsOfDirectory(atPath: "\(directory.path)/safe")
         let backup = try #require(saved.first { $0.hasSuffix(".snapshot") })
         let form = ["-d", "secret=sesame", "--data-urlencode", "backup=\(backup)"]

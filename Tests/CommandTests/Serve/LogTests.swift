@@ -22,7 +22,7 @@ import Testing
         log.say("two\nlines \u{1b}[31m and a \"quote\"")
     }
 
-    @Test("Plain lines are the sentences alone, and each is one line") func plain() {
+    @Test("The plain format has no time or level, and each message is one line") func plain() {
         #expect(
             lines(.plain, talk) == [
                 "it begins", "something is odd", "a request failed (request_id 7, route /x)",
@@ -30,7 +30,7 @@ import Testing
             ])
     }
 
-    @Test("Text has time and level before, fields behind") func text() {
+    @Test("The text format has time and level before the message, and fields after it") func text() {
         let said = lines(.text, talk)
         #expect(said.count == 4)
         #expect(said[0].wholeMatch(of: #/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ info it begins/#) != nil, "\(said[0])")
@@ -48,7 +48,7 @@ import Testing
         #expect(objects[3]["message"] == "two\nlines \u{1b}[31m and a \"quote\"")
     }
 
-    @Test("A server logs as it is told, requests too, by the id that the client gave", .timeLimit(.minutes(5)))
+    @Test("A server logs in the configured format and level, with the client's request id", .timeLimit(.minutes(5)))
     func server() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// Real servers whose last backup disappears.
 @Suite(.timeLimit(.minutes(5))) struct LostBackupTests {
@@ -61,6 +62,17 @@ import Testing
         #expect(backups(in: "other", cluster).count == 1)
     }
 
+    /// The id of the server that looks after the last backup.
+    private func backupKeeper(_ cluster: TestCluster) async throws -> String {
+        let opened = try await cluster.run(["admin", "policy", "set", "settings", "{}"], at: ["b", "c"])
+        try #require(opened.code == 0, "\(opened.errors)")
+        let record = try await cluster.run(
+            ["tuple", "read", "settings", #"["backup",null]"#, "--json"], at: ["b", "c"])
+        return String(
+            try #require(record.output.firstMatch(of: #/"member": ?"([^"]+)"/#)?.1, "\(record.output) \(record.errors)")
+        )
+    }
+
     @Test("The backup of a removed server is replaced, unless the others share its folder", arguments: [false, true])
     func removedServer(isShared: Bool) async throws {
         let cluster = try await TestCluster(servers: 3)
@@ -68,12 +80,13 @@ import Testing
         let folder = isShared ? "safe-a" : "safe-b"
         try await startWithBackup(cluster, folders: ["a": "safe-a", "b": folder, "c": isShared ? folder : "safe-c"])
         let first = backups(in: "safe-a", cluster)
+        let keeperAtFirst = try await backupKeeper(cluster)
         cluster.kill("a")
         let removed = try await cluster.run(["cluster", "remove", "a"], at: ["b", "c"]) { $0.code == 0 }
         try #require(removed.code == 0, "\(removed.errors)")
         if isShared {
-            // The server that keeps the backup now must notice its loss.
-            try await Task.sleep(for: .seconds(3))
+            // Another server must find the backup and keep it. Then it must notice its loss.
+            try await eventually("another server keeps the backup") { try await backupKeeper(cluster) != keeperAtFirst }
             #expect(!(cluster.log("b") + cluster.log("c")).contains("is gone"))
             for name in first { try remove("safe-a/\(name)", cluster) }
         }

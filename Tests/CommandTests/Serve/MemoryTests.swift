@@ -6,7 +6,7 @@ import Testing
 
 @Suite("How much memory tuples may take") struct MemoryTests {
     @Test(
-        "Half of what the program leaves, and never nothing",
+        "Tuples get half of the memory that the program leaves, and at least 8 MiB",
         arguments: [(24 << 30, 12_224), (2 << 30, 960), (350 << 20, 131), (10 << 20, 8)] as [(UInt64, UInt64)])
     func share(room: UInt64, mebibytes: UInt64) {
         var settings = ReplicaSettings()
@@ -22,7 +22,7 @@ import Testing
         #expect(all > 100 && third == all / 3)
     }
 
-    @Test("Free memory is looked for after the server has got or released much, and not all the time")
+    @Test("A server looks for free memory only after its memory use has changed a lot")
     func freeMemory() {
         // In MiB, after the last search and now.
         let cases = [(0, 90, true), (90, 150, false), (90, 600, true), (600, 340, true), (1_000, 1_200, false)]
@@ -50,7 +50,7 @@ import Testing
         return (100, "")
     }
 
-    @Test("A member fills what the smallest server lets them, everybody else goes on, and all servers start again")
+    @Test("The smallest server sets a user's memory limit; at the limit others still write, and servers can restart")
     func member() async throws {
         let cluster = try await TestCluster(servers: 3)
         defer { cluster.end() }

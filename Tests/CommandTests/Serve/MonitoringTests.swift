@@ -17,7 +17,8 @@ import Testing
         let prometheus = Self.packaging.appendingPathComponent("prometheus").path
         let checked = try await tool("promtool", ["check", "rules", "\(prometheus)/starling-alerts.yml"])
         #expect(checked.code == 0 && checked.output.contains("SUCCESS"), "\(checked.output)")
-        let tested = try await tool("promtool", ["test", "rules", "\(prometheus)/starling-alerts.test.yml"])
+        let files = ["starling-alerts.test.yml", "starling-alerts.slow.test.yml"].map { "\(prometheus)/\($0)" }
+        let tested = try await tool("promtool", ["test", "rules"] + files)
         #expect(tested.code == 0, "\(tested.output)")
     }
 
@@ -74,7 +75,8 @@ import Testing
                     "--web.listen-address=127.0.0.1:\(port)", "--log.level=error",
                 ], in: cluster.directory)
             defer { prometheus.kill() }
-            // Something to see: writes, reads, a hand-over.
+            // Something to see: a job, writes, reads, a hand-over.
+            #expect(try await cluster.run(["queue", "add", "photos", "cat.png"]).code == 0)
             #expect(try await cluster.run(["bench", "write", "--sessions", "4", "--requests", "2000"]).code == 0)
             for name in cluster.names { _ = Ports.ask("/topics/x", port: try cluster.httpPort(name)) }
             #expect(try await cluster.run(["cluster", "transfer"]).code == 0)
@@ -82,7 +84,7 @@ import Testing
 
             let file = Self.packaging.appendingPathComponent("grafana/starling.json")
             let dashboard = try JSONDecoder().decode(Dashboard.self, from: try Data(contentsOf: file))
-            #expect(dashboard.panels.count == 18)
+            #expect(dashboard.panels.count == 21)
             var unanswered = dashboard.panels.flatMap { panel in panel.targets.map { (panel.title, $0.expr) } }
             // Rates need two scrapes.
             let deadline = Date(timeIntervalSinceNow: 60)

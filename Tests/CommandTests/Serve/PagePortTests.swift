@@ -10,7 +10,7 @@ struct PagePortTests {
             at: "/usr/bin/curl", ["-ksi", "--max-time", "60"] + arguments, in: cluster.directory)
     }
 
-    @Test("Requests that end in two ways are refused, none is sent back, and there are no directories")
+    @Test("Requests with both Content-Length and chunking are refused, as are TRACE and directory listings")
     func strangeRequests() async throws {
         try await withCluster(servers: 1) { cluster in
             let port = try cluster.httpPort("a")

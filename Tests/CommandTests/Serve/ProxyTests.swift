@@ -8,7 +8,7 @@ struct ProxyTests {
     private static let password = "a horse on the battery"
 
     @Test(
-        "three servers under one name: sign-ins, links, uploads, events as they happen, and nobody is the proxy",
+        "three servers under one name serve sign-ins, links, uploads and live events, and log the client's address",
         .thorough, .timeLimit(.minutes(4)), arguments: TestProxy.allCases)
     func recipe(_ proxy: TestProxy) async throws {
         let port = Ports.base()

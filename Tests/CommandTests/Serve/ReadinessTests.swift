@@ -1,3 +1,4 @@
+import Blobs
 import ClusterStatus
 import HTTPServer
 import Raft
@@ -26,11 +27,41 @@ import Testing
         return status
     }
 
-    private func failed(_ status: ServerStatus, uptime: Duration = .seconds(1)) -> [String] {
-        ClusterAdapter.readiness(status, uptime: uptime).filter { !$0.isOK }.map { "\($0.name): \($0.detail)" }
+    private func failed(
+        _ status: ServerStatus, uptime: Duration = .seconds(1), for question: HealthCheck.Question = .writes
+    ) -> [String] {
+        ServerChecks.all(status, uptime: uptime).filter { !$0.isOK && $0.only ?? question == question }
+            .map { "\($0.name): \($0.detail)" }
     }
 
-    @Test("With a leader, room, a vote, all applied and all heard it is") func ready() {
+    @Test("A fault that all servers can share leaves them ready") func sharedFaults() {
+        var status = status()
+        (status.leader, status.isDiskFull, status.overload) = (nil, true, .load)
+        status.cluster.isCutOff = true
+        #expect(failed(status, for: .ready).isEmpty && failed(status).count == 3)
+        status.leader = NodeID(2)
+        #expect(failed(status, for: .ready).map { $0.prefix { $0 != ":" } } == ["is-heard"])
+    }
+
+    @Test("A server that lacks its share of the files can write, but is not ready") func files() {
+        var status = status()
+        status.blobs.owed = 32
+        #expect(failed(status, for: .ready) == ["has-files: picture files still to copy from the other servers: 32"])
+        #expect(failed(status).isEmpty)
+        (status.blobs.owed, status.isCountingBlobs) = (0, true)
+        #expect(failed(status, for: .ready).count == 1)
+    }
+
+    @Test("The status table counts files with too few copies, and with none") func table() {
+        var cluster = status().cluster
+        (cluster.members[2].missingPictures, cluster.lostPictures) = (32, 1)
+        #expect(
+            cluster.lines.suffix(2).map { $0.prefix { $0 != ":" } } == [
+                "32 picture files have too few copies (c lacks 32)", "1 picture file has no copy on any server",
+            ])
+    }
+
+    @Test("A server with a leader, disk space and a vote is ready once it has caught up with all peers") func ready() {
         #expect(failed(status()).isEmpty)
     }
 
@@ -45,7 +76,7 @@ import Testing
         #expect(failed(status).map { $0.prefix { $0 != ":" } } == ["disk-has-room", "may-vote", "caught-up"])
     }
 
-    @Test("A server that cannot commit is not ready, and the check and a metric say why") func overload() {
+    @Test("If a server cannot commit, a check and a metric say why") func overload() {
         func causes(_ status: ServerStatus) -> [String] {
             let family = ServerMetrics.families(status).first { $0.name == "starling_server_overloaded" }
             let lines = PrometheusText.render(family.map { [$0] } ?? []).split(separator: "\n")
@@ -79,7 +110,7 @@ import Testing
         #expect(cluster.members.map(\.role) == [.follower, .leader, .follower])
     }
 
-    @Test("One that has just started waits for the others to find their way back to it, but not for the dead")
+    @Test("A server that has just started is unready until it has heard all peers, but only for a few seconds")
     func hearing() {
         #expect(failed(status(heard: [10, nil])) == ["hears-all: not heard yet since this server's start: c"])
         #expect(failed(status(heard: [10, nil]), uptime: .seconds(6)).isEmpty)

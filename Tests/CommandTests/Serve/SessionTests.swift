@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test(
-        "A worker's server is killed: it asks another one again; the worker dies: others have its job, and learn of it")
+        "A worker repeats its requests at another server; when it dies, its job returns and its failure tuple appears")
     func deaths() async throws {
         try await withCluster(servers: 3) { cluster in
             let session = try await openSession(

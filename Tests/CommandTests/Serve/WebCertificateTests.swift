@@ -34,7 +34,7 @@ import Testing
         return try #require(try ServePlan.gateway(settings, ListenAddress("127.0.0.1:1", "http"), "").certificate)
     }
 
-    @Test("Files that can be meant are taken, and others are told by their cause")
+    @Test("Certificates and keys are accepted in all common formats, and unusable files are refused with the cause")
     func files() async throws {
         try await make(
             """
@@ -84,7 +84,7 @@ import Testing
         }
     }
 
-    @Test("One that browsers refuse is used, and the log says why, and when that changes")
+    @Test("A self-signed, expiring, expired or not yet valid certificate is used, with a warning that has the date")
     func dates() async throws {
         try await make("openssl req -x509 -newkey $ec -nodes -keyout own.key -out own.pem -days 60 -subj /CN=localhost")
         let now = UInt64(Date().timeIntervalSince1970)

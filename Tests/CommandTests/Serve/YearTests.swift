@@ -2,6 +2,7 @@ import Foundation
 import Repository
 import TestPlan
 import Testing
+import Waiting
 
 @Suite(.serialized) struct YearTests {
     private static let release = Repository.url(".build-released/aa2d04d7/starling").path
@@ -84,14 +85,6 @@ private final class Site {
 
     private func path(_ name: String) -> String { "\(cluster.directory.path)/\(name)" }
 
-    private func eventually(_ what: String, _ holds: () async throws -> Bool) async throws {
-        let deadline = Date(timeIntervalSinceNow: 90)
-        while try await !holds() {
-            try #require(Date() < deadline, "never came true: \(what)")
-            try await Task.sleep(for: .milliseconds(100))
-        }
-    }
-
     // MARK: - Machines
 
     private func launch(_ name: String, _ more: [String] = []) throws {
@@ -172,7 +165,7 @@ private final class Site {
     }
 
     private func waitForBackup() async throws {
-        try await eventually("there is a new backup") {
+        try await eventually("there is a new backup", within: .seconds(90)) {
             try await browse("/admin/backups").contains("Within the last 24 hours")
         }
     }
@@ -187,7 +180,7 @@ private final class Site {
         _ = try await browse("/setup/restore", ["secret=the secret", "backup=\(backup)"])
         try await cluster.waitUntil("a", says: "the restored backup is in")
         try await cluster.waitUntilReady("a")
-        try await eventually("ann learns what the backup does not know") {
+        try await eventually("ann learns what the backup does not know", within: .seconds(90)) {
             try await browse("/admin/backups").contains("bob was suspended")
         }
     }
@@ -264,13 +257,15 @@ private final class Site {
     func expectPicture(_ path: String) async throws {
         for name in cluster.names {
             let port = try cluster.httpPort(name)
-            try await eventually("\(name) has the picture") { Ports.ask(path, port: port).hasPrefix("HTTP/1.1 200") }
+            try await eventually("\(name) has the picture", within: .seconds(90)) {
+                Ports.ask(path, port: port).hasPrefix("HTTP/1.1 200")
+            }
         }
     }
 
     /// Expects that a link with the site's first name leads to the new one.
     func expectRedirection(of path: String) async throws {
-        try await eventually("the old link leads to the new name") {
+        try await eventually("the old link leads to the new name", within: .seconds(90)) {
             try await browse(path, as: "reader", ["-i", "-H", "Host: club.example"])
                 .contains("http://new.example\(path)")
         }
@@ -278,7 +273,7 @@ private final class Site {
 
     func suspend(_ name: String) async throws {
         try await run(["admin", "user", "disable", name])
-        try await eventually("the suspension is noted beside the backups") {
+        try await eventually("the suspension is noted beside the backups", within: .seconds(90)) {
             try FileManager.default.contentsOfDirectory(atPath: path("backups")).contains { file in
                 file.hasPrefix("latest-state-")
                     && FileManager.default.contents(atPath: path("backups/\(file)"))?.range(of: Data("suspended".utf8))

@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test("The saved operator's file of another cluster steps back behind a client file that is named")
+    @Test("The saved operator file is ignored if the given client file belongs to another cluster")
     func operatorFile() throws {
         let (own, other) = ("\(directory.path)/own/client.json", "\(directory.path)/other/client.json")
         for role in [ClusterAddress.Role.admin, .speaker(for: "alice")] {

@@ -7,17 +7,17 @@ import Testing
 /// Users of a server's machine reach its cluster without settings.
 @Suite("The cluster of this machine's own server") struct MachineContextTests {
     private let directory: TemporaryDirectory
-    private let places: SetupPlan.Places
+    private let paths: SetupPlan.Paths
 
     init() throws {
         directory = try TemporaryDirectory()
-        places = SetupPlan.Places(settings: "\(directory.path)/etc")
-        _ = try ClusterPlan(try ServerPlacement.parse(list: "a=127.0.0.1:1")).write(to: places.settings)
+        paths = SetupPlan.Paths(settings: "\(directory.path)/etc")
+        _ = try ClusterPlan(try ServerPlacement.parse(list: "a=127.0.0.1:1")).write(to: paths.settings)
     }
 
     private func settings(_ flags: [Setting: String] = [:]) throws -> Settings {
         let environment = ["HOME": directory.path, "XDG_CONFIG_HOME": "\(directory.path)/config"]
-        return try Settings(flags: flags, config: nil, environment: environment, machine: places)
+        return try Settings(flags: flags, config: nil, environment: environment, machine: paths)
     }
 
     @Test("Commands use its files if no other cluster is saved") func found() throws {
@@ -43,12 +43,12 @@ import Testing
     func formerCluster() throws {
         let former = "\(directory.path)/former"
         _ = try ClusterPlan(try ServerPlacement.parse(list: "a=127.0.0.1:1")).write(to: former)
-        try FileManager.default.removeItem(atPath: places.operatorFile)
-        try FileManager.default.moveItem(atPath: "\(former)/operator.json", toPath: places.operatorFile)
+        try FileManager.default.removeItem(atPath: paths.operatorFile)
+        try FileManager.default.moveItem(atPath: "\(former)/operator.json", toPath: paths.operatorFile)
         #expect(try ClusterAddress(try settings(), as: .admin).keys == nil)
         // Naming a wrong file is an error.
         #expect(throws: CLIError.self) {
-            try ClusterAddress(try settings([.operatorFile: places.operatorFile]), as: .admin)
+            try ClusterAddress(try settings([.operatorFile: paths.operatorFile]), as: .admin)
         }
     }
 
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test("Without such a server, the message names the file") func missing() throws {
-        try FileManager.default.removeItem(atPath: places.clientFile)
+        try FileManager.default.removeItem(atPath: paths.clientFile)
         let failure = #expect(throws: CLIError.self) { try ClusterAddress(try settings()) }
         #expect(failure?.text.contains("no servers are known") == true)
         #expect(failure?.text.contains("/etc/starling/client.json") == true)

@@ -72,7 +72,7 @@ import Testing
         let file = try UpFile(path: directory.write("servers: [{name: a}, {name: b}]", to: "cluster.yaml"))
         #expect(file.servers.map { $0.settings[.data] } == ["\(directory.path)/data/a", "\(directory.path)/data/b"])
         #expect(
-            UpFile.Places(of: "/etc/starling") == UpFile.Places(data: "/var/lib/starling", logs: "/var/log/starling"))
+            UpFile.Paths(of: "/etc/starling") == UpFile.Paths(data: "/var/lib/starling", logs: "/var/log/starling"))
     }
 
     @Test("Folders that the service may not write to are reported before it starts")

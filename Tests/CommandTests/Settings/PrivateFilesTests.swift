@@ -37,7 +37,7 @@ struct PrivateFilesTests {
         }
     }
 
-    @Test("A login is so from its first moment, whoever could read the one before")
+    @Test("A saved login is private from its creation, even if the previous one was readable by all")
     func login() throws {
         let directory = try TemporaryDirectory()
         let directories = UserDirectories(["HOME": directory.path, "XDG_CONFIG_HOME": directory.path])
@@ -54,7 +54,7 @@ struct PrivateFilesTests {
         #expect(!events.contains { $0 & UInt32(IN_ATTRIB) != 0 }, "\(events)")
     }
 
-    @Test("A server's log is so, as it says how to make the first admin")
+    @Test("A server's log is private, because it says how to create the first admin")
     func log() async throws {
         let directory = try TemporaryDirectory()
         let log = directory.path + "/a.log"
@@ -87,7 +87,7 @@ struct PrivateFilesTests {
         #expect(try mode(log) == 0o600)
     }
 
-    @Test("An exported file is so, and one's own data also in the place of a file that all could read")
+    @Test("A new export is private, and a user's own data stays private even if it replaces a world-readable file")
     func exported() throws {
         let directory = try TemporaryDirectory()
         func write(_ name: String, forSameReaders: Bool) throws -> Int {

@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test(
-        "A config file that cannot be meant is refused",
+        "An invalid config file is refused with its path and the reason",
         arguments: [
             ("colour: red\n", "\"colour\" is not a setting"), ("- a\n- b\n", "must be a YAML mapping"),
             ("servers:\n\t- 127.0.0.1:1\n", ", line 2: YAML must be indented with spaces"),
@@ -94,7 +94,7 @@ import Testing
     }
 
     @Test(
-        "A server does not start with an address that cannot be meant",
+        "A server does not start with a malformed address",
         arguments: [
             ("--public-address", "starling.example"), ("--trusted-proxies", "proxy.example"),
             ("--outgoing-host", "push.example"), ("--object-store", "s3.example/bucket"),

@@ -59,7 +59,7 @@ import TupleSpace
         #expect(validated.code == 2 && validated.errors.contains("line 1: user must be a plain value"), "\(validated)")
     }
 
-    @Test("Fortunes that an editor saved are posted as they are meant")
+    @Test("Fortunes with a byte order mark and CRLF line ends are posted without them")
     func fortunes() async throws {
         _ = try directory.write("\u{FEFF}One\r\n%\r\nTwo\r\n", to: "fortunes/wisdom")
         let store = InMemoryTupleStore()
@@ -72,7 +72,7 @@ import TupleSpace
     }
 
     @Test(
-        "A token that does not stand alone is told by what is beside it",
+        "A token that is empty, too long or surrounded by other text is refused with the reason",
         arguments: [
             ("", "there is no token in it"), ("Bearer abc", "without the HTTP prefix \"Bearer\""),
             ("# mine\nabc", "a comment"),

@@ -12,11 +12,11 @@ import ZeroMQ
     private let directory: TemporaryDirectory
     private var plan = SetupPlan(name: "a", address: "192.0.2.1")
     private let hosts = ["b": "192.0.2.2", "a": "192.0.2.1"]
-    private var folder: FailoverFolder { FailoverFolder(plan.places) }
+    private var folder: FailoverFolder { FailoverFolder(plan.paths) }
 
     init() throws {
         directory = try TemporaryDirectory()
-        plan.places.settings = UserDirectories.parent(try directory.write("", to: "a.yaml"))
+        plan.paths.settings = UserDirectories.parent(try directory.write("", to: "a.yaml"))
         (plan.publicAddress, plan.pages) = (PublicAddress("https://starling.example"), .acme)
     }
 
@@ -72,9 +72,9 @@ import ZeroMQ
     @Test("A reset moves the failover's files with the settings")
     func reset() throws {
         try folder.save(.dns, of: "a")
-        var places = plan.places
-        places.data = places.settings + "/data"
-        #expect(SetupReset(name: "a", places: places).moves(of: "a", "old").contains { $0.from == folder.path })
+        var paths = plan.paths
+        paths.data = paths.settings + "/data"
+        #expect(SetupReset(name: "a", paths: paths).moves(of: "a", "old").contains { $0.from == folder.path })
     }
 
     // MARK: - DNS
@@ -90,7 +90,7 @@ import ZeroMQ
         #expect(servers.records.contains("@ NS b.ns\nb.ns A 192.0.2.2\n"))
         for part in [
             #"listen => ["192.0.2.1"]"#, "datacenters => [ready, alive]", #"addrs_v4 => ["192.0.2.1", "192.0.2.2"]"#,
-            "https://%%ITEM%%:443/readyz", "https://%%ITEM%%:443/livez",
+            "https://%%ITEM%%:443/health", "https://%%ITEM%%:443/livez",
         ] {
             #expect(servers.configuration.contains(part), "\(part)")
         }
@@ -145,7 +145,7 @@ import ZeroMQ
         #expect(
             FailoverReport.problems(inDelegation: [a, old], servers) == [
                 "the NS record or the glue record for b.ns.starling.example (192.0.2.2) is missing",
-                "an NS record leads to 192.0.2.9, which is no member: remove it",
+                "an NS record leads to 192.0.2.9, which is not a member: remove it",
             ])
         #expect(FailoverReport.problem(of: "x.example", [a], among: [a, b]) == nil)
         #expect(FailoverReport.problem(of: "x.example", [a, old], among: [a]) == "x.example still leads to 192.0.2.9")
@@ -160,7 +160,7 @@ import ZeroMQ
     @Test("keepalived uses the interface of the address's network, and no check disqualifies a machine")
     func keepalived() throws {
         let text = try floating("192.0.2.10").configuration
-        for part in ["interface eth0", "virtual_router_id 10", "192.0.2.10/32", "https://127.0.0.1:443/readyz"] {
+        for part in ["interface eth0", "virtual_router_id 10", "192.0.2.10/32", "https://127.0.0.1:443/health"] {
             #expect(text.contains(part), "\(part)")
         }
         #expect(text.ranges(of: "vrrp_script").count == 2 && text.ranges(of: "weight 40").count == 2)

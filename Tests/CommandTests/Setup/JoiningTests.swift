@@ -8,7 +8,7 @@ import Testing
 
 /// Tests the messages of `setup` and `cluster invite` about servers that join.
 @Suite struct JoiningTests {
-    private let places: SetupPlan.Places
+    private let paths: SetupPlan.Paths
     private let directory: TemporaryDirectory
     private let cluster: ClusterPlan
     /// The cluster of a and c, as a sees it.
@@ -16,7 +16,7 @@ import Testing
 
     init() throws {
         directory = try TemporaryDirectory()
-        places = SetupPlan.Places(settings: directory.path + "/etc", data: directory.path + "/data")
+        paths = SetupPlan.Paths(settings: directory.path + "/etc", data: directory.path + "/data")
         cluster = try ClusterPlan(try ServerPlacement.parse(list: "a=10.0.0.1:7440,c=10.0.0.3:7440"))
         var status = ClusterStatus(id: cluster.client.cluster, server: "a")
         status.members = cluster.servers.enumerated().map { number, server in
@@ -32,7 +32,7 @@ import Testing
         return JoinTarget(invitation: read, address: address, status: status)
     }
 
-    @Test("The line for a name that another server has is refused at once, with the way out")
+    @Test("Joining under another server's name is refused at once, with the commands that fix it")
     func takenName() throws {
         for kept in [nil, cluster.servers[0]] {
             let error = #expect(throws: CLIError.self) { try target("c").start(of: kept) }
@@ -52,18 +52,18 @@ import Testing
 
     @Test("The line for a new server has the flags that fit this cluster")
     func flags() throws {
-        #expect(ClusterInviteCommand.flags(status.id, places) == "")
+        #expect(ClusterInviteCommand.flags(status.id, paths) == "")
         _ = try directory.write(String(decoding: try cluster.client.encoded(), as: UTF8.self), to: "etc/client.json")
         let authority = "https://ca.example/dir"
         for (pages, flags) in [
             (SetupPlan.Pages.acme, " --acme --acme-server \(authority)"), (.proxy("10.0.0.9"), " --proxy 10.0.0.9"),
         ] {
-            var plan = SetupPlan(name: "a", address: "10.0.0.1", places: places)
+            var plan = SetupPlan(name: "a", address: "10.0.0.1", paths: paths)
             plan.acmeServer = authority
             (plan.publicAddress, plan.pages) = (try SetupDraft.publicAddress("starling.example"), pages)
             _ = try directory.write(SettingsText.make(for: "a", plan.settings()), to: "etc/a.yaml")
-            #expect(ClusterInviteCommand.flags(status.id, places) == flags)
-            #expect(ClusterInviteCommand.flags(ClusterID(1), places) == "")
+            #expect(ClusterInviteCommand.flags(status.id, paths) == flags)
+            #expect(ClusterInviteCommand.flags(ClusterID(1), paths) == "")
         }
     }
 

@@ -10,19 +10,19 @@ import WriteAheadLog
 
 /// `setup` on a machine with data: of an earlier setup, or of a restored backup.
 @Suite struct KeptDataTests {
-    private let places: SetupPlan.Places
+    private let paths: SetupPlan.Paths
     private let directory: TemporaryDirectory
 
     init() throws {
         directory = try TemporaryDirectory()
-        places = SetupPlan.Places(settings: directory.path + "/etc", data: directory.path + "/data")
-        for folder in [places.settings, places.data(of: "a")] {
+        paths = SetupPlan.Paths(settings: directory.path + "/etc", data: directory.path + "/data")
+        for folder in [paths.settings, paths.data(of: "a")] {
             try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         }
     }
 
     private func draft(_ flags: [String] = []) throws -> SetupDraft {
-        try SetupDraft(try SetupCommand.parse(flags), nil, places: places)
+        try SetupDraft(try SetupCommand.parse(flags), nil, paths: paths)
     }
 
     private func files(_ draft: SetupDraft) throws -> SetupFiles {
@@ -32,7 +32,7 @@ import WriteAheadLog
     /// Restores data with a plan, as `operator snapshot restore` does.
     private func restore(at host: String = "10.0.0.1") throws -> ServerPlan {
         let plan = try ClusterPlan([ServerPlacement(name: "a", host: host, peerPort: 7440)]).servers[0]
-        try plan.write(to: places.data(of: "a") + "/plan.json")
+        try plan.write(to: paths.data(of: "a") + "/plan.json")
         _ = try directory.write("", to: "data/a/identity")
         return plan
     }
@@ -43,12 +43,12 @@ import WriteAheadLog
         let draft = try draft()
         #expect(draft.plan.start == .member && draft.plan.address == "10.0.0.1")
         let files = try files(draft).files
-        #expect(files.map(\.path) == [places.clientFile, places.settings(of: "a")])
+        #expect(files.map(\.path) == [paths.clientFile, paths.settings(of: "a")])
         let client = try ClientPlan(decoding: Data(files[0].text.utf8), file: "client.json")
         #expect(client == ClientPlan(cluster: plan.cluster, servers: plan.servers))
         _ = try directory.write(files[1].text, to: "etc/a.yaml")
-        #expect(places.plan(ofCluster: plan.cluster.rawValue) == places.data(of: "a") + "/plan.json")
-        #expect(places.plan(ofCluster: 1) == nil)
+        #expect(paths.plan(ofCluster: plan.cluster.rawValue) == paths.data(of: "a") + "/plan.json")
+        #expect(paths.plan(ofCluster: 1) == nil)
         // The settings name no plan, so the server begins no new cluster.
         #expect(!files[1].text.contains("\nplan:"))
     }
@@ -57,13 +57,13 @@ import WriteAheadLog
     func replaced() throws {
         let other = try ClusterPlan([ServerPlacement(name: "a", host: "10.0.0.1", peerPort: 7440)])
         _ = try directory.write(String(decoding: try other.client.encoded(), as: UTF8.self), to: "etc/client.json")
-        var plan = SetupPlan(name: "a", address: "10.0.0.1", places: places)
+        var plan = SetupPlan(name: "a", address: "10.0.0.1", paths: paths)
         plan.start = .member
         _ = try directory.write(SettingsText.make(for: "a", plan.settings()), to: "etc/a.yaml")
         let cluster = try restore().cluster
         let changes = try files(try draft()).changes
-        #expect(changes.map(\.path) == [places.clientFile] && changes[0].text.contains("\(cluster)"))
-        try Data(changes[0].text.utf8).write(to: URL(fileURLWithPath: places.clientFile))
+        #expect(changes.map(\.path) == [paths.clientFile] && changes[0].text.contains("\(cluster)"))
+        try Data(changes[0].text.utf8).write(to: URL(fileURLWithPath: paths.clientFile))
         #expect(try files(try draft()).changes.isEmpty)
     }
 
@@ -74,12 +74,12 @@ import WriteAheadLog
         }
         _ = try restore()
         #expect(problem(["--address", "10.0.0.7"]).contains("client address 10.0.0.1:7460, and not 10.0.0.7:7460"))
-        try FileManager.default.removeItem(atPath: places.data(of: "a") + "/plan.json")
-        #expect(problem().contains("but not its plan file: copy that to \(places.data(of: "a"))/plan.json"))
-        var plan = SetupPlan(name: "a", address: "10.0.0.1", places: places)
+        try FileManager.default.removeItem(atPath: paths.data(of: "a") + "/plan.json")
+        #expect(problem().contains("but not its plan file: copy that to \(paths.data(of: "a"))/plan.json"))
+        var plan = SetupPlan(name: "a", address: "10.0.0.1", paths: paths)
         plan.start = .member
         _ = try directory.write(SettingsText.make(for: "a", plan.settings()), to: "etc/a.yaml")
-        try FileManager.default.removeItem(atPath: places.data)
+        try FileManager.default.removeItem(atPath: paths.data)
         #expect(problem().contains("If a disk is missing, mount it. To start over without it"))
     }
 
@@ -91,43 +91,43 @@ import WriteAheadLog
         for file in try files(try draft()).files {
             try Data(file.text.utf8).write(to: URL(fileURLWithPath: file.path))
         }
-        let reset = SetupReset(name: nil, places: places)
+        let reset = SetupReset(name: nil, paths: paths)
         #expect(try reset.chosenServer() == "a")
         let moves = reset.moves(of: "a", "before-now")
-        #expect(moves.map(\.from) == [places.data(of: "a"), places.settings(of: "a"), places.clientFile])
-        let lock = try PosixFileSystem().lock(places.data(of: "a") + "/lock", holder: "pid 4711")
+        #expect(moves.map(\.from) == [paths.data(of: "a"), paths.settings(of: "a"), paths.clientFile])
+        let lock = try PosixFileSystem().lock(paths.data(of: "a") + "/lock", holder: "pid 4711")
         let error = #expect(throws: CLIError.self) { try reset.perform(moves, of: "a") }
-        #expect(error?.text.contains("another program uses \(places.data(of: "a")) (pid 4711)") == true)
+        #expect(error?.text.contains("another program uses \(paths.data(of: "a")) (pid 4711)") == true)
         lock.close()
         try reset.perform(moves, of: "a")
-        #expect(FileManager.default.fileExists(atPath: places.data + "/a.before-now/plan.json"))
-        #expect(FileManager.default.fileExists(atPath: places.settings + "/a.before-now/a.yaml"))
+        #expect(FileManager.default.fileExists(atPath: paths.data + "/a.before-now/plan.json"))
+        #expect(FileManager.default.fileExists(atPath: paths.settings + "/a.before-now/a.yaml"))
         #expect(try reset.chosenServer() == nil && reset.moves(of: "a", "again").isEmpty)
         #expect(try draft().plan.start == .plan)
     }
 
     @Test("Data behind a symbolic link stays on its disk")
     func linkedData() throws {
-        try FileManager.default.removeItem(atPath: places.data(of: "a"))
+        try FileManager.default.removeItem(atPath: paths.data(of: "a"))
         _ = try directory.write("", to: "disk/a/identity")
         let disk = URL(fileURLWithPath: directory.path + "/disk/a").resolvingSymlinksInPath().path
-        try FileManager.default.createSymbolicLink(atPath: places.data(of: "a"), withDestinationPath: disk)
-        let moves = SetupReset(name: nil, places: places).moves(of: "a", "before-now")
+        try FileManager.default.createSymbolicLink(atPath: paths.data(of: "a"), withDestinationPath: disk)
+        let moves = SetupReset(name: nil, paths: paths).moves(of: "a", "before-now")
         #expect(moves == [.init(from: disk, to: disk + ".before-now", leavesFolder: true)])
         try moves[0].perform()
-        #expect(try FileManager.default.contentsOfDirectory(atPath: places.data(of: "a")).isEmpty)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: paths.data(of: "a")).isEmpty)
         #expect(FileManager.default.fileExists(atPath: disk + ".before-now/identity"))
     }
 
     @Test("With several servers, a reset needs a name, and keeps the files that the others use")
     func severalServers() throws {
         for file in ["a.yaml", "b.yaml", "client.json"] { _ = try directory.write("", to: "etc/\(file)") }
-        let error = #expect(throws: CLIError.self) { try SetupReset(name: nil, places: places).chosenServer() }
+        let error = #expect(throws: CLIError.self) { try SetupReset(name: nil, paths: paths).chosenServer() }
         #expect(error?.text.contains("the servers a and b: give --name") == true)
-        #expect(throws: CLIError.self) { try SetupReset(name: "c", places: places).chosenServer() }
-        let reset = SetupReset(name: "b", places: places)
+        #expect(throws: CLIError.self) { try SetupReset(name: "c", paths: paths).chosenServer() }
+        let reset = SetupReset(name: "b", paths: paths)
         #expect(try reset.chosenServer() == "b")
-        #expect(reset.moves(of: "b", "x").map(\.from) == [places.settings(of: "b")])
+        #expect(reset.moves(of: "b", "x").map(\.from) == [paths.settings(of: "b")])
     }
 
     @Test("A server is not reset while others count on it, or while nobody knows")

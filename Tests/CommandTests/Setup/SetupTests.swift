@@ -28,7 +28,7 @@ import Testing
         #expect(plan.page == "http://10.0.0.1:7480/")
     }
 
-    @Test("One with a certificate has its pages at 443 of all addresses, and leads there from 80")
+    @Test("A server with a certificate serves pages at port 443 of all addresses, and redirects from port 80")
     func secure() throws {
         var plan = SetupPlan(name: "b", address: "2001:db8::1")
         plan.publicAddress = PublicAddress("https://starling.example")
@@ -41,7 +41,7 @@ import Testing
         #expect("\(plan.httpAddress)" == "[2001:db8::1]:443" && plan.page == "https://starling.example/")
     }
 
-    @Test("Further machines are told what holds for them, too")
+    @Test("The command for further machines repeats the flags that apply to them, too")
     func sharedFlags() throws {
         var plan = SetupPlan(name: "a", address: "10.0.0.1")
         plan.pages = .proxy("10.0.0.9")
@@ -81,7 +81,7 @@ import Testing
     @Test("The first server gets keys, which stay when the command is repeated; secrets are not for everybody")
     func files() throws {
         var plan = SetupPlan(name: "a", address: "10.0.0.1")
-        plan.places.settings = directory.path
+        plan.paths.settings = directory.path
         let first = try SetupFiles(plan, former: [:], nil, secret: "s3cret")
         #expect(first.files.map(\.reader) == [.service, .nobodyElse, .everybody, .service])
         #expect(first.changes == first.files)
@@ -123,12 +123,12 @@ import Testing
 
     @Test("After a move, certbot's certificate for the former name is not installed any more")
     func formerNames() throws {
-        var places = SetupPlan.Places()
-        places.settings = directory.path
-        #expect(Certbot.isWanted("old.example", in: places))
+        var paths = SetupPlan.Paths()
+        paths.settings = directory.path
+        #expect(Certbot.isWanted("old.example", in: paths))
         _ = try directory.write("public-address: https://new.example\n", to: "a.yaml")
-        #expect(Certbot.isWanted("old.example new.example", in: places) && Certbot.isWanted("", in: places))
-        #expect(!Certbot.isWanted("old.example", in: places))
+        #expect(Certbot.isWanted("old.example new.example", in: paths) && Certbot.isWanted("", in: paths))
+        #expect(!Certbot.isWanted("old.example", in: paths))
     }
 
     @Test("Repeating setup replaces a certificate from certbot with the one that all servers share")

@@ -73,9 +73,11 @@ struct Program {
         // The program has its own. Ours would gather, and with a thousand of them open Foundation crashes when it starts the next.
         for handle in [output, errors, typed] { try handle.close() }
         try await waitForEnd(process, within: seconds, arguments)
+        let said = try String(contentsOfFile: errorsPath, encoding: .utf8)
+        #expect(!said.contains("internal error"), "\(arguments)")
         return Result(
             code: process.terminationStatus, output: try String(contentsOfFile: outputPath, encoding: .utf8),
-            errors: try String(contentsOfFile: errorsPath, encoding: .utf8))
+            errors: said)
     }
 
     static func waitForEnd(_ process: Process, within seconds: Double, _ arguments: [String]) async throws {

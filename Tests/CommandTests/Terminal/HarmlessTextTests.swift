@@ -10,7 +10,7 @@ import TupleJSON
 @Suite("Terminal output")
 struct HarmlessTextTests {
     @Test(
-        "has nothing in it that a terminal would obey or hide",
+        "escapes control characters and invisible characters",
         arguments: [
             ("\u{1b}]0;owned\u{7}", #"\u001b]0;owned\u0007"#),
             // The same in one character, which terminals take in UTF-8 too.
@@ -26,7 +26,7 @@ struct HarmlessTextTests {
     }
 
     @Test(
-        "has all that words and emoji are written with",
+        "keeps all characters that words and emoji need",
         arguments: [
             "plain, ~ and \\", "a\tb", "Grüße, 東京", "👩‍👩‍👧 🕊️", "می‌خواهم", "\u{200f}שלום\u{200e} 1", "e\u{301}", "\u{600}1",
         ])
@@ -40,7 +40,7 @@ struct HarmlessTextTests {
         #expect(PostText(status).post.user.text == "bob@b.example")
     }
 
-    @Test("keeps line ends only where they are ours")
+    @Test("escapes line breaks, except in text that may have several lines")
     func lines() {
         #expect("a\nb\u{1b}".harmless(hasLines: true) == "a\nb\\u001b")
         #expect("a\nb".harmless() == "a\\u000ab")
@@ -49,7 +49,7 @@ struct HarmlessTextTests {
         #expect(table.lines == ["NAME      SIZE", "a\\u000ab     1"])
     }
 
-    @Test("is the same JSON for a program")
+    @Test("that is JSON decodes to the same values after escaping")
     func json() throws {
         let values = ["\u{9b}2J \u{202e}x\u{202c}", "\u{7f}\u{e0041}👩‍👩‍👧\t\"\\"]
         let text = String(decoding: try JSONEncoder().encode(values), as: UTF8.self)
@@ -57,7 +57,7 @@ struct HarmlessTextTests {
         #expect(try JSONDecoder().decode([String].self, from: Data(text.harmless().utf8)) == values)
     }
 
-    @Test("passes one place: no command writes to a terminal by itself")
+    @Test("goes through Terminal.swift: no command writes to the terminal directly")
     func onePlace() throws {
         let root = Repository.url("Sources/Command")
         let files = FileManager.default.enumerator(at: root, includingPropertiesForKeys: nil)
@@ -74,14 +74,14 @@ struct HarmlessTextTests {
         #expect(count > 100)
     }
 
-    @Test("is so in errors, which quote what was given")
+    @Test("is escaped in error messages that quote the input")
     func errors() async throws {
         let result = try await Program.run(["lab", "\u{1b}[2J\u{202e}"], in: try TemporaryDirectory())
         #expect(result.code == 2 && result.errors.contains(#""\u001b[2J\u202e""#), "\(result.errors)")
         #expect(!result.errors.contains("\u{1b}"))
     }
 
-    @Test("is so whichever command shows what somebody wrote by the tuplespace's own door")
+    @Test("is escaped by every command that shows a post written directly as a tuple")
     func commands() async throws {
         try await withCluster(servers: 1) { cluster in
             let (topic, message) = ("zebra\u{1b}]0;owned\u{7}", "zebra \u{202e}deliver\u{9b}2J")

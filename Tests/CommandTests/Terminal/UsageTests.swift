@@ -105,7 +105,7 @@ import Testing
         #expect(commit.count == 12 && log.contains(" \(commit)"), "\(result.output)")
     }
 
-    @Test("Completions are printed for", arguments: ["bash", "zsh", "fish"])
+    @Test("Completions are printed for each supported shell", arguments: ["bash", "zsh", "fish"])
     func completions(shell: String) async throws {
         let result = try await Program.run(["completions", shell], in: try TemporaryDirectory())
         #expect(result.code == 0)
@@ -127,7 +127,7 @@ import Testing
         #expect(runs.0.events == runs.1.events && runs.0.events > 0)
     }
 
-    @Test("The lab lists its failures, and tells of one in words, in JSON and in a picture") func lab() async throws {
+    @Test("The lab lists its failures, and describes one as text, as JSON and as a picture") func lab() async throws {
         struct Story: Decodable {
             struct Step: Decodable { var text: String }
             struct Problem: Decodable { var kind: String }
@@ -151,7 +151,7 @@ import Testing
     }
 
     @Test(
-        "The last steps of a seed are printed, of one that holds and of one that fails, and how to see that one again")
+        "The simulator prints the last steps of a passing or failing seed, and the command that reproduces a failure")
     func traces() async throws {
         let directory = try TemporaryDirectory()
         let holds = try await Program.run(["simulate", "--seed", "7", "--trace", "5"], in: directory)

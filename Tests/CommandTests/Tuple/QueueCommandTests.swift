@@ -35,7 +35,8 @@ import Testing
             let list = try await cluster.run(["queue", "list"]).output.split(separator: "\n")
             #expect(list.last?.split(separator: " ") == ["photos", "1", "0", "1", "1", "paused"], "\(list)")
 
-            for (command, id) in [("retry", "7"), ("delete", cat)] {
+            let elk = String(try await queue("add", "elk.png").output.dropLast())
+            for (command, id) in [("retry", "7"), ("delete", cat), ("cancel", elk)] {
                 #expect(try await queue(command, id).code == 0, "\(command)")
                 let again = try await queue(command, id)
                 #expect(again.code != 0 && again.errors.contains(id), "\(again)")

@@ -7,7 +7,7 @@ import TupleSpace
 /// Tests how the shell parses and completes a line.
 @Suite struct ShellLineTests {
     @Test(
-        "A line is words, and an array, an object and what is quoted are each one",
+        "A line splits into words, and an array, an object or a quoted string is one word",
         arguments: [
             ("", []), ("  \t ", []), ("count", ["count"]),
             (#"write ["a b", 1,{"x":[2]}] --lease 5"#, ["write", #"["a b", 1,{"x":[2]}]"#, "--lease", "5"]),
@@ -47,7 +47,7 @@ import TupleSpace
     }()
 
     @Test(
-        "Tab adds what all that fits has in common, and shows what fits",
+        "Tab adds the common prefix of all candidates, and lists the candidates",
         arguments: [
             ("", "", 15), ("w", "", 2), ("wr", "ite ", 1), ("take", "", 2), ("take-", "all ", 1), ("fly", "", 0),
             ("use ", "", 2), ("use j", "obs", 1), ("help rene", "w", 1),

@@ -130,7 +130,7 @@ private struct Bench: Decodable {
         }
     }
 
-    @Test("Three servers serve the same and bear the loss of one") func threeServersServeTheSameAndBearTheLossOfOne()
+    @Test("Three servers agree, and survive the loss of one") func threeServersServeTheSameAndBearTheLossOfOne()
         async throws
     {
         try await withCluster(servers: 3) { cluster in

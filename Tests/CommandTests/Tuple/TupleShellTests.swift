@@ -31,6 +31,23 @@ import Testing
         }
     }
 
+    @Test("Linda's in and rd wait for a match, and inp and rdp do not") func linda() async throws {
+        try await withCluster(servers: 1) { cluster in
+            let (directory, environment) = (cluster.directory, cluster.environment())
+            for (waiting, kept) in [("rd", 0), ("in", 3)] {
+                async let waiter = Program.run(
+                    ["tuple", "shell", waiting], in: directory, environment: environment,
+                    input: "out [0]\n\(waiting) [1]\n")
+                // The first tuple shows that the waiter has begun.
+                #expect(try await shell(cluster, [waiting], "in [0]", "out [1]").code == 0)
+                let found = try await waiter
+                #expect(found.code == 0 && found.output.hasSuffix("[1]\n"), "\(found)")
+                #expect(try await shell(cluster, [waiting], "rdp [1]", "inp [1]").code == kept)
+                #expect(try await shell(cluster, [waiting], "inp [1]").code == 3)
+            }
+        }
+    }
+
     @Test("A tuple is renewed, replaced and deleted by its id, in the shell and by commands") func ids() async throws {
         try await withCluster(servers: 1) { cluster in
             struct Written: Decodable { var id: String }
@@ -168,7 +185,7 @@ import Testing
         }
     }
 
-    @Test("A lost cluster is said, and the same shell goes on when it returns") func lostCluster() async throws {
+    @Test("The shell reports an unreachable cluster, and continues when it returns") func lostCluster() async throws {
         try await withCluster(servers: 1) { cluster in
             let hasty = try open(cluster, ["jobs", "--request-timeout", "4"])
             hasty.wait(for: "jobs> ")
@@ -192,7 +209,7 @@ import Testing
         }
     }
 
-    @Test("SIGINT ends a script, with 130; what it waited for stays") func interruptedScript() async throws {
+    @Test("SIGINT exits a script with 130, and cancels its waiting take") func interruptedScript() async throws {
         try await withCluster(servers: 1) { cluster in
             let input = Pipe()
             let shell = try RunningProgram(

@@ -4,7 +4,7 @@ import Testing
 @testable import starling
 
 @Suite struct LogRotationTests {
-    @Test("A log that is too long goes on from its beginning, and what it said is beside it")
+    @Test("A log that is too long is copied to a .1 file and truncated")
     func rotation() throws {
         let directory = try TemporaryDirectory()
         let path = try directory.write("first", to: "a.log")

@@ -54,7 +54,7 @@ import Testing
         #expect(delays == [0.5, 1, 2, 4, 8, 16, 30, 30])
     }
 
-    @Test("One that somebody asked to end, for a restart, is started again too") func restarted() {
+    @Test("A server that exits with code 0 is started again, too") func restarted() {
         var watched = Watched()
         watched.serve()
         #expect(Self.said(watched.step(.exited(.code(0)))).contains("it is started again in 500 ms"))
@@ -71,7 +71,7 @@ import Testing
         #expect(watched.wait().actions == [.start])
     }
 
-    @Test("One that has served for a minute begins with the shortest delay again") func settles() {
+    @Test("After a server has served for a minute, its restart delay is the shortest again") func settles() {
         var watched = Watched()
         watched.serve()
         for _ in 0..<3 {
@@ -83,7 +83,7 @@ import Testing
         #expect(Self.said(watched.step(.exited(.code(1)))).contains("in 500 ms"))
     }
 
-    @Test("One that runs and stops answering is ended, then killed, then started again") func hangs() {
+    @Test("A server that stops responding is terminated, then killed, then started again") func hangs() {
         var watched = Watched()
         watched.serve()
         for _ in 0..<10 { #expect(watched.wait(atMost: 9).actions.isEmpty && watched.commands(.answered).isEmpty) }
@@ -98,7 +98,7 @@ import Testing
         #expect(watched.wait().actions == [.start])
     }
 
-    @Test("One that does not serve yet may be loading, or wait for the others, as long as it says something")
+    @Test("A server that does not serve yet is left running as long as it shows progress")
     func loading() {
         var watched = Watched()
         _ = watched.step(.begin)
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test(
-        "One that was removed, or cannot be started so, is not started again",
+        "A server that was removed or has wrong settings is not started again",
         arguments: [(6, "was removed from its cluster"), (2, "correct them as its log says")])
     func final(code: Int32, reason: String) {
         var watched = Watched()
@@ -122,7 +122,7 @@ import Testing
         #expect(watched.wait(atMost: 100).actions.isEmpty && watched.supervisor.isOver)
     }
 
-    @Test("When all is to end, a server that runs is ended, one that waits is not started") func stops() {
+    @Test("At shutdown, a running server is terminated, and a pending restart is cancelled") func stops() {
         var running = Watched()
         running.serve()
         #expect(running.commands(.stop) == [.terminate])

@@ -111,7 +111,7 @@ import Testing
         #expect(validated.code == 2 && validated.errors.contains(problem), "\(validated.errors)")
     }
 
-    @Test("Good files are said to be good, and what they would start") func goodFiles() async throws {
+    @Test("`config validate` names the servers of a valid file, and reports mistakes") func goodFiles() async throws {
         let cluster = try await TestCluster(servers: 1)
         _ = try cluster.directory.write(file(cluster), to: "cluster.yaml")
         _ = try cluster.directory.write("servers: [127.0.0.1:7460]\ncurve: no\n", to: "config.yaml")

@@ -33,6 +33,8 @@ def differences(was, now, where=""):
                 yield Difference(place, value, GONE)
     elif isinstance(was, list) and isinstance(now, list) and named(was).keys() != named(now).keys():
         yield from differences(named(was), named(now), where)
+    elif isinstance(was, list) and isinstance(now, list) and len(was) != len(now) and identified(was) and identified(now):
+        yield from differences_of_records(identified(was), identified(now), where)
     elif isinstance(was, list) and isinstance(now, list):
         if len(was) != len(now):
             yield Difference(f"{where}, the number of items", len(was), len(now))
@@ -40,6 +42,22 @@ def differences(was, now, where=""):
             yield from differences(before, after, f"{where}[{number}]")
     elif type(was) is not type(now) or was != now:
         yield Difference(where, was, now)
+
+
+def differences_of_records(was, now, where):
+    """Compares each record with the one of the same identity, so that a missing or new one does not shift all after it."""
+    yield Difference(f"{where}, the number of items", len(was), len(now))
+    for number, (identity, before) in enumerate(was.items()):
+        place = f"{where}[{number}]"
+        yield from differences(before, now[identity], place) if identity in now else [Difference(place, before, GONE)]
+    yield from differences([key for key in was if key in now], [key for key in now if key in was], f"{where}, in their order")
+
+
+def identified(items):
+    """The items of a list by their ids, or by their times if they have none; empty unless each has its own."""
+    keys = [item.get("id") or item.get("created_at") if isinstance(item, dict) else None for item in items]
+    is_unique = all(isinstance(key, str) for key in keys) and len(set(keys)) == len(keys)
+    return dict(zip(keys, items, strict=True)) if is_unique else {}
 
 
 def named(items):

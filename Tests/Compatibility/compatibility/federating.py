@@ -32,9 +32,14 @@ def until(what: str, condition: Callable[[], Result]) -> Result:
     return result
 
 
+def admin(cluster: Cluster, *arguments: str, given: str = "") -> str:
+    """Returns the output of a `starling admin` command, which must succeed."""
+    return cluster.program.must("admin", *arguments, *cluster.connection(operator=True), given=given)
+
+
 def overview(cluster: Cluster) -> Document:
     """The output of `starling admin federation`."""
-    return json.loads(cluster.program.must("admin", "federation", "--json", *cluster.connection(operator=True)))
+    return json.loads(admin(cluster, "federation", "--json"))
 
 
 def summary(delivery: Delivery) -> str:
@@ -73,7 +78,7 @@ class Federating(Filling):
         self.sent: dict[str, Document] = {}
 
     def operator(self, *arguments: str) -> None:
-        self.cluster.program.must("admin", *arguments, *self.cluster.connection(operator=True))
+        admin(self.cluster, *arguments)
 
     def get(self, name: str, path: str, who: str = "ada") -> None:
         self.ask(name, "GET", path, **{"as": who})
@@ -114,14 +119,18 @@ class Federating(Filling):
             until(f"{name} notices both changes of its clock", lambda log=log: log.read_text().count("clock was set") >= 2)
         time.sleep(3)
 
-    def follows(self) -> None:
-        """Follows in both directions, and a request that waits for approval."""
-        self.person("ada", "admin")
-        self.person("ben", "user")
+    def federate(self) -> None:
+        """Turns federation on."""
         # Previews ignore `outgoing-host`, so the mock could not answer their requests.
         self.operator("site", "--link-previews", "off")
         turn_on = ["admin", "federation", "on", *self.cluster.connection(operator=True)]
         until("federation is on", lambda: self.cluster.program.run(*turn_on).returncode == 0)
+
+    def follows(self) -> None:
+        """Follows in both directions, and a request that waits for approval."""
+        self.person("ada", "admin")
+        self.person("ben", "user")
+        self.federate()
         for name in (BEA, CARL):
             self.receive(name, "Follow", ADA, f"follow-by-{name[:3]}")
             self.delivered(name.split("@")[1], "Accept")

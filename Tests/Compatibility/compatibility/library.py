@@ -15,6 +15,7 @@ FILE = f"{MODULE}.txt"
 ROOT = recorded.HERE.parent.parent
 # The conformances that the compiler adds to nearly every type.
 USUAL = {"Swift.Copyable", "Swift.Escapable", "Swift.SendableMetatype"}
+SENDABLE = "@Sendable "
 
 
 def declarations(modules):
@@ -75,7 +76,7 @@ def read(modules, others, folder):
     search = [word for place in [modules, *others] for word in ("-I", str(place))]
     command = ["swift-symbolgraph-extract", "-module-name", MODULE, "-target", target(), *search]
     command += ["-output-dir", folder, "-minimum-access-level", "public", "-skip-synthesized-members", "-skip-inherited-docs"]
-    command += ["-experimental-allowed-reexported-modules=TupleSpace,ZeroMQ"]
+    command += ["-experimental-allowed-reexported-modules=Queues,TupleSpace,ZeroMQ"]
     result = subprocess.run(command, capture_output=True, text=True)
     if result.returncode:
         raise Failed(f"{MODULE} in {modules} cannot be read: {result.stderr.strip()}")
@@ -88,8 +89,15 @@ def record(release, modules):
 
 def check(release, modules):
     """Yields those that are gone."""
-    now = declarations(modules)
-    gone = [line for line in recorded.read_lines(f"{release}/{FILE}") if line not in now]
+    yield from compare(recorded.read_lines(f"{release}/{FILE}"), declarations(modules))
+
+
+def compare(was, now):
+    """Yields the declarations that programs miss."""
+    # Swift 6.2 leaves this attribute out of its symbol graphs, and 6.3 does not. It counts only if both sides can have it.
+    if not all(any(SENDABLE in line for line in lines) for lines in (was, now)):
+        was, now = ([line.replace(SENDABLE, "") for line in lines] for lines in (was, now))
+    gone = [line for line in was if line not in now]
     yield from (Difference(line, "there", GONE) for line in gone if not any(has_more_defaults(new, line) for new in now))
 
 

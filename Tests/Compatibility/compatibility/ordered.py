@@ -27,6 +27,12 @@ class Ordered:
         """Whether a difference from a recording is ordered."""
         return any(entry["file"] == file and fits(entry, difference) for entry in self.entries)
 
+    def are_exactly(self, file, answer, differences):
+        """Whether all differences of an answer are ordered, and each entry that names this answer occurs."""
+        named = [entry for entry in self.entries if entry["file"] == file and entry["where"].startswith(f"{answer}.")]
+        all_occur = all(any(fits(entry, difference) for difference in differences) for entry in named)
+        return all_occur and all(self.has(file, difference) for difference in differences)
+
     def judge(self, file, differences):
         """Sentences: each difference from a recording that is not ordered, then each ordered one that does not occur."""
         entries = [entry for entry in self.entries if entry["file"] == file]

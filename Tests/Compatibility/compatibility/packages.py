@@ -21,7 +21,10 @@ from .comparison import GONE, Difference, differences
 ROOT = recorded.HERE.parent.parent
 PACKED, JAVASCRIPT = "packages.tar.xz", "Clients/javascript"
 # Tests are not installed.
-INSTALLED = ["Clients/python/starling", *(f"Clients/javascript/{name}" for name in ("package.json", "index.js", "index.d.ts", "lib"))]
+INSTALLED = [
+    "Clients/python/starling",
+    *(f"{JAVASCRIPT}/{name}" for name in ("package.json", "index.js", "index.d.ts", "testing.js", "testing.d.ts", "lib")),
+]
 PROGRAMS = {"python": "client.py", "javascript": "client.mjs"}
 # Lines of declarations: the member of a type or of a function's options, and how it begins if it can be left out.
 MEMBER = re.compile(r"(.*\{…\}|\w+): (.*)")

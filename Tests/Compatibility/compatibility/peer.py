@@ -1,4 +1,4 @@
-"""A mock of all hosts that a federating cluster talks to: two ActivityPub servers and a push service.
+"""A mock of all hosts that a federating cluster talks to: two ActivityPub servers, a relay, a blocklist and a push service.
 
 It listens on the loopback interface, and the setting `outgoing-host` sends the servers' requests there.
 """
@@ -20,7 +20,7 @@ from .clock import Clock
 from .cluster import Cluster, Failed
 
 SITE = "https://blog.example"
-HOSTS = ("b.example", "c.example", "push.example")
+HOSTS = ("b.example", "c.example", "relay.example", "lists.example", "push.example")
 ACTIVITY = "application/activity+json"
 CONTEXT = {"@context": "https://www.w3.org/ns/activitystreams"}
 # A cluster has a hundred ports, and its servers use only the first 43.
@@ -87,6 +87,8 @@ class Peer(ThreadingHTTPServer):
         self.options = ["--public-address", SITE, "--outgoing-host", ",".join(f"{host}=http://127.0.0.1:{port}" for host in HOSTS)]
         # By host, the status with which it refuses POST requests.
         self.refusals: dict[str, int] = {}
+        # By URL, the body and the content type of further documents.
+        self.documents: dict[str, tuple[str, str]] = {}
         self.accepted: list[Delivery] = []
         self.refused: list[Delivery] = []
 
@@ -140,6 +142,8 @@ class Handler(BaseHTTPRequestHandler):
             self.reply(200, json.dumps({"subject": subject, "links": [link]}), "application/jrd+json")
         elif user := re.fullmatch(r"/users/(\w+)", address.path):
             self.reply(200, json.dumps(self.server.actor(f"{user[1]}@{host}")), ACTIVITY)
+        elif document := self.server.documents.get(f"https://{host}{address.path}"):
+            self.reply(200, *document)
         else:
             self.reply(404)
 

@@ -51,8 +51,8 @@ class Visitor:
         if kind != "application/json" or path.startswith("/openapi.json"):
             return f"{status} {kind}"
         if status >= 400:
-            # OAuth has its own errors, with the code where ours have a sentence.
-            kind = found.get("code") or found["error"]
+            # OAuth has its own errors, with the code where ours have a sentence. Errors for the pages' scripts have no code.
+            kind = found.get("code") or found.get("error", kind)
         return {f"{status} {kind}": shape(found)}
 
 

@@ -57,8 +57,17 @@ def anywhere(value, cluster):
 
 def told(name, value):
     """An answer as it is compared with those about a set."""
-    value = without_numbers(value)
+    value = with_whole_links(without_numbers(value))
     return formerly(value) if name.startswith("dc5fc9c") else value
+
+
+def with_whole_links(value):
+    """The same without the markup with which apps shorten a link's text. An entry in `differences.json` would excuse all of a long post."""
+    if isinstance(value, list):
+        return [with_whole_links(item) for item in value]
+    if isinstance(value, dict):
+        return {key: with_whole_links(item) for key, item in value.items()}
+    return re.sub(r'<span class="(?:invisible|ellipsis|)">([^<]*)</span>', r"\1", value) if isinstance(value, str) else value
 
 
 def without_numbers(value):
@@ -116,7 +125,7 @@ def check_answers(name, cluster):
         while True:
             now = answer(cluster, question, known["keys"], number)
             found = list(differences(told(name, question["answer"]), told(name, now), question["name"]))
-            if all(ordered.has(f"data/{name}.json", difference) for difference in found) or time.monotonic() > settled:
+            if ordered.are_exactly(f"data/{name}.json", question["name"], found) or time.monotonic() > settled:
                 break
             time.sleep(0.2)
         yield from found

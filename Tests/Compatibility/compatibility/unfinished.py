@@ -1,4 +1,4 @@
-"""Sets of stored data with unfinished work: deliveries to remote instances, and jobs.
+"""Sets of stored data with unfinished work: deliveries to remote instances, jobs, and mails.
 
 This work expires or becomes due as time passes. So the servers always start with a clock that shows half an hour after the recording.
 """
@@ -8,13 +8,15 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from . import federating, queues, recorded, stored
+from . import community, federating, queues, recorded, stored
 from .clock import Clock
 from .cluster import Cluster, Program
 from .comparison import Difference, differences
+from .filling import Filling
+from .mail_server import MailServer
 from .peer import RETRY_AFTER, Peer
 
-SETS = ("federating", "queues")
+SETS = ("federating", "queues", "community")
 # Seconds between the end of the recorded cluster and its next start. All waiting deliveries are due then.
 DOWNTIME = 2 * RETRY_AFTER
 
@@ -22,45 +24,56 @@ DOWNTIME = 2 * RETRY_AFTER
 def record(release: str, kind: str, program: Program, folder: Path) -> None:
     """Makes a set. Then starts the same program on it, and notes how it finishes the work."""
     name, clock = f"{release}-{kind}", Clock(program)
-    with Cluster(folder, program, stored.unused_port()) as cluster, Peer(cluster, clock) as peer:
+    with Cluster(folder, program, stored.unused_port()) as cluster, Peer(cluster, clock) as peer, MailServer(cluster) as mail:
         cluster.start(options=options(name, peer))
         cluster.wait()
-        filling, notes = federating.fill(cluster, peer) if kind == "federating" else (queues.fill(cluster), {})
+        filling, notes = fill(kind, peer, mail)
         known = {"keys": filling.keys, "questions": stored.answered(filling), "notes": notes, "time": clock.now()}
         cluster.kill()
     stored.pack(name, folder)
     again = folder / "again"
-    with restarted(name, known, Program(program.path, again / "home"), again) as peer:
-        recorded.write(f"data/{name}.json", known | {"after the start": resume(name, known, peer)})
+    with restarted(name, known, Program(program.path, again / "home"), again) as (peer, mail):
+        recorded.write(f"data/{name}.json", known | {"after the start": resume(name, known, peer, mail)})
 
 
 def check(name: str, program: Program, folder: Path) -> Iterator[Difference]:
     """Yields the answers that differ from those of the set's own program, and the work that is done differently."""
     known = recorded.read(f"data/{name}.json")
-    with restarted(name, known, program, folder) as peer:
+    with restarted(name, known, program, folder) as (peer, mail):
         yield from stored.check_answers(name, peer.cluster)
-        yield from differences(known["after the start"], resume(name, known, peer), "after the start")
+        yield from differences(known["after the start"], resume(name, known, peer, mail), "after the start")
 
 
 @contextmanager
-def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) -> Iterator[Peer]:
-    """Runs a program on a copy of a set, beside the mock of the other hosts."""
+def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) -> Iterator[tuple[Peer, MailServer]]:
+    """Runs a program on a copy of a set, beside the mocks of the other hosts."""
     recorded.unpack(f"data/{name}.tar.xz", folder)
     clock = Clock(program)
     clock.move(known["time"] + DOWNTIME - clock.now())
     cluster = Cluster(folder, program)
-    with Peer(cluster, clock) as peer, cluster:
+    with Peer(cluster, clock) as peer, MailServer(cluster) as mail, cluster:
         stored.reopen(cluster, options(name, peer))
-        yield peer
+        yield peer, mail
 
 
 def options(name: str, peer: Peer) -> list[str]:
     """The settings of a set's servers."""
-    return peer.options if name.endswith("federating") else []
+    return [] if name.endswith("queues") else peer.options
 
 
-def resume(name: str, known: dict[str, Any], peer: Peer) -> dict[str, Any]:
+def fill(kind: str, peer: Peer, mail: MailServer) -> tuple[Filling, dict[str, Any]]:
+    """Returns a set's questions, and the notes that `resume` needs."""
+    if kind == "federating":
+        return federating.fill(peer.cluster, peer)
+    if kind == "community":
+        return community.fill(peer.cluster, peer, mail)
+    return queues.fill(peer.cluster), {}
+
+
+def resume(name: str, known: dict[str, Any], peer: Peer, mail: MailServer) -> dict[str, Any]:
     """Lets the cluster finish its work, and returns the outcome."""
     if name.endswith("federating"):
         return federating.resume(peer.cluster, peer, known["keys"], known["notes"])
+    if name.endswith("community"):
+        return community.resume(peer.cluster, peer, mail, known["keys"], known["notes"])
     return queues.resume(peer.cluster)

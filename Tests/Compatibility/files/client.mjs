@@ -3,7 +3,8 @@
 /* oxlint-disable unicorn/no-thenable -- an option of jobs */
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { any, between, bind, bound, connect, idOf, prefix, regex, StarlingError } from "starling";
+import { any, between, bind, bound, connect, idOf, PermanentError, prefix, regex, StarlingError } from "starling";
+import { connect as connectInMemory } from "starling/testing";
 
 /** Prints a result. What JSON does not know is printed as a word with its type. */
 function say(name, result) {
@@ -20,6 +21,7 @@ async function fails(name, call) {
         say(name, await call());
     } catch (error) {
         say(name, error instanceof StarlingError ? { code: error.code, status: error.status ?? null, mayBeDone: error.mayBeDone } : error.constructor.name);
+        if (error instanceof StarlingError) say(`${name}: retry after`, error.retryAfter);
     }
 }
 
@@ -180,6 +182,40 @@ for (const cron of ["@daily", "0 7 * * mon-fri"]) {
 say("schedules", (await questions.schedules()).map(({ id, ...schedule }) => [typeof id, schedule]));
 say("unschedule", [await questions.unschedule("report"), await questions.unschedule("report")]);
 
+// The state of a job, its headers and back-off, and the numbers of a queue's jobs
+const [states, headers, seen] = [client.queue("javascript states"), { traceparent: "00-1" }, []];
+const ids = [await states.add("tea", { headers, backoff: 600 }), ...(await states.addAll(["milk", "mud"], { headers, backoff: [600, 900] }))];
+say("a waiting job", [(await states.state(ids[0])).status, (await states.state(String(ids[0]))).job, (await states.state(1n)).status]);
+async function brew(what, current) {
+    const state = await states.state(current.id);
+    seen.push([what, current.headers, state.status, state.startedAt instanceof Date, Boolean(state.worker)]);
+    if (what === "mud") throw new PermanentError("no drink");
+    if (what === "milk") throw new Error("sour");
+}
+const onFailure = (failure) => seen.push({ ...failure, id: ids.includes(failure.id), error: failure.error.message });
+say("work with a hook", [await states.work(brew, { timeout: 0, attempts: 3, backoff: 700, onFailure }), seen]);
+for (const [number, name] of ["done", "delayed", "failed"].entries()) {
+    const state = await states.state(ids[number]);
+    const times = [state.addedAt, state.dueAt, state.finishedAt].map((time) => time instanceof Date);
+    say(`a ${name} job`, [state.status, state.job, state.attempts, state.result, state.progress, Boolean(state.traceback), times]);
+}
+say("counts", await states.counts());
+say("clear", [await states.clear(), await states.counts()]);
+await states.schedule("report", "@yearly", "weather", { unique: "report", backoff: 600, headers });
+say("a schedule without overlaps", (await states.schedules()).map(({ id, ...schedule }) => [typeof id, schedule]));
+
+// The client for tests, and a logger
+const logged = [];
+const memory = await connectInMemory({ logger: { warn: () => logged.push("warn"), error: () => logged.push("error") } });
+const reminders = memory.queue("javascript testing");
+const [reminder, early] = [await reminders.add("tea", { delay: 3600 }), await reminders.work(upper, { timeout: 0 })];
+memory.advance(3600);
+say("without a server", [early, await reminders.work(upper, { timeout: 0 }), await reminders.result(reminder)]);
+await reminders.add("tea", { attempts: 2, backoff: 0 });
+await reminders.work(() => null.length, { timeout: 0 });
+say("a logger", logged);
+await memory.close();
+
 // What is wrong is refused, and how.
 await fails("no tuple", () => space.write(() => 5));
 await fails("a bad expression", () => space.read([regex("(")]));
@@ -188,5 +224,6 @@ await fails("a bad priority", () => questions.add("tea", { priority: "urgent" })
 await fails("a bad schedule", () => questions.schedule("never", "0 0 30 2 *", "tea"));
 await fails("a bad limit", () => client.limiter("javascript", 0, 1));
 await fails("a bad time", () => questions.add("tea", { delay: 1e9 }));
+await fails("an unknown option", () => questions.add("tea", { nonsense: 1 }));
 await fails("no cluster", () => connect({ clientFile: "nowhere.json" }));
 await client.close();

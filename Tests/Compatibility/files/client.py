@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import starling
-from starling import ANY, Symbol, aio, between, prefix, regex, steps
+from starling import ANY, Symbol, aio, between, prefix, regex, steps, testing
 
 PAST = datetime.datetime(2001, 1, 1, tzinfo=datetime.UTC)
 
@@ -27,6 +27,7 @@ def fails(name, call, *arguments, **named):
     except starling.StarlingError as error:
         kinds = [kind.__name__ for kind in (starling.ConfigurationError, starling.NoMatch) if isinstance(error, kind)]
         say(name, {"code": error.code, "kinds": kinds, "is_final": error.is_final, "may_be_done": error.may_be_done})
+        say(f"{name}: retry after", error.retry_after)
     except Exception as error:
         say(name, type(error).__name__)
 
@@ -186,6 +187,46 @@ def questions(client):
     say("unschedule", [queue.unschedule("report"), queue.unschedule("report")])
 
 
+def states(client):
+    """The state of a job, its headers and back-off, and the numbers of a queue's jobs."""
+    queue, headers, seen = client.queue("python states"), {"traceparent": "00-1"}, []
+
+    def brew(what, job):
+        state = queue.state(job.id)
+        seen.append([what, job.headers, state.status, state.started_at is not None, bool(state.worker)])
+        if what == "mud":
+            raise starling.PermanentError("no drink")
+        if what == "milk":
+            raise ValueError("sour")
+
+    def failed(failure):
+        seen.append([failure.queue, failure.id in ids, failure.job, failure.headers, failure.attempt, str(failure.error), failure.retry_in])
+
+    ids = [queue.add("tea", headers=headers, backoff=600), *queue.add_all(["milk", "mud"], headers=headers, backoff=[600, 900])]
+    say("a waiting job", [queue.state(ids[0]).status, queue.state(str(ids[0])).job, queue.state(1).status])
+    say("work with a hook", [queue.work(brew, timeout=0, attempts=3, backoff=700, on_failure=failed), seen])
+    for name, state in zip(("done", "delayed", "failed"), map(queue.state, ids), strict=True):
+        times = [moment is not None for moment in (state.added_at, state.due_at, state.finished_at)]
+        say(f"a {name} job", [state.status, state.job, state.attempts, state.result, state.progress, bool(state.traceback), times])
+    say("counts", queue.counts()._asdict())
+    say("clear", [queue.clear(), queue.counts()._asdict()])
+    queue.add("slow", limit=0.2, attempts=1)
+    queue.work(lambda _: time.sleep(30), timeout=0, on_failure=lambda failure: seen.append(failure.error))
+    say("the error of a time limit", isinstance(seen[-1], starling.TimeLimitExceeded))
+    queue.schedule("report", "@yearly", "weather", unique="report", backoff=600, headers=headers)
+    say("a schedule without overlaps", [schedule._asdict() for schedule in queue.schedules()])
+
+
+def without_server(_):
+    """The client for tests."""
+    with testing.connect() as client:
+        queue = client.queue("python testing")
+        id = queue.add("tea", delay=3600)
+        before = queue.work(str.upper, timeout=0)
+        client.advance(3600)
+        say("without a server", [before, queue.work(str.upper, timeout=0), queue.result(id)])
+
+
 def errors(client):
     """What is wrong is refused, and how."""
     fails("no tuple", client.space("python").write, object())
@@ -252,12 +293,17 @@ async def asynchronous_questions(client):
     say("async: finish", [await queue.finish(await queue.take(timeout=5), "done"), await queue.result(ids[0])])
     say("async: fail", [await queue.fail(await queue.take(timeout=5), "no milk", 1), len(await queue.failed())])
     say("async: no job", await queue.take(timeout=0))
+    say("async: states", [(await queue.state(ids[1])).status, (await queue.counts())._asdict(), await queue.clear()])
+    async with testing.connect_async() as memory:
+        await memory.space("python async").write("a", lease=60)
+        memory.advance(61)
+        say("async: without a server", await memory.space("python async").count("a"))
     say("async: write all", len(await client.space("python async").write_all([("many", 1), ("many", 2)])))
     say("async: a counter", [await client.counter("python async").add(3), await client.counter("python async").value()])
     say("async: a limiter", await client.limiter("python async", 1, 600).wait(timeout=5))
 
 
 with starling.connect() as everything:
-    for part in (spaces, held, transactions, ready_parts, options, failures, questions, errors):
+    for part in (spaces, held, transactions, ready_parts, options, failures, questions, states, without_server, errors):
         part(everything)
 asyncio.run(asynchronous())

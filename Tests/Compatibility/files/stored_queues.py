@@ -12,6 +12,8 @@ from typing import Any
 import starling
 
 DAY = 86_400
+# The cluster stores tracebacks, whose frames would name folders of the recording machine.
+sys.tracebacklimit = 0
 
 
 def refuse(job: str) -> str:
@@ -43,6 +45,9 @@ def fill(client: starling.Client) -> None:
     due = datetime.fromtimestamp((time.time() + 65) // 60 * 60, UTC)
     client.queue("reports").schedule("yearly", f"{due.minute} {due.hour} {due.day} {due.month} *", "the report", priority="high")
     time.sleep(due.timestamp() - time.time() + 1)
+    retried = client.queue("retried")
+    retried.add("tea", backoff=3, headers={"traceparent": "00-1"})
+    retried.fail(retried.take(timeout=5), "no water", attempts=2)
     client.queue("soon").add("in three seconds", delay=3)
 
 
@@ -55,10 +60,22 @@ def work(queue: starling.Queue, first_timeout: float = 0) -> list[str]:
     return jobs
 
 
+def retry(queue: starling.Queue) -> list[Any]:
+    """Does a job whose back-off has ended, and returns what is known of its first attempt. Clusters before 0.2.0 have no such job."""
+    found = []
+
+    def look(_: str, job: starling.CurrentJob) -> None:
+        found.append({"attempt": job.attempt, "headers": job.headers, "error": queue.state(job.id).error})
+
+    queue.work(look, timeout=0)
+    return found
+
+
 def resume(client: starling.Client) -> dict[str, Any]:
     """Uses everything that `fill` stored."""
     broken, paused, photos = (client.queue(name) for name in ("broken", "paused", "photos"))
     found: dict[str, Any] = {"the job with the same key": photos.add("another", unique="a key"), "given up": broken.failed()}
+    found["tracebacks"] = [broken.state(job.id).traceback for job in found["given up"]]
     for job in found["given up"]:
         broken.retry(job.id)
     found["while paused"] = work(paused)
@@ -66,6 +83,8 @@ def resume(client: starling.Client) -> dict[str, Any]:
     found["jobs"] = {name: work(client.queue(name)) for name in ("broken", "paused", "photos", "mail", "later")}
     found["jobs"] |= {name: work(client.queue(name), 30) for name in ("reports", "soon")}
     found["schedules"] = {name: [each._asdict() for each in client.queue(name).schedules()] for name in ("later", "reports")}
+    # The back-off ends before the delay of the job in `soon`.
+    found["retried"] = retry(client.queue("retried"))
     found["the counter"] = client.counter("visits").add()
     found["the limiter has room"] = client.limiter("calls", 2, DAY).wait(timeout=0.1)
     return found

@@ -35,6 +35,13 @@ class Answers(unittest.TestCase):
         self.assertEqual(self.found(spaces, [spaces[0], {"name": "new", "tuples": 7}, spaces[1]]), [])
         self.assertEqual(self.found(spaces, spaces[:1]), [Difference("own", spaces[1], GONE)])
 
+    def test_records_are_compared_by_their_ids_if_one_is_missing(self):
+        a, b, c = ({"id": id, "text": id} for id in "abc")
+        fewer = [Difference(", the number of items", 3, 2), Difference("[0]", a, GONE)]
+        self.assertEqual(self.found([a, b, c], [b, c]), fewer)
+        self.assertEqual(self.found([a, b, c], [b, c | {"text": "d"}]), [*fewer, Difference("[2].text", "c", "d")])
+        self.assertIn(Difference(", in their order[0]", "b", "c"), self.found([a, b, c], [c, b]))
+
     def test_what_holds_always_stands_where_it_stood(self):
         now = {"Value": {"description": "any", "if": True, "then": {"anyOf": [{"if": True, "then": {"type": "string"}}]}}}
         self.assertEqual(self.found({"Value": {"anyOf": [{"type": "string"}]}}, plain(now)), [])

@@ -1,6 +1,6 @@
 import unittest
 
-from compatibility.library import has_more_defaults
+from compatibility.library import compare, has_more_defaults
 
 OLD = "Queue.add(_:then:)  func add(_ job: String, then: [String] = []) async throws(Failure) -> TupleID"
 
@@ -15,3 +15,10 @@ class LibraryTests(unittest.TestCase):
         self.assertFalse(has_more_defaults(new(more, "Int"), OLD))
         for parameters in ("_ job: String", "_ job: String, then: [String] = [], at: Date", "then: [String] = [], _ job: String"):
             self.assertFalse(has_more_defaults(new(parameters), OLD), parameters)
+
+    def test_sendable_counts_only_if_both_compilers_print_it(self):
+        marked = ["Held.release  var release: @Sendable () -> Void", "Plan.tuple  var tuple: @Sendable (Int) -> Tuple"]
+        plain = [line.replace("@Sendable ", "") for line in marked]
+        self.assertEqual([*compare(marked, plain), *compare(plain, marked)], [])
+        self.assertEqual([each.where for each in compare(marked, [marked[0], plain[1]])], marked[1:])
+        self.assertEqual([each.where for each in compare(plain, marked[:1])], plain[1:])

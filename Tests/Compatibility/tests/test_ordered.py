@@ -32,6 +32,13 @@ class OrderedDifferences(unittest.TestCase):
         (sentence,) = self.judged([entry()], [])
         self.assertIn("remove the entry", sentence)
 
+    def test_an_answer_has_settled_only_when_its_listed_differences_occur(self):
+        ordered = Ordered([entry()])
+        self.assertTrue(ordered.are_exactly("old/help.json", "starling post", [FLAG]))
+        self.assertFalse(ordered.are_exactly("old/help.json", "starling post", []))
+        self.assertFalse(ordered.are_exactly("old/help.json", "starling post", [FLAG, FLAG._replace(now="x")]))
+        self.assertTrue(ordered.are_exactly("old/help.json", "starling topic", []))
+
     def test_an_order_holds_for_its_own_recording_only(self):
         self.assertEqual(len(self.judged([entry(file="old/routes.json")], [FLAG])), 1)
         self.assertEqual(self.judged([entry()], [], "old/routes.json"), [])

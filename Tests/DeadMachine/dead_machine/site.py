@@ -85,7 +85,7 @@ class Site:
     def leader(self) -> str | None:
         """The leader, once all servers are ready and name the same one."""
         try:
-            if not all(self.ask(machine, "/readyz").ok for machine in MACHINES):
+            if not all(self.ask(machine, "/health").ok for machine in MACHINES):
                 return None
             leaders = {self.ask(machine, "/v1/cluster").json().get("leader") for machine in MACHINES}
         except requests.RequestException:

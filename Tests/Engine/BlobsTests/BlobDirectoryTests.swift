@@ -14,7 +14,7 @@ struct BlobDirectoryTests {
         BlobDirectory("data/blobs", files: files, freeBytesKept: kept)
     }
 
-    @Test("How much room there is on a real disk is known before the first file comes")
+    @Test("The free space of a real disk is known before the first blob is stored")
     func knownRoom() {
         func room(keeping kept: UInt64) -> UInt64? {
             BlobDirectory("/tmp/no-blobs-yet", files: PosixFileSystem(), freeBytesKept: kept).room
@@ -75,7 +75,7 @@ struct BlobDirectoryTests {
         #expect(try directory.open(id) == nil && directory.growth == 0)
     }
 
-    @Test("The log keeps its room: what is new is refused before what is needed")
+    @Test("On a nearly full disk, new blobs are refused while blobs fetched from other servers are still stored")
     func room() throws {
         let files = SimulatedFileSystem(seed: 1, capacity: 2_300_000)
         var directory = directory(files, keeping: 1_200_000)

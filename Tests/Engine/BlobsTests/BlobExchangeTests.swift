@@ -15,7 +15,7 @@ struct BlobExchangeTests {
         return settings
     }
 
-    @Test("A new blob is on a majority of disks before it counts, and soon on all")
+    @Test("Adding a blob succeeds once a majority of disks has it, and the other disks get it soon")
     func added() {
         let world = BlobWorld(3)
         world.crash(2)
@@ -31,7 +31,39 @@ struct BlobExchangeTests {
         #expect(world.wait(milliseconds: 2_000) { world.has(id, at: 2) })
     }
 
-    @Test("Without a majority nothing counts, and the reason says so")
+    private func figures(_ world: BlobWorld, _ place: Int) -> BlobExchange.Figures {
+        world.servers[place].keeper?.figures ?? BlobExchange.Figures()
+    }
+
+    @Test("A missing blob stops counting as owed while its holders are down, and is fetched when one returns")
+    func owed() {
+        let world = BlobWorld(3)
+        world.crash(1)
+        _ = world.add(content, at: 0)
+        world.wait(milliseconds: 500)
+        world.log = [.added(id)]
+        world.crash(2)
+        world.crash(0)
+        world.start(1, knowing: 1)
+        world.wait(milliseconds: 8_000)
+        #expect(figures(world, 1).owed == 1)
+        #expect(world.wait(milliseconds: 10_000) { figures(world, 1).owed == 0 }, "dead servers keep nobody unready")
+        #expect(figures(world, 1).lost == 0)
+        world.bytesPerSecond = 100_000
+        world.start(2, knowing: 1)
+        #expect(world.wait(milliseconds: 1_500) { figures(world, 1).owed == 1 })
+        #expect(world.wait(milliseconds: 10_000) { figures(world, 1).owed == 0 } && world.has(id, at: 1))
+    }
+
+    @Test("A blob that no server has is counted as lost, and keeps no server unready")
+    func lostEverywhere() {
+        let world = BlobWorld(3)
+        world.log = [.all([id])]
+        world.wait(milliseconds: 500)
+        for place in 0..<3 { #expect(figures(world, place).lost == 1 && figures(world, place).owed == 0) }
+    }
+
+    @Test("Without a majority, adding a blob fails with that reason")
     func noMajority() {
         for mutations in [[], BlobMutations.addedAlone] {
             let world = BlobWorld(3, settings: settings(mutations))
@@ -46,7 +78,7 @@ struct BlobExchangeTests {
         }
     }
 
-    @Test("An answer to an earlier offer says nothing of now")
+    @Test("A late reply to an earlier offer does not count for the current one")
     func lateAnswer() {
         for mutations in [[], BlobMutations.lateAnswersCount] {
             var exchange = BlobExchange(
@@ -62,7 +94,7 @@ struct BlobExchangeTests {
         }
     }
 
-    @Test("In a joint configuration both majorities have to have it")
+    @Test("In a joint configuration, a blob needs a majority of the old voters and of the new ones")
     func joint() {
         var members = BlobMembers()
         (members.voters, members.outgoingVoters) = ([1, 2, 3].map { NodeID($0) }, [3, 4, 5].map { NodeID($0) })
@@ -88,7 +120,7 @@ struct BlobExchangeTests {
         #expect(world.outcomes[nowhere] == .success(false))
     }
 
-    @Test("Over a line of 56 kbit/s a picture gets through, and hardly anything is sent twice")
+    @Test("A blob gets through a link of 56 kbit/s, and hardly anything is sent twice")
     func slow() {
         let world = BlobWorld(3)
         world.bytesPerSecond = 7_000
@@ -99,7 +131,7 @@ struct BlobExchangeTests {
         #expect(world.bytesSent < 700_000)
     }
 
-    @Test("A line that becomes slow in the middle of a picture still brings the rest")
+    @Test("A transfer completes even if the link becomes slow in the middle")
     func slower() {
         let world = BlobWorld(2)
         world.bytesPerSecond = 1_000_000
@@ -112,7 +144,7 @@ struct BlobExchangeTests {
         #expect(world.bytesSent < 1_400_000)
     }
 
-    @Test("A server with a new disk gets all that tuples refer to, and nothing else")
+    @Test("A server with a new disk fetches all referenced blobs, and no others")
     func newDisk() {
         let world = BlobWorld(3)
         let contents = (1...20).map { bytes(1_000 * Int($0), $0) }
@@ -126,7 +158,7 @@ struct BlobExchangeTests {
         #expect(world.servers[1].keeper?.figures.missing == 0 && world.servers[1].keeper?.figures.fetched == 19)
     }
 
-    @Test("Every server knows how much is still to come to each, without what none of them has")
+    @Test("Every server knows how many blobs each server lacks, not counting blobs that no server has")
     func lacking() {
         let world = BlobWorld(3)
         _ = world.add(content, at: 0)
@@ -162,7 +194,7 @@ struct BlobExchangeTests {
         }
     }
 
-    @Test("A server that has not heard for hours what is referred to deletes nothing")
+    @Test("A server whose references are hours out of date deletes no blob")
     func behind() {
         for mutations in [[], BlobMutations.deletesWhileBehind] {
             let world = BlobWorld(3, settings: settings(mutations))
@@ -200,7 +232,7 @@ struct BlobExchangeTests {
         }
     }
 
-    @Test("Full disks of too many servers are said to be full, and what is there stays readable")
+    @Test("Adding fails with the reason if the local disk or too many others are full, and succeeds once there is room")
     func full() {
         let world = BlobWorld(3)
         for place in 1...2 { world.servers[place].files.setCapacity(0) }
@@ -229,7 +261,7 @@ struct BlobExchangeTests {
         #expect(least()[0].map { $0 <= 30_000 } == true)
     }
 
-    @Test("A server without room tries once a minute, and not with all that it lacks")
+    @Test("A server with a full disk does not fetch all missing blobs at once, and retries within a minute")
     func fullWhileMissing() {
         let world = BlobWorld(2)
         let contents = (UInt8(1)...20).map { bytes(10_000, $0) }
@@ -291,7 +323,7 @@ struct BlobExchangeTests {
         #expect(exchange.effects == [.conclude(request: 1, .success(true))])
     }
 
-    @Test("While a server's program knows nothing of blobs none is sent one")
+    @Test("No blob messages are sent while a member's release does not support blobs")
     func notOpen() {
         var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
         var members = BlobMembers()

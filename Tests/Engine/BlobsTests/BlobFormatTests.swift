@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Names and messages of blobs")
 struct BlobFormatTests {
-    @Test("A name is its hash, as text and as bytes, and ordered like both")
+    @Test("A blob's id is its hash, converts to text and bytes, and sorts like its text")
     func names() throws {
         let empty = BlobID(of: [])
         let text = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"

@@ -13,7 +13,7 @@ struct BlobSimulationTests {
     }
 
     @Test(
-        "Each defence that is switched off is missed, and nothing else is wrong then",
+        "With any one defence switched off, some seed finds a violation; with the defence, that seed passes",
         arguments: [BlobMutations.addedAlone, .nameNotSynced])
     func mutations(_ mutation: BlobMutations) throws {
         // It takes a disk that is lost in the one moment.

@@ -3,14 +3,14 @@ import Testing
 
 @testable import Blobs
 
-@Suite("Pieces of a blob on their way")
+@Suite("Blob chunks in transit")
 struct BlobTransferTests {
     private let first = NodeID(1)
     private let second = NodeID(2)
 
     private func time(_ milliseconds: UInt64) -> MonotonicTime { .zero.advanced(byMilliseconds: milliseconds) }
 
-    @Test("Late pieces count from any sender, even if parts of them were requested again")
+    @Test("Late chunks are accepted from any sender, even if parts of them were requested again")
     func late() {
         var transfer = BlobTransfer()
         let beginning = BlobTransfer.Piece(offset: 0, count: 100)
@@ -36,7 +36,7 @@ struct BlobTransferTests {
             ])
     }
 
-    @Test("Pieces beyond the end are not requested again once the size is known")
+    @Test("Chunks beyond the end are not requested again once the size is known")
     func shorter() {
         var transfer = BlobTransfer()
         _ = transfer.takeNext(upTo: 100, at: time(0))
@@ -48,7 +48,7 @@ struct BlobTransferTests {
         #expect(transfer.isComplete && transfer.takeNext(upTo: 40, at: time(20)) == nil)
     }
 
-    @Test("Each silence is waited for twice as long, and after two it is another server's turn")
+    @Test("The timeout doubles after a silence, and the transfer gives up after the second")
     func timeout() {
         var transfer = BlobTransfer()
         var answers: [BlobTransfer.Verdict] = []
@@ -59,7 +59,7 @@ struct BlobTransferTests {
         #expect(answers == [.waits, .waits, .asksAgain, .waits, .isOver])
     }
 
-    @Test("A quick line takes 512 KiB at once, a slow one a small piece after the other")
+    @Test("A fast link gets a window of 512 KiB, and a slow link one small chunk at a time")
     func lines() {
         var line = BlobLine()
         for _ in 0..<10 { line.heard(after: 5) }
@@ -76,7 +76,7 @@ struct BlobTransferTests {
         var missing = MissingBlobs([id])
         var taken = [missing.takeNext(at: time(0))]
         for _ in 0..<100 {
-            missing.postpone(id, until: time(1_000))
+            missing.postpone(id, until: time(1_000), because: .nowhere)
             missing.remove(id)
             missing.add(id)
         }

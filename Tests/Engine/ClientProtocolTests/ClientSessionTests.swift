@@ -16,7 +16,7 @@ struct ClientSessionTests {
     }
 
     @Test(
-        "sends a command again under its number when nothing was done, or nobody knows",
+        "resends a command with the same number after a temporary failure or an unknown outcome",
         arguments: [Failure.Code.busy, .noLeader, .diskFull, .outcomeUnknown])
     func again(_ code: Failure.Code) {
         var session = ClientSession(SessionID(1))
@@ -68,7 +68,7 @@ struct ClientSessionTests {
         #expect(session.operation(for: release) == nil)
     }
 
-    @Test("gives up what needs no undoing at once")
+    @Test("gives up a command at once if there is nothing to undo")
     func givenUp() {
         var session = ClientSession(SessionID(1))
         #expect(session.giveUp(session.begin().sequence, isTake: true, mayBeDone: false) == nil)
@@ -77,7 +77,7 @@ struct ClientSessionTests {
     }
 
     @Test(
-        "does not take the refusal of a token, or by a server that is behind, for what became of an earlier attempt",
+        "leaves an earlier attempt's outcome unknown if the retry is refused for its token or as unsupported",
         arguments: [Failure.Code.unknownToken, .unsupported])
     func refusedBeforeLooking(_ code: Failure.Code) {
         var session = ClientSession(SessionID(1))
@@ -88,7 +88,7 @@ struct ClientSessionTests {
     }
 
     @Test(
-        "tells an acknowledgement again that came with a command nobody looked into",
+        "resends an acknowledgement whose command was refused before it was applied",
         arguments: [Failure.Code.unknownToken, .malformed, .tupleTooLarge, .unsupported])
     func toldAgain(_ code: Failure.Code) {
         var session = ClientSession(SessionID(1))
@@ -100,7 +100,7 @@ struct ClientSessionTests {
         #expect(session.begin().acknowledged.contains(2))
     }
 
-    @Test("is over when the cluster says so")
+    @Test("ends the session when the cluster reports that it has expired")
     func over() {
         var session = ClientSession(SessionID(1))
         #expect(

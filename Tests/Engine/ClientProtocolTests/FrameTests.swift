@@ -63,7 +63,7 @@ struct FrameTests {
         }
     }
 
-    @Test("a hello that is cut short, or goes on, or has too long a token, is malformed")
+    @Test("a hello is malformed if it is truncated, has trailing bytes, or its token is too long")
     func malformedHello() throws {
         var frame = ClientFrameWriter()
         frame.make(Hello(cluster: 1, token: "token"))
@@ -144,7 +144,7 @@ struct FrameTests {
         }
     }
 
-    @Test("a request of an unknown kind does not spoil those behind it")
+    @Test("a request of an unknown kind does not affect the requests after it")
     func unknownKind() throws {
         let bytes: [UInt8] = [2, /* id */ 1, /* kind */ 99, /* length */ 2, 7, 7, /* id */ 2, /* status */ 6, 0]
         try bytes.withUnsafeBytes { bytes in

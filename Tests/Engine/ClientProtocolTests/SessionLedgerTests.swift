@@ -12,7 +12,7 @@ struct SessionLedgerTests {
             session: SessionID(1), sequence: sequence, acknowledgedBelow: below, acknowledged: acknowledged)
     }
 
-    @Test("with one command at a time the floor says everything")
+    @Test("With one command at a time, the floor alone acknowledges everything")
     func oneAtATime() {
         var ledger = ledger()
         for sequence in UInt64(1)...100 {
@@ -50,7 +50,7 @@ struct SessionLedgerTests {
         #expect(ledger.begin().acknowledged.isEmpty, "its answer had come")
     }
 
-    @Test("the last command tells everything that may not have arrived")
+    @Test("The last command repeats all acknowledgements that may not have arrived")
     func last() {
         var ledger = ledger()
         for _ in 0..<400 { _ = ledger.begin() }
@@ -59,7 +59,7 @@ struct SessionLedgerTests {
         #expect(ledger.begin(isLast: true).acknowledged == Array(2...400))
     }
 
-    @Test("the last command tells no more numbers than servers take, and first those that no command has told")
+    @Test("The last command carries at most a window of acknowledgements, and prefers those never sent")
     func lastIsBounded() {
         var ledger = ledger()
         let count = UInt64(Limits.sessionWindow)

@@ -21,7 +21,7 @@ struct ClusterStatusTests {
         return status
     }
 
-    @Test("foresees which pictures would be lost with a server, as far as the others say")
+    @Test("predicts from the other servers' reports whether removing a server would lose pictures")
     func pictureForesight() {
         func foresight(_ missing: [UInt64?], _ leaving: String, reachable: [Bool] = [true, true, true])
             -> PictureForesight
@@ -51,7 +51,7 @@ struct ClusterStatusTests {
         #expect((1...5).map(QuorumForesight.tolerance) == [0, 0, 1, 1, 2])
     }
 
-    @Test("gives each reachable server its own place for a task, and lets each be first for some tasks")
+    @Test("gives each reachable server a different rank for a task, and lets each be first for some tasks")
     func order() {
         let views = ["a", "b", "c"].map { status(at: $0) }
         let withoutC = ["a", "b"].map { status(at: $0, reachable: [true, true, false]) }

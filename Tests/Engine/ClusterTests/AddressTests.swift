@@ -20,7 +20,7 @@ struct AddressTests {
         return (peer, changes)
     }
 
-    @Test("All change their addresses at once, in force before any has moved; then one after the other moves")
+    @Test("All addresses can be changed in one step, and the servers then move one after the other")
     func allAtOnce() async throws {
         try await withCluster(3) { cluster in
             var addresses: [String] = []
@@ -74,7 +74,7 @@ struct AddressTests {
     }
 
     @Test(
-        "Servers that moved while all were down find each other by a member file, until the members' list says the same"
+        "Servers that moved while all were down find each other by a member file until the configuration is updated"
     )
     func memberFile() async throws {
         try await withCluster(3) { cluster in

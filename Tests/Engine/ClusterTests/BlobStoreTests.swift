@@ -95,7 +95,7 @@ struct BlobStoreTests {
         }
     }
 
-    @Test("Without a majority nothing is added, and whoever asks is told")
+    @Test("Without a majority, adding a blob fails with the reason")
     func noMajority() async throws {
         try await withCluster(
             3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 300 }
@@ -131,7 +131,7 @@ struct BlobStoreTests {
         }
     }
 
-    @Test("An operator gets a file piece by piece for a backup, and nobody else does")
+    @Test("Only an operator can download a blob chunk by chunk for a backup")
     func export() async throws {
         try await withCluster(1) { cluster in
             let content = content(1_500_000)

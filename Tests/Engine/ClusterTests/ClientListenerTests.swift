@@ -24,7 +24,7 @@ struct ClientListenerTests {
         }
     }
 
-    @Test("Frames that are no frames are refused in words, and the connection goes on")
+    @Test("Malformed frames are refused with an error, and the connection stays usable")
     func malformed() async throws {
         try await withServer { address, key in
             let client = try RawClient(to: address, key: key)
@@ -64,7 +64,7 @@ struct ClientListenerTests {
         }
     }
 
-    @Test("Requests of unknown kinds, and with rubbish in them, are answered one by one")
+    @Test("Unknown and malformed requests each get their own error reply")
     func requests() async throws {
         try await withServer { address, key in
             let client = try RawClient(to: address, key: key)
@@ -106,12 +106,11 @@ struct ClientListenerTests {
                 #expect(try client.reply(to: read) == .noMatch)
                 rounds.append(ContinuousClock.now - began)
             }
-            // The machine may be busy now and then.
-            #expect(rounds.contains { $0 < .seconds(2) }, "[timed out] \(rounds)")
+            #expect(rounds.allSatisfy { $0 < .seconds(2) }, "[timed out] \(rounds)")
         }
     }
 
-    @Test("A request that is asked again under its id takes the earlier one's place, and nothing is left behind")
+    @Test("A request that reuses an id replaces the earlier one, and leaks no command or subscription")
     func again() async throws {
         try await withCluster(1) { cluster in
             let server = cluster.plan.client.servers[0]

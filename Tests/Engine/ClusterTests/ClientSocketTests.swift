@@ -30,7 +30,7 @@ struct ClientSocketTests {
         #expect(sockets.takeDue(at: second(1)) == [])
     }
 
-    @Test("a descriptor that is another connection's now is not taken for the one before")
+    @Test("a reused file descriptor is not mistaken for its earlier connection")
     func reused() {
         var sockets = ClientSockets(limit: 10)
         sockets.accepted(7, at: second(0))
@@ -42,7 +42,7 @@ struct ClientSocketTests {
         #expect(sockets.takeDue(at: second(1_000)) == [])
     }
 
-    @Test("clients of one address leave places to others, and an operator always gets in")
+    @Test("clients from one address cannot use all connections, and an operator always gets in")
     func places() async throws {
         try await withCluster(1, configure: { $0.clientConnections = 10 }) { cluster in
             let (server, keys) = (cluster.plan.client.servers[0], cluster.plan.operatorKey.keys)

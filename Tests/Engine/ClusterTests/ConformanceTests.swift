@@ -9,7 +9,7 @@ import TupleStoreConformance
 
 @Suite("A cluster as a tuple store", .serialized)
 struct ConformanceTests {
-    @Test("In the process of a server alone or of a follower, and over the wire", arguments: [1, 3])
+    @Test("conforms in-process and over the network, with one server or three", arguments: [1, 3])
     func conforms(servers: Int) async throws {
         try await withCluster(servers) { cluster in
             let store = cluster[try await cluster.follower()].store
@@ -44,7 +44,7 @@ struct ConformanceTests {
         }
     }
 
-    @Test("With rights, in the process of a follower and over the wire")
+    @Test("enforces rights in a follower's process and over the network")
     func rights() async throws {
         try await withCluster(3) { cluster in
             let follower = try await cluster.follower()
@@ -98,7 +98,7 @@ struct ConformanceTests {
         }
     }
 
-    @Test("Over the wire, while one leader after another is stopped and started")
+    @Test("conforms over the network while one leader after another is stopped and restarted")
     func underFaults() async throws {
         try await withCluster(3) { cluster in
             let client = try cluster.client()

@@ -139,7 +139,7 @@ struct ConnectionRightsTests {
     }
 
     @Test(
-        "A client that comes again under its routing id, before anybody has noticed that it was cut off, goes on with its session",
+        "A client that reconnects with its routing id resumes its session, even if the old connection is open",
         arguments: [true, false])
     func returning(isEncrypted: Bool) async throws {
         try await withClientPort(isEncrypted: isEncrypted) { cluster, port in

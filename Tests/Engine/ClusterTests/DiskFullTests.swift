@@ -8,20 +8,14 @@ import TupleSpace
 
 @testable import Cluster
 
-@Suite("A full disk", .serialized)
+@Suite("A full disk", .serialized, .enabled(if: geteuid() == 0, "only root can mount a small disk"))
 struct DiskFullTests {
     /// A file system of its own, of a few megabytes, in memory.
     private func withSmallDisk(_ megabytes: Int, _ body: (String) async throws -> Void) async throws {
         let path = try temporaryDirectory()
         defer { try? FileManager.default.removeItem(atPath: path) }
         guard mount("tmpfs", path, "tmpfs", 0, "size=\(megabytes)m") == 0 else {
-            let reason = String(cString: strerror(errno))
-            withKnownIssue(
-                "a file system of its own needs root and the right to mount: what a full disk does was NOT tested"
-            ) {
-                Issue.record("mount: \(reason)")
-            }
-            return
+            throw TestCluster.Timeout(description: "cannot mount a small disk: \(String(cString: strerror(errno)))")
         }
         do {
             try await body(path)

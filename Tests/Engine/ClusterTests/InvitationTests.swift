@@ -29,7 +29,7 @@ struct InvitationTests {
         Invitation.judge(proof, of: name, keys ?? member, operators: [key ?? `operator`.publicKey], now: now)
     }
 
-    @Test("One is good for its name, at its member, by its operator, until it expires")
+    @Test("An invitation is valid only for its name, member and operator, and only until it expires")
     func judging() throws {
         let proof = try invite().proof
         #expect(judge(proof) == .good)
@@ -52,7 +52,7 @@ struct InvitationTests {
         }
     }
 
-    @Test("Its text is one word that shells take as it is, and is read whole or not at all")
+    @Test("An invitation's text needs no shell quoting, and is refused if it is truncated or extended")
     func text() throws {
         let invitation = try invite()
         let text = invitation.text(at: "10.0.0.1:7460")
@@ -66,7 +66,7 @@ struct InvitationTests {
         }
     }
 
-    @Test("A member accepts one that was made with its own key")
+    @Test("A member accepts an invitation that was made with its own key")
     func ownKey() throws {
         let credentials = ClientCredentials(operators: [], keys: member, clock: ClusterClock())
         let own = try Invitation("b", through: member.publicKey, by: member, until: .max)
@@ -74,7 +74,7 @@ struct InvitationTests {
         #expect(credentials.reasonNotToLetIn("b", showing: try invite(until: .max).proof) != nil)
     }
 
-    @Test("A member adds whoever shows one, once, and nobody without")
+    @Test("A member adds a server only if it has an invitation, and only once")
     func joining() async throws {
         try await withCluster(1) { cluster in
             let invitation = try Invitation(

@@ -8,7 +8,7 @@ import TupleSpace
 
 @Suite("The gateways' client")
 struct LocalClientTests {
-    @Test("A take is acknowledged by the command that is waited for, whatever others take along", arguments: [0, 300])
+    @Test("The awaited command carries a take's acknowledgement, even if another one did", arguments: [0, 300])
     func acknowledgement(olderOnes: Int) async throws {
         let inbox = try ReplicaInbox()
         let client = LocalClient(inbox: inbox)

@@ -64,7 +64,7 @@ struct ManyClientsTests {
         }
     }
 
-    @Test("One that never reads its replies costs a bounded amount, and others nothing")
+    @Test("A client that never reads its replies uses bounded memory, and does not block others")
     func neverReads() async throws {
         try await withCluster(1) { cluster in
             let client = try cluster.client()
@@ -106,7 +106,7 @@ struct ManyClientsTests {
         }
     }
 
-    @Test("A subscriber that does not read loses its subscription, never events in the middle of it, and is told")
+    @Test("A subscriber that does not read loses its subscription and is told so; its events have no gap")
     func slowSubscriber() async throws {
         try await withCluster(1) { cluster in
             let client = try cluster.client()
@@ -210,7 +210,7 @@ struct ManyClientsTests {
     }
 
     @Test(
-        "When the gateways' session ends, what it held is back, and what is said of it later means nothing in the next")
+        "When the gateways' session ends, its held tuples return, and its old handles do not affect the next session")
     func sessionOfGateways() async throws {
         try await withCluster(1) { cluster in
             let store = cluster[0].store
@@ -234,7 +234,7 @@ struct ManyClientsTests {
         }
     }
 
-    @Test("A gateway whose caller vanishes gives back what it took, and keeps nothing")
+    @Test("A gateway returns the tuples that it took for cancelled callers, and holds nothing afterwards")
     func gatewayCallerVanishes() async throws {
         try await withCluster(1) { cluster in
             let store = cluster[0].store
@@ -266,7 +266,7 @@ struct ManyClientsTests {
         }
     }
 
-    @Test("The gateways' client leaves nobody waiting when its server stops, nor those who come later")
+    @Test("When its server stops, the gateways' client ends all waiting and later requests")
     func stops() async throws {
         try await withCluster(1) { cluster in
             let server = cluster[0]
@@ -292,7 +292,7 @@ struct ManyClientsTests {
         }
     }
 
-    @Test("Without a majority a gateway is told in time, and what it asked meanwhile is not done twice later")
+    @Test("Without a majority a gateway's writes fail in time, and none is applied twice later")
     func noMajority() async throws {
         try await withCluster(3, configure: { $0.settings.answerTimeoutMilliseconds = 1_000 }) { cluster in
             let leader = try await cluster.leader()

@@ -10,7 +10,7 @@ import TupleSpace
 struct MemberTests {
     private func members(_ server: Server) -> [Member] { server.status.cluster.members.map(\.member) }
 
-    @Test("A removed server is told, says so, and the others go on; asked for at a follower")
+    @Test("A server removed through a follower logs its removal and refuses to restart; the others continue")
     func removed() async throws {
         try await withCluster(3) { cluster in
             let leader = try await cluster.leader()

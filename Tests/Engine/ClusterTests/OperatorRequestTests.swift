@@ -76,7 +76,7 @@ struct OperatorRequestTests {
         }
     }
 
-    @Test("An operator may speak for a user, whose name events then bear; to others a name is no token")
+    @Test("An operator may act as a user, whose name then appears in events; other clients may not")
     func speaking() async throws {
         try await withCluster(1) { cluster in
             let operators = try cluster.client {
@@ -94,7 +94,7 @@ struct OperatorRequestTests {
         }
     }
 
-    @Test("A client that wants the leader goes on to it from wherever it begins, and lives on when it dies")
+    @Test("A client that prefers the leader finds it from a follower, and continues when the leader stops")
     func leader() async throws {
         try await withCluster(3) { cluster in
             var settings = ClientSettings()
@@ -116,7 +116,7 @@ struct OperatorRequestTests {
         }
     }
 
-    @Test("Refusals of consensus come back with code and sentence")
+    @Test("A refused change of members is reported with a code and a message")
     func refusals() async throws {
         try await withCluster(1) { cluster in
             let client = try cluster.client { $0.keys = cluster.plan.operatorKey.keys }
@@ -140,7 +140,7 @@ struct OperatorRequestTests {
         }
     }
 
-    @Test("Rubbish instead of a request is refused in words, and the connection goes on")
+    @Test("A malformed request is refused with an error, and the connection stays usable")
     func malformed() async throws {
         try await withCluster(1) { cluster in
             let (address, server) = (
@@ -161,7 +161,7 @@ struct OperatorRequestTests {
         }
     }
 
-    @Test("Nobody speaks for a key that is not its own, and who waits is shown and soon forgotten")
+    @Test("A joining server is listed with its connection's key and soon forgotten; invalid announcements are refused")
     func joining() async throws {
         try await withCluster(1) { cluster in
             let own = try CurveKeyPair.generate()
@@ -185,7 +185,7 @@ struct OperatorRequestTests {
 
 @Suite("Servers that wait to be added")
 struct JoinRequestsTests {
-    @Test("They are bounded, and make room as they fall silent")
+    @Test("Their number is limited, and silent ones expire to make room")
     func bounds() throws {
         var requests = JoinRequests()
         for number in 1...JoinRequests.limit {
@@ -202,7 +202,7 @@ struct JoinRequestsTests {
         #expect(requests.members.map(\.name) == ["n3", "n99"])
     }
 
-    @Test("Another key under the same id takes nobody's place") func impostors() throws {
+    @Test("A request with the same id and another key replaces no other request") func impostors() throws {
         var requests = JoinRequests()
         for key in [1, 2, 1] as [UInt8] {
             try requests.heard(joiner(3, "d", key: [UInt8](repeating: key, count: 32)), among: [], at: .zero)
@@ -210,7 +210,7 @@ struct JoinRequestsTests {
         #expect(requests.members.map { $0.publicKey.first } == [1, 2])
     }
 
-    @Test("A member waits no more; another key under its id is refused")
+    @Test("A server leaves the list once it is a member; another key with its id is refused")
     func members() throws {
         var requests = JoinRequests()
         let member = joiner(3, "d", key: [UInt8](repeating: 1, count: 32))

@@ -127,7 +127,7 @@ struct PeerListenerTests {
         }
     }
 
-    @Test("A member's own rubbish is counted and dropped: garbage, other clusters, other names, frames in pieces")
+    @Test("A member's invalid frames are counted and dropped: garbage, wrong cluster or ids, multipart messages")
     func rubbish() async throws {
         try await withCluster(3) { cluster in
             let i = try await cluster.follower()

@@ -42,7 +42,7 @@ struct PlanTests {
     }
 
     @Test(
-        "One address in two spellings is one, but in plans that were made before",
+        "Two spellings of one address are refused as duplicates, except in existing plans",
         arguments: [
             "a=Db1.example:7440,b=db1.example.:7440", "a=localhost:7440,b=127.0.0.1:7440", "a=[::1]:1,b=[0::1]:1",
         ])

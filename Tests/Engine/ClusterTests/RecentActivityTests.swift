@@ -7,7 +7,7 @@ import Testing
 
 @Suite("A server's recent activity")
 struct RecentActivityTests {
-    @Test("is kept by the second, as rates and means, for two minutes")
+    @Test("is recorded per second, as rates and means, for two minutes")
     func seconds() {
         var activity = RecentActivity()
         var latency = Histogram()
@@ -22,6 +22,6 @@ struct RecentActivityTests {
         activity.look(changes: 600, latency: latency, at: at(8_000))
         #expect(activity.seconds.last == .init(changes: 0, commitMilliseconds: nil))
         for second in 9...200 { activity.look(changes: 600, latency: latency, at: at(UInt64(second) * 1_000)) }
-        #expect(activity.seconds.count == RecentActivity.keptSeconds)
+        #expect(activity.seconds.count == RecentActivity.retentionSeconds)
     }
 }

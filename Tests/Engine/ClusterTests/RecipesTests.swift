@@ -111,7 +111,7 @@ struct RecipesTests {
         }
     }
 
-    @Test("A job that takes longer than its reservation is kept, and one whose worker is dead is not")
+    @Test("A live worker keeps a job beyond its reservation, and a dead worker's job goes to another")
     func longJobs() async throws {
         let started = Shared(0)
         func work(for milliseconds: UInt64) -> @Sendable (String) async throws -> String {
@@ -149,7 +149,7 @@ struct RecipesTests {
     }
 
     @Test(
-        "Fences ascend, nobody has the lock beside another, and the one of yesterday is refused",
+        "A lock has one holder at a time, fencing tokens ascend, and a stale token is refused",
         arguments: Place.allCases)
     func lock(place: Place) async throws {
         try await play(at: place, troubleAt: 8) { store, trouble in
@@ -187,7 +187,7 @@ struct RecipesTests {
         }
     }
 
-    @Test("One leads at a time, and the next when that one is dead", arguments: Place.allCases)
+    @Test("One candidate leads at a time, and the next takes over when it stops", arguments: Place.allCases)
     func leaderElection(place: Place) async throws {
         try await play(at: place, troubleAt: 1) { store, trouble in
             try await withLongEnough(2_000) { lease in
@@ -233,7 +233,7 @@ struct RecipesTests {
         #expect(wasCancelled.withLock { $0 })
     }
 
-    @Test("All come before anybody passes", arguments: Place.allCases)
+    @Test("Nobody passes a barrier before all parties have arrived", arguments: Place.allCases)
     func barrier(place: Place) async throws {
         try await play(at: place, troubleAt: 2) { store, trouble in
             let barrier = Barrier("b", in: store)
@@ -287,7 +287,7 @@ struct RecipesTests {
     }
 
     @Test(
-        "All philosophers eat, neighbours never at once, and all forks lie there in the end", arguments: Place.allCases)
+        "All philosophers eat, neighbours never at once, and no fork is lost", arguments: Place.allCases)
     func diningPhilosophers(place: Place) async throws {
         try await play(at: place, troubleAt: 20) { store, trouble in
             let seats = 5
@@ -324,7 +324,7 @@ struct RecipesTests {
         }
     }
 
-    @Test("No stretch of the window's length sees more than allowed", arguments: Place.allCases)
+    @Test("A rate limiter never exceeds its limit in any sliding window", arguments: Place.allCases)
     func rateLimiter(place: Place) async throws {
         try await play(at: place, troubleAt: 5) { store, trouble in
             let limiter = RateLimiter("r", in: store, milliseconds: 500)
@@ -358,7 +358,7 @@ struct RecipesTests {
         }
     }
 
-    @Test("Every question gets its one answer, though a server and a leader die", arguments: Place.allCases)
+    @Test("Every request gets its reply, though a worker and a leader die", arguments: Place.allCases)
     func arithmetic(place: Place) async throws {
         try await play(at: place, troubleAt: 15) { store, trouble in
             let arithmetic = Arithmetic(in: store, named: "a")

@@ -75,7 +75,7 @@ struct SessionTests {
         }
     }
 
-    @Test("One that nobody hears of any more ends: its takes return, and what it left is written, with them")
+    @Test("A silent session expires: its held tuples return and its failure tuples are written in the same entry")
     func silence() async throws {
         try await withCluster(3) { cluster in
             let follower = try await cluster.follower()
@@ -125,7 +125,7 @@ struct SessionTests {
         }
     }
 
-    @Test("A client's death is learnt by a take, and so is that of nobody who said goodbye")
+    @Test("A client that dies leaves its failure tuple, and a client that closes cleanly does not")
     func deathOfClient() async throws {
         try await withCluster(3) { cluster in
             let watcher = try cluster.client()
@@ -154,7 +154,7 @@ struct SessionTests {
         }
     }
 
-    @Test("A program that comes back goes on in its session, and learns what it had done")
+    @Test("A restarted program resumes its session, and a repeated command gets its original reply")
     func comesBack() async throws {
         try await withCluster(3) { cluster in
             let session = SessionID(.random(in: 1 ... .max))

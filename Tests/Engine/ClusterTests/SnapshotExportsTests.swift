@@ -18,7 +18,7 @@ struct SnapshotExportsTests {
         #expect(exports.ready(LogIndex(10)).isEmpty && exports.isIdle)
     }
 
-    @Test("After one that could not be written there is a pause") func failing() {
+    @Test("After a snapshot could not be written, the next attempt is delayed") func failing() {
         var exports = SnapshotExports()
         exports.wish(LogIndex(3))
         let now = MonotonicTime(nanoseconds: 1_000_000_000)
@@ -27,7 +27,7 @@ struct SnapshotExportsTests {
         #expect(exports.wantsNewer(than: .zero, at: now.advanced(byMilliseconds: SnapshotExports.retryMilliseconds)))
     }
 
-    @Test("Each gets its bytes from the first snapshot that is good enough, or hears that it took too long")
+    @Test("Each request is served by the first snapshot that reaches its index, or times out")
     func waiting() {
         var exports = SnapshotExports()
         exports.wait(RequestToken(1), SnapshotPieceRequest(), for: LogIndex(5), at: .zero)

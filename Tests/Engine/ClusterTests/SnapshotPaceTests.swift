@@ -3,13 +3,13 @@ import Testing
 
 @testable import Cluster
 
-@Suite("The thread of snapshots")
+@Suite("The snapshot thread")
 struct SnapshotPaceTests {
     private func time(_ milliseconds: UInt64) -> MonotonicTime {
         MonotonicTime.zero.advanced(byMilliseconds: milliseconds)
     }
 
-    @Test("rests three times as long as a piece took, and never for long")
+    @Test("pauses three times as long as a snapshot chunk took, up to a maximum")
     func pace() {
         var pace = SnapshotPace(at: time(1_000))
         #expect(pace.rest(at: time(1_004)) == time(1_016))
@@ -20,7 +20,7 @@ struct SnapshotPaceTests {
         #expect(pace.rest(at: time(2_020)) == time(2_120))
     }
 
-    @Test("waits for work until a time, and no longer than until there is some")
+    @Test("waits for work until a deadline, and returns at once if there is work")
     func waiting() {
         let queue = WorkQueue<Int>()
         #expect(queue.takeAll(until: .zero) == [])

@@ -83,7 +83,7 @@ struct SnapshotStreamTests {
         #expect(count >= 300)
     }
 
-    @Test("A follower far behind gets one at the rate that was set, while the others go on")
+    @Test("A follower that is far behind gets a snapshot at the configured rate, while writes continue")
     func paced() async throws {
         try await withOneBehind { cluster, client, leader, away in
             let began = ContinuousClock.now
@@ -174,7 +174,7 @@ struct SnapshotStreamTests {
         }
     }
 
-    @Test("A receiver that is restarted in the middle goes on from what it has (scenario 22)")
+    @Test("A receiver that restarts in the middle of a transfer resumes it (scenario 22)")
     func resumes() async throws {
         try await withLongEnough(1) { try await self.resumes(slowness: $0) }
     }
@@ -203,7 +203,7 @@ struct SnapshotStreamTests {
         return wasInTheMiddle
     }
 
-    @Test("A leader whose newest snapshot rots while it runs notices that, takes another and sends it")
+    @Test("A leader detects that its newest snapshot is damaged, takes another and sends it")
     func rots() async throws {
         try await withOneBehind { cluster, client, leader, away in
             // Do this on both servers, because on a busy machine the other one may become leader.

@@ -125,7 +125,7 @@ struct StartTests {
         }
     }
 
-    @Test("A server that cannot reach the others stops as soon as it is told, and so does one that was told twice")
+    @Test("A server that cannot reach the others stops promptly, and stopping it twice is harmless")
     func stopsAlone() async throws {
         try await withCluster(3) { cluster in
             for i in [0, 1] { try await cluster.stop(i) }

@@ -54,7 +54,7 @@ struct StopTests {
         }
     }
 
-    @Test("A leader that ends without a word is missed as soon as its connections break")
+    @Test("A leader that stops without a handover is replaced as soon as its connections break")
     func withoutAWord() async throws {
         // By the timeouts alone it would be missed after ten seconds at the least.
         try await withCluster(
@@ -104,7 +104,7 @@ struct StopTests {
             }
             var pauses: [Duration] = []
             for _ in 0..<stops {
-                // Writes before the stop, to measure against, and some behind it.
+                // Writes before the stop, to measure against, and some after it.
                 try await Task.sleep(for: .milliseconds(300))
                 let leader = try await cluster.leader()
                 longest.withLock { $0 = .zero }
@@ -122,7 +122,8 @@ struct StopTests {
             let store = cluster[try await cluster.leader()].store
             let count = try await store.count(anyJob, in: "jobs", consistency: .linearizable).count
             #expect(count >= UInt64(written.withLock { $0 }))
-            #expect(pauses.sorted()[stops / 2] < .seconds(3))
+            // An election after a timeout would take at least 300 ms.
+            #expect(pauses.sorted()[stops / 2] < .milliseconds(250))
             #expect(cluster.failures.isEmpty)
         }
     }

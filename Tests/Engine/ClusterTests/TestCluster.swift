@@ -11,6 +11,7 @@ import WriteAheadLog
 import ZeroMQ
 
 @testable import Cluster
+@_exported import Waiting
 
 /// Real servers in this process: threads, files in a temporary directory, sockets on free ports, CURVE on.
 final class TestCluster: Sendable {
@@ -202,7 +203,11 @@ func withCluster(
     let cluster = try TestCluster(count, configure: configure)
     do {
         if starts { try await cluster.startAll() }
-        try await body(cluster)
+        // These tests stop and cut off servers, so a request may meet an election.
+        let isPassing: @Sendable (any Error) -> Bool = {
+            [.noLeader, .outcomeUnknown].contains(($0 as? Failure)?.code)
+        }
+        try await Waiting.$isPassing.withValue(isPassing) { try await body(cluster) }
     } catch {
         let log = cluster.log.suffix(30).joined(separator: "\n")
         await cluster.end()
@@ -210,28 +215,6 @@ func withCluster(
         throw error
     }
     await cluster.end()
-}
-
-/// Asks again and again until there is an answer.
-@discardableResult
-func eventually<Value>(
-    _ sentence: String, within: Duration = .seconds(60), _ condition: () async throws -> Value?
-) async throws -> Value {
-    let deadline = ContinuousClock.now + within
-    while ContinuousClock.now < deadline {
-        do {
-            if let value = try await condition() { return value }
-        } catch let failure as Failure where failure.code == .noLeader || failure.code == .outcomeUnknown {
-            // There may be a leader in a moment.
-        }
-        try await Task.sleep(for: .milliseconds(5))
-    }
-    throw TestCluster.Timeout(description: "it never came about that \(sentence)")
-}
-
-func eventually(_ sentence: String, within: Duration = .seconds(60), _ condition: () async throws -> Bool) async throws
-{
-    _ = try await eventually(sentence, within: within) { try await condition() ? true : nil }
 }
 
 /// Writes at one server, as soon as it takes a write, and reads at another, linearizably.
@@ -266,8 +249,13 @@ extension Server {
 /// For what has to happen while something else lasts, such as a lease or a session: that is short first, so that tests are quick, and longer when the
 /// machine was too busy.
 /// - Parameter body: returns whether it was in time.
-func withLongEnough(_ shortest: UInt64, _ body: (UInt64) async throws -> Bool) async throws {
-    for factor in [1, 4, 16] as [UInt64] where try await body(factor * shortest) { return }
+func withLongEnough(
+    _ shortest: UInt64, file: String = #fileID, line: Int = #line, _ body: (UInt64) async throws -> Bool
+) async throws {
+    for factor in [1, 4, 16] as [UInt64] {
+        if try await body(factor * shortest) { return }
+        Retries.note("\(factor * shortest) was too short", file: file, line: line)
+    }
     Issue.record("[timed out] it was not in time with \(16 * shortest) either")
 }
 

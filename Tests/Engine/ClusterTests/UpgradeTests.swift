@@ -11,7 +11,7 @@ struct UpgradeTests {
     private func level(_ cluster: TestCluster) -> [UInt32] { cluster.running.map(\.status.featureLevel) }
 
     @Test(
-        "Old and new programs serve together; with the last old one gone what only the new know is used by itself"
+        "Old and new releases serve together, and the feature level rises when the last old one is gone"
     )
     func rolling() async throws {
         try await withCluster(3, starts: false) { cluster in

@@ -47,7 +47,7 @@ struct ObjectStorageTests {
         ) { isCurrent }
     }
 
-    @Test("are signed as in Amazon's example")
+    @Test("Requests are signed as in Amazon's example")
     func signature() throws {
         let url = try #require(OutgoingURL("https://examplebucket.s3.amazonaws.com/?max-keys=2&prefix=J"))
         let bucket = Bucket(url, keyID: "AKIAIOSFODNN7EXAMPLE", secret: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY")
@@ -57,7 +57,7 @@ struct ObjectStorageTests {
         #expect(signed.headers.last?.value.hasSuffix(expected) == true, "\(signed.headers)")
     }
 
-    @Test("share the bucket with other files, which stay")
+    @Test("share the bucket with other files, which cleanup does not delete")
     func namedFiles() async throws {
         let store = try await ObjectStore.start()
         let files = BucketFiles(store.bucket)
@@ -75,7 +75,7 @@ struct ObjectStorageTests {
         #expect(try await files.get("starling-1.index") == nil)
     }
 
-    @Test("are there for every server, and those from before, too")
+    @Test("are readable at every server, including those stored before the bucket was used")
     func keeping() async throws {
         let store = try await ObjectStore.start()
         let former = BlobsInMemory()
@@ -97,7 +97,7 @@ struct ObjectStorageTests {
     }
 
     @Test(
-        "from before are shown also while the object store is out of order, and move although one of them cannot be read"
+        "that have not moved yet are shown while the store fails, and an unreadable one does not stop the move"
     )
     func trouble() async throws {
         let store = try await ObjectStore.start()
@@ -114,7 +114,7 @@ struct ObjectStorageTests {
         #expect(try await BucketClient(store.bucket).list().map(\.name) == [old.description])
     }
 
-    @Test("go when nothing has referred to them for some time, and only if that is certain")
+    @Test("are deleted only after some time without references, and only by a server that is up to date")
     func deleting() async throws {
         let store = try await ObjectStore.start()
         let client = BucketClient(store.bucket)
@@ -148,7 +148,7 @@ struct ObjectStorageTests {
         }
     }
 
-    @Test("a service that does not answer keeps nobody from what has not moved yet, and its host is no news for users")
+    @Test("A picture that has not moved yet is read without the store, and errors do not reveal the store's host")
     func silence() async throws {
         let receiver = try await Receiver.start { _, _ in .init(200, after: .seconds(30)) }
         let url = try #require(OutgoingURL("http://127.0.0.1:\(receiver.port)/pictures"))
@@ -265,7 +265,7 @@ struct ObjectStorageTests {
         #expect(receiver.requests.count == 1)
     }
 
-    @Test("those at hand leave the log its room on the disk, and are shown even so")
+    @Test("The cache is emptied when the disk is nearly full, and pictures are still served")
     func fullDisk() async throws {
         let freeBytes = Mutex<UInt64>(1 << 30)
         let recent = RecentBlobs(in: NSTemporaryDirectory(), limits: .init()) { freeBytes.withLock { $0 } }
@@ -277,7 +277,7 @@ struct ObjectStorageTests {
         #expect(recent[ids[0]] == nil && recent[ids[1]] == nil)
     }
 
-    @Test("other bytes than were put there are nobody's picture")
+    @Test("An object whose bytes do not match its hash is refused")
     func damage() async throws {
         let receiver = try await Receiver.start { _, _ in .init(200, body: [2]) }
         let url = try #require(OutgoingURL("http://127.0.0.1:\(receiver.port)/pictures"))

@@ -67,11 +67,11 @@ struct HTTPPeerListenerTests {
             if request != post { try wait("the end after \(request)", world) { listener.isClosed } }
             channel.close(promise: nil)
         }
-        #expect(a.transport.statistics.droppedInAll == 0)
+        #expect(a.transport.statistics.totalDropped == 0)
         try world.deliver([1], from: b, to: a)
     }
 
-    @Test("lets in whoever has a certificate of the authority, once its key is a member's")
+    @Test("admits a peer with a certificate of the authority only once its key is a member's")
     func strangers() throws {
         let world = try HTTPWorld(isSecure: true)
         let a = try Station(Identity(1), in: world)
@@ -85,7 +85,7 @@ struct HTTPPeerListenerTests {
         try world.deliver([1], from: stranger, to: a)
     }
 
-    @Test("keeps out those without a certificate, and says why in the log", arguments: ["foreign", "expired", "none"])
+    @Test("refuses peers with a foreign, expired or missing certificate", arguments: ["foreign", "expired", "none"])
     func badCertificates(_ kind: String) throws {
         let world = try HTTPWorld(isSecure: true)
         let lines = LogLines()
@@ -115,7 +115,7 @@ struct HTTPPeerListenerTests {
         if let reason { try wait("the reason in the log", world) { lines.contains(reason) } }
     }
 
-    @Test("shuts out who does not speak TLS, who says nothing, and who comes in too great numbers")
+    @Test("closes connections that do not use TLS, stay silent, or exceed the limit")
     func connections() throws {
         let world = try HTTPWorld(isSecure: true)
         var limits = TransportLimits()
@@ -173,7 +173,7 @@ struct HTTPPeerListenerTests {
         #expect(open.enter(from: try machine("192.0.2.2")) == "5 connections are open")
     }
 
-    @Test("sees that a peer is dead that says nothing any more, though its connection stands")
+    @Test("reports a silent peer as lost, although its connection is still open")
     func deadPeer() throws {
         let world = try HTTPWorld(isSecure: false)
         // It takes everything and answers once.
@@ -193,7 +193,7 @@ struct HTTPPeerListenerTests {
         #expect(world.now.since(began) >= 250_000_000)
     }
 
-    @Test("uses new certificates without a restart, warns of those it cannot use, and goes on with the former")
+    @Test("reloads certificates without a restart, and warns and keeps the old ones if the new ones are invalid")
     func reloading() throws {
         let world = try HTTPWorld(isSecure: true)
         let lines = LogLines()
@@ -253,7 +253,7 @@ struct HTTPPeerListenerTests {
         try step { try trust([new]) }
     }
 
-    @Test("is not opened with certificates that are of no use")
+    @Test("fails with another member's certificate, an invalid address, or an address in use")
     func unusable() throws {
         let world = try HTTPWorld(isSecure: true)
         let keys = try CurveKeyPair.generate()
@@ -271,7 +271,7 @@ struct HTTPPeerListenerTests {
         }
     }
 
-    @Test("logs a sentence once a minute")
+    @Test("logs a repeated message only once a minute")
     func repetitions() {
         let lines = LogLines()
         let repeated = RepeatFilter { lines(.warning, $0) }

@@ -9,7 +9,7 @@ struct PeerFrameStreamTests {
         withUnsafeBytes(of: UInt32(frame.count).littleEndian, Array.init) + frame
     }
 
-    @Test("gives the same frames however it is cut, and passes over signs of life")
+    @Test("yields the same frames however the bytes are split, and skips heartbeats")
     func cuts() throws {
         let frames: [[UInt8]] = [[1], [2, 3, 4], [UInt8](repeating: 5, count: 300), [6, 7]]
         let bytes = framed([]) + frames.flatMap(framed) + framed([]) + framed([]) + framed([8])
@@ -24,7 +24,7 @@ struct PeerFrameStreamTests {
         }
     }
 
-    @Test("copies a frame that comes in many parts not again for each part", .timeLimit(.minutes(5)))
+    @Test("does not copy a large frame again for each part that arrives", .timeLimit(.minutes(5)))
     func manyParts() throws {
         let size = 64 << 20
         var stream = PeerFrameStream(limit: size)
@@ -36,7 +36,7 @@ struct PeerFrameStreamTests {
         }
     }
 
-    @Test("is over with a frame that is too long, before its bytes have come")
+    @Test("fails on a frame that is too long as soon as its length arrives")
     func tooLarge() throws {
         var stream = PeerFrameStream(limit: 300)
         stream.append(ByteBuffer(bytes: framed([1]) + [45, 1, 0, 0]))

@@ -8,7 +8,7 @@ import ZeroMQ
 struct TransportAuthenticationTests {
     static let secure: [WorldKind] = [.lossyMemory, .curveZeroMQ, .secureHTTP]
 
-    @Test("refuses a server that has not the key of the member it claims to be", arguments: secure)
+    @Test("refuses a server that lacks the key of the member it claims to be", arguments: secure)
     func wrongKey(_ kind: WorldKind) throws {
         let world = try kind.make()
         let (a, b) = (try Station(Identity(1), in: world), try Station(Identity(2), in: world))
@@ -56,7 +56,7 @@ struct TransportAuthenticationTests {
         try world.deliver([4], from: new, to: a)
     }
 
-    @Test("takes the old key no more once the next one was adopted, though a connection stands", arguments: secure)
+    @Test("refuses the old key once the next one is adopted, even on an open connection", arguments: secure)
     func adoptedKey(_ kind: WorldKind) throws {
         let world = try kind.make()
         let a = try Station(Identity(1), in: world)
@@ -90,7 +90,7 @@ struct TransportAuthenticationTests {
         try world.deliver([5], from: new, to: a)
     }
 
-    @Test("believes a member no longer once it has left, though its connection stands", arguments: WorldKind.allCases)
+    @Test("drops the messages of a removed member, even on an open connection", arguments: WorldKind.allCases)
     func leaver(_ kind: WorldKind) throws {
         let world = try kind.make()
         let (a, b) = (try Station(Identity(1), in: world), try Station(Identity(2), in: world))
@@ -126,7 +126,7 @@ struct TransportAuthenticationTests {
         ]
         for length in 0..<good.count { frames.append(([Array(good.prefix(length))], .malformed)) }
         for (frames, _) in frames { try world.inject(frames, with: b.identity.keys, to: a) }
-        try world.await("\(frames.count) drops", [a]) { a.transport.statistics.droppedInAll == frames.count }
+        try world.await("\(frames.count) drops", [a]) { a.transport.statistics.totalDropped == frames.count }
         for reason in DropReason.allCases {
             #expect(a.transport.statistics.dropped(reason) == frames.count { $0.1 == reason }, "\(reason)")
         }

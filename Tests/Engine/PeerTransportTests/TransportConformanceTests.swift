@@ -20,7 +20,7 @@ struct TransportConformanceTests {
         }
         try world.deliver([1, 2, 3], from: b, to: a)
         try world.deliver([4, 5, 6], from: a, to: b, over: .bulk)
-        #expect(b.transport.statistics.droppedInAll == 0)
+        #expect(b.transport.statistics.totalDropped == 0)
     }
 
     private static let hasVersion6 =
@@ -64,7 +64,7 @@ struct TransportConformanceTests {
         #expect(b.messages.map(\.bytes) == [[1], [2], [3]])
     }
 
-    @Test("refuses what goes to nobody it knows, or is too large", arguments: WorldKind.allCases)
+    @Test("refuses messages that are too large or for unknown peers", arguments: WorldKind.allCases)
     func refusals(_ kind: WorldKind) throws {
         let world = try kind.make()
         var limits = TransportLimits()
@@ -98,7 +98,7 @@ struct TransportConformanceTests {
     }
 
     @Test(
-        "tells once that the connection to a peer broke, and not when it was never there or was given up here",
+        "reports a broken connection once, but not one that never existed or that it closed itself",
         arguments: WorldKind.allCases)
     func lostConnection(_ kind: WorldKind) throws {
         let world = try kind.make()

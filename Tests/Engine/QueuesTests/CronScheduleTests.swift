@@ -25,7 +25,7 @@ struct CronScheduleTests {
         return UInt64(date.timeIntervalSince1970 * 1_000)
     }
 
-    @Test("is due when all packages say so, and refused where they refuse it")
+    @Test("is due at the times in the clients' shared test cases, and refuses their invalid expressions")
     func cases() throws {
         let cases = try Self.cases
         #expect(cases.count > 50)

@@ -52,11 +52,11 @@ struct Bench {
             index: .zero, term: .zero, configuration: TestCluster.configuration(servers), configurationIndex: .zero)
     }
 
-    static func entries(_ terms: [UInt64], behind: UInt64 = 0) -> [Entry] {
+    static func entries(_ terms: [UInt64], after: UInt64 = 0) -> [Entry] {
         terms.enumerated().map { i, term in
             Entry(
-                index: LogIndex(behind + UInt64(i) + 1), term: Term(term), kind: .command,
-                payload: Array("\(behind + UInt64(i) + 1).\(term)".utf8))
+                index: LogIndex(after + UInt64(i) + 1), term: Term(term), kind: .command,
+                payload: Array("\(after + UInt64(i) + 1).\(term)".utf8))
         }
     }
 
@@ -77,12 +77,12 @@ struct Bench {
     }
 
     mutating func hearAppend(
-        _ terms: [UInt64] = [], behind: UInt64, _ previousTerm: UInt64, commit: UInt64 = 0, round: UInt64 = 0,
+        _ terms: [UInt64] = [], after: UInt64, _ previousTerm: UInt64, commit: UInt64 = 0, round: UInt64 = 0,
         from: UInt64 = 2, term: UInt64
     ) {
         let request = AppendRequest(
-            previousIndex: LogIndex(behind), previousTerm: Term(previousTerm), commit: LogIndex(commit),
-            entries: Bench.entries(terms, behind: behind), readRound: round, sentAt: 1)
+            previousIndex: LogIndex(after), previousTerm: Term(previousTerm), commit: LogIndex(commit),
+            entries: Bench.entries(terms, after: after), readRound: round, sentAt: 1)
         hear(.appendRequest(request), from: from, term: term)
     }
 

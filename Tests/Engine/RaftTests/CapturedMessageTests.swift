@@ -53,7 +53,7 @@ struct CapturedMessageTests {
         .readIndexResponse(context: 99, index: nil),
     ]
 
-    @Test("They decode, whole and in no other length", arguments: captured.indices)
+    @Test("They decode, and every truncated prefix is refused", arguments: captured.indices)
     func decodes(_ i: Int) {
         let bytes = CapturedMessageTests.bytes(CapturedMessageTests.captured[i])
         let message = Message(

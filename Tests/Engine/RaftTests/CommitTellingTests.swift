@@ -42,7 +42,7 @@ struct CommitTellingTests {
         #expect(told(bench, unawaited) == [2, 3] && !bench.node.owesCommit)
     }
 
-    @Test("A follower that takes no more entries hears of it too, however fast others commit")
+    @Test("A follower with a full pipeline still learns the commit index, however fast the others commit")
     func fullWindow() throws {
         var bench = Bench.leader {
             $0.maximumInflightRequests = 2

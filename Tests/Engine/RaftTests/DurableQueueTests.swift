@@ -33,7 +33,7 @@ struct DurableQueueTests {
         #expect(queue.durable == LogIndex(3))
     }
 
-    @Test("A completion that was had before, or was never asked for, says nothing")
+    @Test("A repeated or unknown completion is ignored")
     func strangeCompletions() {
         var queue = DurableQueue(durable: .zero)
         queue.issue(through: LogIndex(1), now: .zero)
@@ -43,7 +43,7 @@ struct DurableQueueTests {
         #expect(queue.durable == LogIndex(1))
     }
 
-    @Test("The write that makes an index durable is the first that has it after the last cut")
+    @Test("An index becomes durable with the first write that contains it after the last truncation")
     func writeOfAnIndex() {
         var queue = DurableQueue(durable: LogIndex(2))
         queue.issue(through: LogIndex(6), now: .zero)
@@ -70,7 +70,7 @@ struct DurableQueueTests {
         #expect(queue.delayedMessages.first == message(.accepted(match: LogIndex(2))))
     }
 
-    @Test("A question that is asked again while the disk hangs takes the place of the earlier one")
+    @Test("A read-index request that is repeated while the disk hangs replaces the earlier one")
     func questionsReplaceEachOther() {
         func question(_ context: UInt64, to: UInt64 = 2) -> Message {
             Message(

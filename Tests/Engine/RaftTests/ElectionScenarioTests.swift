@@ -56,7 +56,7 @@ struct ElectionScenarioTests {
         #expect(run(.noCheckQuorum)[3].leader == nil)
     }
 
-    @Test("Scenario 16: a vote is told when it is durable, and no second one is given after a crash")
+    @Test("Scenario 16: a vote is sent only once it is durable, and no second vote is given after a crash")
     func voteSurvivesACrash() {
         func run(_ mutations: Mutations) -> (first: [Bool], second: [Bool]) {
             var bench = Bench(mutations: mutations)
@@ -126,7 +126,7 @@ struct ElectionScenarioTests {
         }
     }
 
-    @Test("A damaged server asks for news, and nobody makes way for it, however long its log")
+    @Test("No pre-candidate yields to a damaged server's pre-vote request, however long that server's log is")
     func newsFromDamaged() throws {
         func isStillAsking(_ mutations: Mutations) throws -> Bool {
             var damaged = Bench(id: 3, term: 1, log: [1, 1, 1], mutations: mutations, mayVote: false)
@@ -144,7 +144,7 @@ struct ElectionScenarioTests {
         #expect(try !isStillAsking(.newsAskedAsCandidate))
     }
 
-    @Test("A damaged server neither votes nor stands until a later term's leader has brought it past its commit")
+    @Test("A damaged server does not vote or campaign until it has a committed entry of a later term's leader")
     func damagedServer() {
         var bench = Bench(term: 3, log: [1, 2], mayVote: false)
         bench.step(.tick(MonotonicTime(nanoseconds: 9_000_000_000)))
@@ -153,10 +153,10 @@ struct ElectionScenarioTests {
         bench.storeLast()
         #expect(bench.votes == [false])
         // The leader of term 4 commits first what is of older terms here: that proves nothing yet.
-        bench.hearAppend([2, 4], behind: 2, 2, commit: 3, term: 4)
+        bench.hearAppend([2, 4], after: 2, 2, commit: 3, term: 4)
         bench.storeLast()
         #expect(!bench.node.mayVote)
-        bench.hearAppend(behind: 4, 4, commit: 4, term: 4)
+        bench.hearAppend(after: 4, 4, commit: 4, term: 4)
         #expect(bench.node.mayVote)
         // Until the leader has been silent for a while nobody votes for another.
         for time in [9_100, 9_250] { bench.step(.tick(MonotonicTime(nanoseconds: UInt64(time) * 1_000_000))) }

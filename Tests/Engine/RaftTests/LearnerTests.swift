@@ -23,7 +23,7 @@ struct LearnerTests {
         #expect(cluster.problems == [])
     }
 
-    @Test("A learner receives everything and counts for nothing")
+    @Test("A learner receives all entries, but does not count towards a majority")
     func learnersCountForNothing() throws {
         func run(_ mutations: Mutations) throws -> (cluster: TestCluster, place: LogIndex?) {
             var cluster = TestCluster(3, settings: .with(mutations))
@@ -179,7 +179,7 @@ struct LearnerTests {
         #expect(try run(.departingNotTold)[1].reachableMembers.count == 3)
     }
 
-    @Test("A removed member that does not answer is given up after a while, and told when it asks")
+    @Test("The leader stops contacting a silent removed member, which learns of its removal when it returns")
     func departedIsToldWhenItAsks() throws {
         var cluster = TestCluster(4)
         cluster.elect(1)

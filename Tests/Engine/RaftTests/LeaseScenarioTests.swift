@@ -43,7 +43,7 @@ struct LeaseScenarioTests {
         #expect(cluster.servers[1].confirmed.map(\.context) == [7])
     }
 
-    @Test("A lease is no older than the question: a late answer does not renew it")
+    @Test("A lease counts from when the heartbeat was sent: a late reply does not extend it")
     func leaseCountsFromSending() throws {
         func run(_ mutations: Mutations) throws -> Int {
             var cluster = leader(mutations)
@@ -111,13 +111,13 @@ struct LeaseScenarioTests {
         #expect(try voteWithinALease(.votesBreakLease, crash: false) == 1)
     }
 
-    @Test("Nor does it right after a crash, in which it forgot whom it heard")
+    @Test("A server does not vote within a lease right after a crash, although it forgot the leader")
     func pledgeOutlivesACrash() throws {
         #expect(try voteWithinALease([], crash: true) == 0)
         #expect(try voteWithinALease(.stickinessForgottenInCrash, crash: true) == 1)
     }
 
-    @Test("Nor does it stand itself, though its election timeout, counted from before it stood still, is over")
+    @Test("A paused follower does not campaign within the leader's lease, even if its election timeout is over")
     func pledgedDoesNotStand() {
         func stands(_ mutations: Mutations, after milliseconds: UInt64) -> Bool {
             var cluster = leader(mutations)
@@ -139,7 +139,7 @@ struct LeaseScenarioTests {
         return cluster[2].role == .preCandidate
     }
 
-    @Test("A term that came by another way is no vote: whoever is pledged gives none in it either")
+    @Test("A follower that learns of a newer term within the leader's lease still grants no vote in that term")
     func pledgedInTheTermOfTheCandidate() {
         var cluster = leader()
         let term = cluster[1].term.next
@@ -221,7 +221,7 @@ struct LeaseScenarioTests {
         #expect(holds(answers: [2, 4]))
     }
 
-    @Test("A candidate that nobody hears because they have a leader is freed by that leader's next word")
+    @Test("A candidate that is ignored because the others have a leader rejoins them after that leader's heartbeat")
     func stuckCandidate() throws {
         var cluster = leader()
         let term = cluster[1].term

@@ -27,20 +27,20 @@ struct LogScenarioTests {
     @Test("Scenario 1: a follower acknowledges nothing before its disk has it")
     func followerWaitsForItsDisk() {
         var bench = Bench(term: 1)
-        bench.hearAppend([1, 1], behind: 0, 0, term: 1)
+        bench.hearAppend([1, 1], after: 0, 0, term: 1)
         #expect(bench.last.write?.entries.count == 2)
         #expect(bench.answers == [])
-        bench.hearAppend(behind: 2, 1, term: 1)
+        bench.hearAppend(after: 2, 1, term: 1)
         #expect(bench.answers == [.alive])
         bench.stored(1)
         #expect(bench.answers == [.accepted(match: LogIndex(2))])
 
         var careless = Bench(term: 1, mutations: .ackBeforeDurable)
-        careless.hearAppend([1, 1], behind: 0, 0, term: 1)
+        careless.hearAppend([1, 1], after: 0, 0, term: 1)
         #expect(careless.answers == [.accepted(match: LogIndex(2))])
     }
 
-    @Test("Scenario 2: after a restart every entry behind the snapshot is handed out, once")
+    @Test("Scenario 2: after a restart every entry after the snapshot is applied exactly once")
     func handsOutOnceBehindTheSnapshot() throws {
         var cluster = TestCluster(1)
         cluster.expire(1)
@@ -56,14 +56,14 @@ struct LogScenarioTests {
     @Test("Scenario 4: an old append request and a heartbeat delete nothing")
     func overlapDeletesNothing() {
         var bench = Bench(term: 1, log: [1, 1, 1, 1, 1])
-        bench.hearAppend([1, 1], behind: 1, 1, term: 1)
+        bench.hearAppend([1, 1], after: 1, 1, term: 1)
         #expect(bench.last.write == nil)
-        bench.hearAppend(behind: 2, 1, term: 1)
+        bench.hearAppend(after: 2, 1, term: 1)
         #expect(bench.last.write == nil)
         #expect(bench.log == [1, 1, 1, 1, 1])
 
         var careless = Bench(term: 1, log: [1, 1, 1, 1, 1], mutations: .truncateOnOverlap)
-        careless.hearAppend([1, 1], behind: 1, 1, term: 1)
+        careless.hearAppend([1, 1], after: 1, 1, term: 1)
         #expect(careless.log == [1, 1, 1])
     }
 
@@ -92,7 +92,7 @@ struct LogScenarioTests {
     @Test("Scenario 6: no entry is written before its term")
     func termIsWrittenWithTheEntry() {
         var bench = Bench(term: 1)
-        bench.hearAppend([5], behind: 0, 0, term: 5)
+        bench.hearAppend([5], after: 0, 0, term: 5)
         #expect(bench.last.write?.hardState == HardState(term: Term(5)))
         #expect(bench.last.write?.entries.count == 1)
 
@@ -103,7 +103,7 @@ struct LogScenarioTests {
         #expect(torn.votes == [false])
 
         var careless = Bench(term: 1, mutations: .termNotSaved)
-        careless.hearAppend([5], behind: 0, 0, term: 5)
+        careless.hearAppend([5], after: 0, 0, term: 5)
         #expect(careless.last.write?.hardState == nil)
     }
 
@@ -111,8 +111,8 @@ struct LogScenarioTests {
     func overwrittenWriteIsNoProof() {
         // Two entries of the leader of term 2 are being written when the leader of term 3 replaces them by one.
         var bench = Bench(term: 2)
-        bench.hearAppend([2, 2], behind: 0, 0, from: 2, term: 2)
-        bench.hearAppend([3], behind: 0, 0, from: 3, term: 3)
+        bench.hearAppend([2, 2], after: 0, 0, from: 2, term: 2)
+        bench.hearAppend([3], after: 0, 0, from: 3, term: 3)
         #expect(bench.last.write?.truncateFrom == LogIndex(1))
         #expect(bench.last.write?.hardState == HardState(term: Term(3)))
         bench.stored(1)
@@ -123,8 +123,8 @@ struct LogScenarioTests {
         #expect(bench.node.status.durable == LogIndex(1))
 
         var careless = Bench(term: 2, mutations: .phantomDurability)
-        careless.hearAppend([2, 2], behind: 0, 0, from: 2, term: 2)
-        careless.hearAppend([3], behind: 0, 0, from: 3, term: 3)
+        careless.hearAppend([2, 2], after: 0, 0, from: 2, term: 2)
+        careless.hearAppend([3], after: 0, 0, from: 3, term: 3)
         careless.stored(1)
         #expect(careless.node.status.durable == LogIndex(2))
     }

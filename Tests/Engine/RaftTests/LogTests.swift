@@ -8,7 +8,7 @@ struct LogTests {
         var log = Log(
             base: LogIndex(base), term: Term(baseTerm), configuration: TestCluster.configuration(3),
             configurationIndex: .zero)
-        for entry in Bench.entries(terms, behind: base) { log.append(entry) }
+        for entry in Bench.entries(terms, after: base) { log.append(entry) }
         return log
     }
 
@@ -22,7 +22,7 @@ struct LogTests {
         #expect(log.term(at: .zero) == nil)
     }
 
-    @Test("A batch keeps to its size, but holds at least one entry")
+    @Test("A batch respects its size limit, but holds at least one entry")
     func batches() {
         let log = log([1, 1, 1, 1])  // payloads of 3 bytes
         func indices(_ from: UInt64, _ through: UInt64, _ bytes: Int) -> [UInt64] {
@@ -37,12 +37,12 @@ struct LogTests {
         #expect(indices(3, 2, 100) == [])
     }
 
-    @Test("A window behind a snapshot keeps to its entries, to its bytes and to the log")
+    @Test("The entries retained before a snapshot are limited by count, by bytes and by the start of the log")
     func window() {
         var log = log([1, 1, 1, 1, 1])  // payloads of 3 bytes
         log.compact(through: LogIndex(1))
         func first(_ last: UInt64, _ entries: Int, _ bytes: Int) -> UInt64 {
-            log.firstIndex(behind: LogIndex(last), entries: entries, bytes: bytes).rawValue
+            log.firstIndex(endingWith: LogIndex(last), entries: entries, bytes: bytes).rawValue
         }
         #expect(first(5, 2, 100) == 4)
         #expect(first(5, 9, 100) == 2)
@@ -67,7 +67,7 @@ struct LogTests {
         #expect(log.last == LogIndex(4))
     }
 
-    @Test("The place where logs could agree is what a search from behind finds")
+    @Test("The last index at which two logs could agree matches a linear backward search")
     func placeOfAgreement() {
         let terms: [UInt64] = [1, 1, 2, 4, 4, 4, 7]
         let log = log(terms, base: 0, baseTerm: 0)
@@ -84,7 +84,7 @@ struct LogTests {
         #expect(behind.lastIndex(notAfter: LogIndex(7), termAtMost: Term(9)) == LogIndex(7))
     }
 
-    @Test("A configuration is in force when it is appended, and taken back when it is cut")
+    @Test("A configuration takes effect when it is appended, and is reverted when it is truncated")
     func configurations() {
         var log = log([1, 1])
         let payload = Configuration.encoded(TestCluster.configuration(5))

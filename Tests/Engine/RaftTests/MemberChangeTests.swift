@@ -7,7 +7,7 @@ import Testing
 struct MemberChangeTests {
     private func id(_ n: Int) -> NodeID { NodeID(UInt64(n)) }
 
-    @Test("One grows to three and back to one, and serves all the while")
+    @Test("A cluster of one grows to three and shrinks back to one, and commits at each size")
     func oneToThreeToOne() throws {
         var cluster = TestCluster(1)
         cluster.elect(1)
@@ -70,7 +70,7 @@ struct MemberChangeTests {
     }
 
     @Test(
-        "A change that leaves no majority of those who are there is refused: it could not be completed, nor taken back")
+        "A change is refused if the reachable voters would not be a majority afterwards")
     func noMajority() throws {
         func halved(_ mutations: Mutations) -> TestCluster {
             var cluster = TestCluster(5, settings: .with(mutations))
@@ -128,7 +128,7 @@ struct MemberChangeTests {
         #expect(try run(.oneStepChanges).disagreements != [])
     }
 
-    @Test("A joint configuration that a new leader does not know is taken back")
+    @Test("A joint configuration that the new leader does not have is reverted")
     func jointIsTakenBack() throws {
         var cluster = TestCluster(3)
         cluster.elect(1)

@@ -67,13 +67,13 @@ struct MessageCodingTests {
         bytes.withUnsafeBytes { try? Message(decoding: $0) }
     }
 
-    @Test("Every message comes back as it went", arguments: messages.indices)
+    @Test("Every message survives encoding and decoding", arguments: messages.indices)
     func roundTrip(_ i: Int) {
         let message = MessageCodingTests.messages[i]
         #expect(MessageCodingTests.decode(MessageCodingTests.bytes(message)) == message)
     }
 
-    @Test("No message that is cut short, or has something behind it, is taken", arguments: messages.indices)
+    @Test("A message that is truncated or has trailing bytes is refused", arguments: messages.indices)
     func truncation(_ i: Int) {
         let bytes = MessageCodingTests.bytes(MessageCodingTests.messages[i])
         for length in 0..<bytes.count {
@@ -98,7 +98,7 @@ struct MessageCodingTests {
         #expect(MessageCodingTests.bytes(message) == expected)
     }
 
-    @Test("Other versions are refused, and the first where it has no such message")
+    @Test("Unknown versions are refused, and so is version 1 for a message that it does not have")
     func versions() {
         let bytes = MessageCodingTests.bytes(MessageCodingTests.messages.last!)
         #expect(bytes.prefix(2) == [2, 9])
@@ -107,7 +107,7 @@ struct MessageCodingTests {
         #expect(MessageCodingTests.decode([0] + bytes.dropFirst()) == nil)
     }
 
-    @Test("An absurd number changes nothing")
+    @Test("A message with an impossible term, index or entry changes nothing")
     func absurd() {
         var bench = Bench(term: 3, log: [1, 2, 3])
         let undecodable = Entry(index: LogIndex(4), term: Term(4), kind: .configuration, payload: [9])
@@ -118,9 +118,9 @@ struct MessageCodingTests {
             (4, append(LogIndex(.max), Term(3), [])),
             (4, append(LogIndex(3), Term(9), [])),
             (4, append(LogIndex(0), Term(1), [])),
-            (4, append(LogIndex(3), Term(3), Bench.entries([4], behind: 7))),
-            (4, append(LogIndex(3), Term(3), Bench.entries([2], behind: 3))),
-            (4, append(LogIndex(3), Term(3), Bench.entries([9], behind: 3))),
+            (4, append(LogIndex(3), Term(3), Bench.entries([4], after: 7))),
+            (4, append(LogIndex(3), Term(3), Bench.entries([2], after: 3))),
+            (4, append(LogIndex(3), Term(3), Bench.entries([9], after: 3))),
             (4, append(LogIndex(3), Term(3), [undecodable])),
         ]
         for (term, body) in absurd {

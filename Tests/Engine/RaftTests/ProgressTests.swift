@@ -41,7 +41,7 @@ struct ProgressTests {
         #expect(progress.mayTakeEntries(settings))
     }
 
-    @Test("Late, repeated and reordered rejections are not believed")
+    @Test("Late, repeated and reordered rejections are ignored")
     func rejections() {
         var progress = Progress(id: NodeID(2), next: LogIndex(10), now: now)
         #expect(!progress.believesRejection(of: LogIndex(8), sentAt: 5))

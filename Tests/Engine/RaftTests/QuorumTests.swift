@@ -28,7 +28,7 @@ struct QuorumTests {
         #expect(joint.all.map(\.rawValue) == [1, 2, 3, 4, 5])
     }
 
-    @Test("Nobody is a majority of no one")
+    @Test("An empty set of voters has no majority")
     func empty() {
         #expect(!sets([]).hasMajority { _ in true })
         #expect(!sets([[]]).hasMajority { _ in true })
@@ -36,7 +36,7 @@ struct QuorumTests {
         #expect(sets([[]]).majorityIndex { _ in LogIndex(5) } == .zero)
     }
 
-    @Test("An election is lost as soon as it cannot be won, and a voter's first word counts")
+    @Test("An election is lost as soon as it cannot be won, and only a voter's first reply counts")
     func ballots() {
         let five = sets([[1, 2, 3, 4, 5]])
         var ballots = Ballots()

@@ -92,7 +92,7 @@ struct ReadScenarioTests {
         #expect(cluster.servers[0].confirmed.map(\.context) == [7])
     }
 
-    @Test("A follower's reads share one question, and fail if no answer comes")
+    @Test("A follower's reads share one read-index request, and fail if no reply comes")
     func followerReads() {
         var cluster = TestCluster(3)
         cluster.elect(1)

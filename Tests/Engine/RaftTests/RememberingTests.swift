@@ -5,7 +5,7 @@ import Testing
 /// Servers whose data directory was put back from an older copy: they do not know it, and the others do.
 @Suite("Disks that went back in time")
 struct RememberingTests {
-    @Test("A server that is told that it had more than it has votes for nobody until it is repaired")
+    @Test("A server that learns that it has lost entries does not vote until it is repaired")
     func forgetful() {
         func votes(_ mutations: Mutations) -> [Bool] {
             var bench = Bench(term: 3, log: [1, 2], mutations: mutations)
@@ -24,16 +24,16 @@ struct RememberingTests {
         #expect(!bench.node.mayVote && bench.node.term == Term(4))
         bench.storeLast()
         // It may have voted for the leader of term 4, and have forgotten what that one had from it.
-        bench.hearAppend([3, 4, 4], behind: 2, 2, commit: 5, term: 4)
+        bench.hearAppend([3, 4, 4], after: 2, 2, commit: 5, term: 4)
         bench.storeLast()
         #expect(bench.node.commit == LogIndex(5) && !bench.node.mayVote)
-        bench.hearAppend([5], behind: 5, 4, commit: 6, from: 3, term: 5)
+        bench.hearAppend([5], after: 5, 4, commit: 6, from: 3, term: 5)
         bench.storeLast()
         #expect(bench.node.mayVote)
         #expect(bench.node.checkInvariants() == [])
     }
 
-    @Test("A vote that was given and not yet told is void")
+    @Test("A vote that is not yet sent is dropped when the server learns that it has lost entries")
     func untoldVote() {
         var bench = Bench(term: 3, log: [1, 2])
         bench.hear(.voteRequest(lastIndex: LogIndex(2), lastTerm: Term(2)), from: 2, term: 4)
@@ -69,7 +69,7 @@ struct RememberingTests {
             previousIndex: LogIndex(3), hintIndex: LogIndex(1), hintTerm: Term(2))
         bench.hearAnswer(lacksTwo, from: 2, term: 2)
         #expect(reminders(bench) == [LogIndex(3)])
-        bench.hearAppend(behind: 0, 0, from: 3, term: 3)
+        bench.hearAppend(after: 0, 0, from: 3, term: 3)
         #expect(bench.node.role == .follower)
         bench.step(.peerLog(NodeID(2), last: LogIndex(1), commit: .zero))
         #expect(reminders(bench) == [LogIndex(3)])
@@ -78,7 +78,7 @@ struct RememberingTests {
         #expect(reminders(bench) == [])
     }
 
-    @Test("Others remember what a server said of itself, as far as it was committed")
+    @Test("A member is reminded if its log is shorter than the commit index that it reported earlier")
     func othersRemember() {
         var bench = Bench(term: 1, log: [1])
         bench.step(.peerLog(NodeID(3), last: LogIndex(8), commit: LogIndex(5)))
@@ -105,7 +105,7 @@ struct RememberingTests {
         #expect(bench.last.reminders.isEmpty, "it is installing a snapshot")
     }
 
-    @Test("A server whose committed entries make way for others says so, once")
+    @Test("A server whose committed entries are overwritten reports the loss once")
     func lost() {
         func restarted(committed: UInt64) -> Bench {
             Bench(
@@ -114,24 +114,24 @@ struct RememberingTests {
                     entries: Bench.entries([1, 2, 2, 2]), committed: LogIndex(committed)))
         }
         var bench = restarted(committed: 3)
-        bench.hearAppend([3], behind: 1, 1, from: 3, term: 3)
+        bench.hearAppend([3], after: 1, 1, from: 3, term: 3)
         #expect(bench.last.lostEntries == LostEntries(from: LogIndex(2), through: LogIndex(3), areApplied: false))
         #expect(bench.last.write?.committed == LogIndex(1))
         #expect(bench.log == [1, 3])
-        bench.hearAppend([4], behind: 1, 1, from: 2, term: 4)
+        bench.hearAppend([4], after: 1, 1, from: 2, term: 4)
         #expect(bench.last.lostEntries == nil)
 
         var ordinary = restarted(committed: 1)
-        ordinary.hearAppend([3], behind: 1, 1, from: 3, term: 3)
+        ordinary.hearAppend([3], after: 1, 1, from: 3, term: 3)
         #expect(ordinary.last.lostEntries == nil && ordinary.log == [1, 3])
     }
 
     @Test("Committed entries stay, and a leader with conflicting entries is reported")
     func applied() {
         var bench = Bench(term: 1)
-        bench.hearAppend([1, 1], behind: 0, 0, commit: 2, term: 1)
+        bench.hearAppend([1, 1], after: 0, 0, commit: 2, term: 1)
         bench.storeLast()
-        bench.hearAppend([3, 3], behind: 1, 1, from: 3, term: 3)
+        bench.hearAppend([3, 3], after: 1, 1, from: 3, term: 3)
         #expect(bench.last.lostEntries == LostEntries(from: LogIndex(2), through: LogIndex(2), areApplied: true))
         #expect(bench.log == [1, 1] && bench.answers == [])
     }

@@ -3,7 +3,7 @@ import Testing
 @testable import Raft
 
 /// An idle cluster sends fewer heartbeats, and its servers sleep until something is due. Neither delays an election.
-@Suite("Rest")
+@Suite("Idle nodes")
 struct RestTests {
     /// The leader of three near servers, which has just been elected.
     private func leader() -> Bench {
@@ -96,20 +96,20 @@ struct RestTests {
     @Test("A follower answers a heartbeat that needs no answer only if the logs differ")
     func silence() {
         var bench = Bench(term: 1)
-        func hear(behind index: UInt64, sentAt: UInt64) -> Int {
+        func hear(after index: UInt64, sentAt: UInt64) -> Int {
             let request = AppendRequest(
                 previousIndex: LogIndex(index), previousTerm: Term(index), commit: .zero, entries: [], readRound: 0,
                 sentAt: sentAt)
             bench.hear(.appendRequest(request), from: 2, term: 1)
             return bench.last.messages.count
         }
-        #expect(hear(behind: 0, sentAt: 1) == 1)
-        #expect(hear(behind: 0, sentAt: 0) == 0)
+        #expect(hear(after: 0, sentAt: 1) == 1)
+        #expect(hear(after: 0, sentAt: 0) == 0)
         #expect(bench.node.leader == NodeID(2))
-        #expect(hear(behind: 1, sentAt: 0) == 1)
+        #expect(hear(after: 1, sentAt: 0) == 1)
     }
 
-    @Test("Before the time that a node names, a tick changes nothing; then it does what is due")
+    @Test("A tick before nextTick changes nothing, and a tick at nextTick does what is due")
     func nextTick() {
         func shift(_ time: MonotonicTime, _ nanoseconds: Int64) -> MonotonicTime {
             MonotonicTime(nanoseconds: UInt64(Int64(time.nanoseconds) + nanoseconds))
@@ -121,7 +121,7 @@ struct RestTests {
         #expect(bench.last.messages.count == 2)
 
         var follower = Bench(term: 1)
-        follower.hearAppend(behind: 0, 0, term: 1)
+        follower.hearAppend(after: 0, 0, term: 1)
         follower.storeLast()
         follower.node.learnTime(follower.node.now)
         follower.step(.tick(shift(follower.node.nextTick, -1)))
@@ -130,12 +130,12 @@ struct RestTests {
         #expect(follower.node.role == .preCandidate)
     }
 
-    @Test("A follower that slept since it heard the leader does not count its promise from when it wakes")
+    @Test("A follower counts the leader's lease from the last message, not from when it wakes")
     func promise() {
         /// - Returns: the milliseconds from the leader's last message until the follower stands. The connection broke after 200.
         func stands(learnsTime: Bool) -> Int {
             var bench = Bench(term: 1)
-            bench.hearAppend(behind: 0, 0, term: 1)
+            bench.hearAppend(after: 0, 0, term: 1)
             bench.storeLast()
             let heard = bench.node.now
             if learnsTime { bench.node.learnTime(heard) }

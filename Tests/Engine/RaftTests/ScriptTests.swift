@@ -17,7 +17,7 @@ struct ScriptTests {
         #expect(ScriptTests.names.count >= 12)
     }
 
-    @Test("A script shows what it says", arguments: names)
+    @Test("Replaying a script produces its recorded output", arguments: names)
     func script(_ name: String) throws {
         let file = ScriptTests.folder.appendingPathComponent(name)
         let expected = try String(contentsOf: file, encoding: .utf8)

@@ -60,7 +60,7 @@ struct SlowLinkTests {
         #expect(sent(bench.last) == [Sent(isUrgent: true, previous: 2, commit: 2)])
     }
 
-    @Test("A heartbeat behind them shows now and then if they were lost, and only then they are sent again")
+    @Test("A heartbeat sent after long entries detects their loss, and only then are they resent")
     func loss() throws {
         var bench = try leader()
         tick(&bench, 3_050)

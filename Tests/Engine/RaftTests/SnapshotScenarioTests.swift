@@ -10,10 +10,10 @@ struct SnapshotScenarioTests {
             configurationIndex: .zero)
     }
 
-    @Test("Scenario 21: a snapshot that conflicts with the log takes all its place")
+    @Test("Scenario 21: a snapshot that conflicts with the log replaces the whole log")
     func conflictingTailIsDropped() {
         var bench = Bench(term: 3, log: [1, 2, 2, 2, 2])
-        bench.hearAppend(behind: 0, 0, term: 3)
+        bench.hearAppend(after: 0, 0, term: 3)
         bench.step(.snapshotReceived(metadata(3, 3), from: NodeID(2)))
         #expect(bench.last.write?.keepsTail == false)
         #expect(bench.last.snapshotToInstall?.index == LogIndex(3))
@@ -51,12 +51,12 @@ struct SnapshotScenarioTests {
         #expect(run(.staleConfigurationFromSnapshot) == 3)
     }
 
-    @Test("Scenario 29: what lies behind a gap between snapshot and log is not used, and the server does not vote")
+    @Test("Scenario 29: entries after a gap between snapshot and log are dropped, and the server does not vote")
     func gapBehindTheSnapshot() {
         let gap = Bench(
             recovered: RecoveredLog(
                 hardState: HardState(term: Term(2)), snapshot: metadata(3, 1),
-                entries: Bench.entries([1, 2], behind: 5)))
+                entries: Bench.entries([1, 2], after: 5)))
         #expect(gap.node.lastIndex == LogIndex(3))
         #expect(!gap.node.mayVote)
 
@@ -75,7 +75,7 @@ struct SnapshotScenarioTests {
                 hardState: HardState(term: Term(3)), snapshot: metadata(3, 3), entries: Bench.entries([1, 2, 2, 2])))
         #expect(conflicting.node.lastIndex == LogIndex(3))
         #expect(conflicting.node.mayVote)
-        conflicting.hearAppend([3], behind: 3, 3, term: 3)
+        conflicting.hearAppend([3], after: 3, 3, term: 3)
         #expect(conflicting.last.write?.snapshot == metadata(3, 3))
         #expect(conflicting.last.write?.keepsTail == false)
         #expect(conflicting.last.write?.entries.map(\.index.rawValue) == [4])
@@ -84,14 +84,14 @@ struct SnapshotScenarioTests {
         let window = Bench(
             recovered: RecoveredLog(
                 hardState: HardState(term: Term(2)), snapshot: metadata(5, 1),
-                entries: Bench.entries([1, 1, 1, 1, 2], behind: 2)))
+                entries: Bench.entries([1, 1, 1, 1, 2], after: 2)))
         #expect(window.node.status.first == LogIndex(4))
         #expect(window.node.lastIndex == LogIndex(7))
         #expect(window.node.mayVote)
         #expect(window.node.checkInvariants() == [])
     }
 
-    @Test("Scenario 30: a conflicting tail and requests of one entry come to rest")
+    @Test("Scenario 30: logs converge despite a conflicting tail and requests of only one entry")
     func conflictingTailComesToRest() {
         var settings = Settings.fixed
         settings.maximumRequestBytes = 1
@@ -111,7 +111,7 @@ struct SnapshotScenarioTests {
         #expect(cluster.violations == [])
     }
 
-    @Test("Scenario 30: a snapshot that is no news undoes nothing")
+    @Test("Scenario 30: an outdated snapshot does not lower the commit index")
     func oldSnapshot() throws {
         func commit(_ mutations: Mutations) throws -> (before: LogIndex, after: LogIndex) {
             var settings = Settings.fixed
@@ -135,14 +135,14 @@ struct SnapshotScenarioTests {
         #expect(undone.after < undone.before)
     }
 
-    @Test("A conflict that is cut and a snapshot whose tail stays, in one value, are one write that cuts")
+    @Test("A truncation and a snapshot that keeps the tail merge into one write that still truncates")
     func cutAndSnapshotTogether() throws {
         var bench = Bench(term: 2, log: [1, 1, 1, 1, 1, 1])
         let taken = SnapshotMetadata(
             index: LogIndex(3), term: Term(1), configuration: bench.node.configuration, configurationIndex: .zero)
         let append = AppendRequest(
             previousIndex: LogIndex(4), previousTerm: Term(1), commit: .zero,
-            entries: Bench.entries([2], behind: 4), readRound: 0, sentAt: 0)
+            entries: Bench.entries([2], after: 4), readRound: 0, sentAt: 0)
         let message = Message(
             cluster: TestCluster.id, from: NodeID(2), to: NodeID(1), term: Term(2), body: .appendRequest(append))
         var effects = Effects()

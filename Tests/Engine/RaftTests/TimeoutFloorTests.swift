@@ -90,7 +90,7 @@ struct TimeoutFloorTests {
 
         func follows(_ mutations: Mutations) -> Bool {
             var bench = Bench(term: 1, mutations: mutations)
-            bench.hearAppend(behind: 0, 0, term: 1)
+            bench.hearAppend(after: 0, 0, term: 1)
             bench.step(.tick(MonotonicTime(nanoseconds: 1_210_000_000)))
             bench.step(.wake(MonotonicTime(nanoseconds: 9_000_000_000)))
             return bench.node.leader == NodeID(2)

@@ -37,7 +37,7 @@ struct TimingTests {
         #expect(bench.node.leastElectionTimeout == 3_000)
     }
 
-    @Test("The leader tells a longer timeout at once, and slows its heartbeats when all have been told")
+    @Test("The leader announces a longer timeout at once, and slows its heartbeats only afterwards")
     func heartbeatsSlowLater() {
         func heartbeats(_ mutations: Mutations) -> (told: UInt32, first: Int, second: Int) {
             var bench = slowLeader(mutations)
@@ -68,7 +68,7 @@ struct TimingTests {
         #expect(slowLeader(waitedForDisk: true, .roundTripsIncludeDisk).node.leastElectionTimeout == 3_000)
     }
 
-    @Test("A follower takes the timeout that it is told, within the bounds that are set")
+    @Test("A follower adopts the leader's election timeout, within the configured bounds")
     func timeoutsAreTold() {
         func told(_ milliseconds: UInt32, adaptive: ClosedRange<UInt64>? = 150...3_000) -> UInt64 {
             var settings = Settings()
@@ -89,7 +89,7 @@ struct TimingTests {
         #expect(told(1_000, adaptive: nil) == 300)
     }
 
-    @Test("The answer to a question that was asked again counts")
+    @Test("A late reply to an earlier pre-vote request still counts")
     func lateAnswer() {
         func role(_ mutations: Mutations) -> Role {
             var bench = Bench(mutations: mutations)
@@ -119,7 +119,7 @@ struct TimingTests {
 
     // MARK: Broken connections
 
-    @Test("A broken connection shortens the wait for a dead leader; anything that it says undoes that")
+    @Test("A broken connection to the leader shortens the election timeout, unless the leader is heard again")
     func connectionLost() {
         /// - Returns: after how many milliseconds the follower stands, at most 2000.
         func stands(after word: Message.Body?, from: UInt64 = 2, lost: UInt64 = 2, _ mutations: Mutations = []) -> Int {
@@ -151,7 +151,7 @@ struct TimingTests {
         #expect(stands(after: .readIndexResponse(context: 9, index: nil), .leaderStaysLost) <= 205)
     }
 
-    @Test("A leader with a broken connection hurries, so that whoever comes back hears it")
+    @Test("A leader sends heartbeats more often after a connection breaks")
     func leaderHurries() {
         var bench = slowLeader()
         for i in 0..<300 as Range<UInt64> {
@@ -175,7 +175,7 @@ struct TimingTests {
         #expect(heartbeats() >= 8)
     }
 
-    @Test("However many strangers are heard, members stay known and come to be known")
+    @Test("Messages from many non-members never crowd members out of the known peers")
     func strangers() {
         var bench = Bench(term: 1)
         func hear(_ id: UInt64) {
@@ -191,13 +191,13 @@ struct TimingTests {
 
     // MARK: Disks
 
-    @Test("A server does not stand while its disk hangs")
+    @Test("A server does not campaign while its disk hangs")
     func hangingDiskDoesNotStand() {
         func role(_ mutations: Mutations) -> Role {
             var bench = Bench(mutations: mutations)
-            bench.hearAppend(behind: 0, 0, term: 1)
+            bench.hearAppend(after: 0, 0, term: 1)
             bench.storeLast()
-            bench.hearAppend([1], behind: 0, 0, term: 1)  // never stored
+            bench.hearAppend([1], after: 0, 0, term: 1)  // never stored
             for time in [3_000_000_000, 3_200_000_000] as [UInt64] {  // it sticks to the leader until in between
                 bench.step(.tick(MonotonicTime(nanoseconds: time)))
             }

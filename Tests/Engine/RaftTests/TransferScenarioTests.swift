@@ -25,7 +25,7 @@ struct TransferScenarioTests {
         #expect(cluster.leaders == [2])
     }
 
-    @Test("A transfer that cannot be is refused with the reason")
+    @Test("An impossible transfer is refused with the reason")
     func refusals() throws {
         var cluster = TestCluster(3)
         cluster.elect(1)
@@ -66,7 +66,7 @@ struct TransferScenarioTests {
         #expect(try run(.transferNeverGivenUp) == (false, [], false))
     }
 
-    @Test("A word to stand that was lost is said again; one that comes late does no harm")
+    @Test("A lost TimeoutNow is sent again, and a late one does no harm")
     func lostWord() throws {
         var cluster = TestCluster(3)
         cluster.elect(1)
@@ -98,7 +98,7 @@ struct TransferScenarioTests {
                 recovered: RecoveredLog(
                     hardState: HardState(term: Term(3)), snapshot: origin, entries: Bench.entries([1, 2]),
                     mayVote: mayVote), mutations: mutations)
-            bench.hearAppend(behind: announced, 2, term: 3)
+            bench.hearAppend(after: announced, 2, term: 3)
             bench.hear(.timeoutNow, from: from, term: term)
             return bench.node.role == .candidate
         }

@@ -55,7 +55,8 @@ struct AdmissionTests {
     func stall() {
         var (world, leader) = stalled()
         world.command(leader, write(1), 1)
-        world.run(milliseconds: 2_600)
+        // For three seconds, a disk may only be slow.
+        world.run(milliseconds: 3_600)
         for server in world.servers.indices {
             let token = world.command(server, write(2), UInt64(10 + server))
             #expect(world.failure(server, token) == .busy)
@@ -84,7 +85,7 @@ struct AdmissionTests {
         world.run(milliseconds: 1_600)
         let refused = tokens.count { world.failure(server, $0) == .busy }
         #expect(refused >= 195)
-        #expect(loggedBytes(world, leader) < 2 * CommandWindow.usualRoom)
+        #expect(loggedBytes(world, leader) < 2 * CommandWindow.defaultRoom)
         for follower in world.followers { world.servers[follower].diskIsStuck = false }
         world.run(milliseconds: 200)
         #expect(world.servers[leader].replica.machine.tupleCount == 200 - refused)
@@ -99,6 +100,22 @@ struct AdmissionTests {
         let tokens = (1...200).map { world.command(server, sized(50_000), $0) }
         world.run(milliseconds: 100)
         #expect(tokens.allSatisfy { world.written(server, $0) != nil })
+    }
+
+    @Test("A flood delays only its own flow, and a probe overtakes nothing")
+    func fairQueue() {
+        var queue = FairQueue()
+        let (heavy, light) = (
+            Flow(user: [1], session: nil, isSmall: false), Flow(user: [2], session: nil, isSmall: true)
+        )
+        let flows = [Flow](repeating: heavy, count: 3) + [.probes, light]
+        for (number, flow) in flows.enumerated() {
+            let key = CommandKey(session: SessionID(1), sequence: UInt64(number))
+            let command = [UInt8](repeating: 0, count: flow == heavy ? 30_000 : 200)
+            queue.append(.init(key: key, command: command, flow: flow, sender: NodeID(1), since: .zero))
+        }
+        #expect(queue.bytes(aheadOf: heavy) == queue.bytes && queue.bytes(aheadOf: light) < 1_000)
+        #expect(flows.map { _ in queue.popFirst()?.key.sequence } == [4, 0, 1, 2, 3])
     }
 
     @Test("Waiting takes do not keep a follower's window full")

@@ -18,7 +18,7 @@ struct BatchPaceTests {
         pace.isTime(for: (1, bytes), inFlight: inFlight, limit: 100_000, isDiskIdle: idle, now: at(now))
     }
 
-    @Test("A client that comes alone waits for nobody, however large its entries were")
+    @Test("A single client's batch is proposed at once, however large earlier entries were")
     func alone() {
         #expect(isTime(pace(usually: 20_000), 300, inFlight: 0, 10_100))
         #expect(isTime(BatchPace(), 300, inFlight: 300, 10_100), "one of two clients")
@@ -33,7 +33,7 @@ struct BatchPaceTests {
         #expect(isTime(pace, 300, inFlight: 300, 11_000))
     }
 
-    @Test("A busy disk is given large batches only, and one at the limit always")
+    @Test("A busy disk gets only large batches, and always gets a batch that has reached the size limit")
     func busyDisk() {
         let pace = pace(usually: 20_000)
         #expect(!isTime(pace, 300, inFlight: 300, idle: false, 20_000))
@@ -41,7 +41,7 @@ struct BatchPaceTests {
         #expect(isTime(pace, 100_000, inFlight: 500_000, idle: false, 10_100))
     }
 
-    @Test("The usual load is soon forgotten")
+    @Test("The average batch size adapts soon when the load drops")
     func forgets() {
         var pace = pace(usually: 20_000)
         for _ in 0..<40 { pace.proposed(commands: 1, inFlight: 300, at: at(20_000)) }

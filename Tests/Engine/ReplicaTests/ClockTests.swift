@@ -37,7 +37,7 @@ struct ClockTests {
         #expect(world.leader == i)
     }
 
-    @Test("nor of the leader, from the first entry of a new cluster on", arguments: wrongOffsets)
+    @Test("even if it is the leader's, from a new cluster's first entry on", arguments: wrongOffsets)
     func firstEntry(offset: UInt64) {
         for mutations in [[], .leaderTrustsItsClock] as [ReplicaMutations] {
             var world = World(3, featureLevel: 1) { $0.mutations = mutations }
@@ -50,7 +50,7 @@ struct ClockTests {
         }
     }
 
-    @Test("nor of one that leads later, nor of one that is set while it leads", arguments: wrongOffsets)
+    @Test("even if its server leads later, or it is set while that server leads", arguments: wrongOffsets)
     func laterLeader(offset: UInt64) {
         var world = World(3)
         let first = world.elect()
@@ -67,7 +67,7 @@ struct ClockTests {
         #expect(isRight(error(&world, at: other, 3)))
     }
 
-    @Test("also while only two of three are up", arguments: wrongOffsets)
+    @Test("even while only two of three servers are up", arguments: wrongOffsets)
     func twoOfThree(offset: UInt64) {
         var world = World(3)
         let leader = world.elect()
@@ -82,7 +82,7 @@ struct ClockTests {
         #expect(isRight(error(&world, at: wrong, 2)))
     }
 
-    @Test("A process that has just started, beside one whose clock is wrong, goes on from what the log says")
+    @Test("After a restart with one wrong clock and one server down, the time continues from the log")
     func restartsBesideWrongClock() {
         var world = World(3)
         let leader = world.elect()
@@ -183,7 +183,7 @@ struct ClockTests {
             })
     }
 
-    @Test("Earlier releases are told of no clock, which they could not read, and writes do not wait for theirs")
+    @Test("Earlier releases are sent no clock messages, and writes do not wait for their clocks")
     func earlierReleases() {
         let old = FeatureLevels.shares
         var world = World(3, featureLevel: old) { $0.raft.supportedFeatureLevel = old }

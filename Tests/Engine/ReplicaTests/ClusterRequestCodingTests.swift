@@ -43,7 +43,7 @@ struct ClusterRequestCodingTests {
         }
     }
 
-    @Test("Too many changes, and texts and keys beyond their bounds, are refused with what and the limit")
+    @Test("Too many changes and overlong texts or keys are refused, naming the field and the limit")
     func bounds() {
         func question(_ changes: [MemberChange]) -> [UInt8] {
             Self.encoded(
@@ -51,8 +51,8 @@ struct ClusterRequestCodingTests {
         }
         let many = question([MemberChange](repeating: .remove(NodeID(1)), count: 65))
         #expect(reason(many).contains("65 changes of members; the limit is 64"))
-        let most = question([MemberChange](repeating: .remove(NodeID(1)), count: 64))
-        #expect(reason(most).hasPrefix("read as"))
+        let maximum = question([MemberChange](repeating: .remove(NodeID(1)), count: 64))
+        #expect(reason(maximum).hasPrefix("read as"))
         let long = question([
             .setAddresses(NodeID(1), peer: String(repeating: "x", count: 513), client: "a:1", http: "b:1")
         ])
@@ -78,7 +78,7 @@ struct ClusterRequestCodingTests {
         #expect(reason(bytes).contains("member role 7"))
     }
 
-    @Test("A piece of a snapshot that was changed on its way, or lies outside the file, is refused with its place")
+    @Test("A snapshot chunk that is damaged or lies outside the file is refused, naming its index or offset")
     func pieces() {
         let chunk = SnapshotChunk(
             index: LogIndex(5), term: Term(6), offset: 7, total: 800, bytes: [UInt8](repeating: 9, count: 100))

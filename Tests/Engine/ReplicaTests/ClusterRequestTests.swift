@@ -28,7 +28,7 @@ struct ClusterRequestTests {
         world.servers[i].entries.filter { $0.kind == .configuration }.count
     }
 
-    @Test("Any server takes a request, and tells the index when the change is committed", arguments: [true, false])
+    @Test("Any server accepts a request, and replies with the index of the commit", arguments: [true, false])
     func anyServer(_ atLeader: Bool) {
         var world = World(3)
         let leader = world.elect()
@@ -45,7 +45,7 @@ struct ClusterRequestTests {
         #expect(world.servers.allSatisfy { $0.replica.requests.isIdle })
     }
 
-    @Test("A change of voters is told when the joint configuration is over")
+    @Test("A change of voters is confirmed when the joint configuration has ended")
     func jointIsOver() {
         var world = World(3)
         world.elect()
@@ -57,7 +57,7 @@ struct ClusterRequestTests {
         #expect(world.servers[i].replica.configuration.isJoint == false)
     }
 
-    @Test("A lost question is asked again; a lost answer is given again, and nothing is done twice")
+    @Test("A lost request or reply is sent again, and the change is made only once")
     func loss() {
         for losesAnswer in [false, true] {
             var world = World(4)
@@ -80,7 +80,7 @@ struct ClusterRequestTests {
         }
     }
 
-    @Test("A leader that dies after it began a change leaves it to the next, who is asked again")
+    @Test("If the leader dies during a change, the request is sent to the next leader and succeeds")
     func leaderDies() {
         var world = World(5)
         let leader = world.elect()
@@ -201,7 +201,7 @@ struct ClusterRequestTests {
         #expect(world.servers[leader].replica.configuration[NodeID(1)]?.peerAddress == "h1:1")
     }
 
-    @Test("More than the table holds are refused at once")
+    @Test("Requests beyond the queue's limit are refused at once as busy")
     func bounded() {
         var world = World(3)
         world.elect()

@@ -16,10 +16,10 @@ struct CommandWindowTests {
         window.confirm(through: milliseconds, at: now)
     }
 
-    @Test("The room grows quickly while it is used, and small commands do not shrink it")
+    @Test("The window grows quickly while it is used, and small commands do not shrink it")
     mutating func growth() {
         fly(100, for: 1)
-        #expect(window.room == CommandWindow.usualRoom, "a few bytes say nothing about the speed of many")
+        #expect(window.room == CommandWindow.defaultRoom, "a few bytes say nothing about the speed of many")
         fly(100_000, for: 1)
         fly(400_000, for: 4)
         #expect(window.room == 1_600_000)
@@ -27,11 +27,11 @@ struct CommandWindowTests {
         #expect(window.room == 1_600_000)
         milliseconds += 2_000
         window.age(to: now)
-        #expect(window.room == CommandWindow.usualRoom)
+        #expect(window.room == CommandWindow.defaultRoom)
     }
 
     @Test(
-        "After a slow flight, the room is what is confirmed within the horizon, and a quick small one does not undo that"
+        "A slow confirmation shrinks the window, and a fast one for a small command does not restore it"
     )
     mutating func slowness() {
         fly(120_000, for: 2_000)
@@ -43,7 +43,7 @@ struct CommandWindowTests {
         #expect(window.time(for: 60_000, at: now) == 0)
         milliseconds += 30_000
         fly(100, for: 1)
-        #expect(window.room == CommandWindow.usualRoom)
+        #expect(window.room == CommandWindow.defaultRoom)
     }
 
     @Test("A pause under a small command does not count as a slow link")
@@ -52,7 +52,7 @@ struct CommandWindowTests {
         #expect(window.time(for: 1_000_000, at: now) == 0)
     }
 
-    @Test("An empty window takes any command, and a confirmation ends all earlier flights")
+    @Test("An empty window accepts any command, and a confirmation covers all earlier batches")
     mutating func accounting() {
         #expect(window.hasRoom(for: 1 << 20))
         for number: UInt64 in 1...3 {

@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import Replica
 
-@Suite("Cut off")
+@Suite("Servers that are cut off from the leader")
 struct CutOffTests {
     /// Three servers, and a follower among them.
     private func begin() -> (World, follower: Int, other: Int) {
@@ -46,7 +46,7 @@ struct CutOffTests {
         #expect(world.servers[follower].replica.machine.tupleCount == 2)
     }
 
-    @Test("So are those of a server that hears its leader, and is not heard")
+    @Test("Clients are told to use another server if theirs hears the leader but cannot reach it")
     func oneWay() {
         var (world, follower, other) = begin()
         let (id, leader) = (NodeID(UInt64(follower + 1)), world.servers[follower].replica.leader)
@@ -64,7 +64,7 @@ struct CutOffTests {
         #expect(!world.servers[follower].replica.isCutOff)
     }
 
-    @Test("A leader that is slow to answer, and hears everybody, makes nobody leave")
+    @Test("A follower does not count as cut off just because the leader is slow to answer its commands")
     func slowLeader() {
         var (world, follower, _) = begin()
         world.loses = { if case .forward? = $0.message { true } else { false } }

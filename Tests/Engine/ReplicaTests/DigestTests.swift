@@ -14,7 +14,7 @@ struct DigestTests {
 
     private let at = LogIndex(128)
 
-    @Test("The odd one of three stops, leader or not, and the others do not")
+    @Test("Of three servers, only the one whose digest differs stops, even if it leads")
     func three() {
         var follower = history(1)
         #expect(follower.compare(NodeID(2), at: at, digest: 9, leads: false) == .differs)
@@ -52,7 +52,7 @@ struct DigestTests {
         #expect(one.compare(NodeID(2), at: at, digest: 9, leads: false) == .unknown)
     }
 
-    @Test("A replica whose state was changed behind the log's back stops and says so")
+    @Test("A replica whose state was changed outside the log stops and reports it")
     func stops() {
         var world = World(3)
         let leader = world.elect()

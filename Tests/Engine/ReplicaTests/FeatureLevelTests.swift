@@ -43,7 +43,7 @@ struct FeatureLevelTests {
         return count
     }
 
-    @Test("The program supports all that is behind a level")
+    @Test("The program supports the highest feature level")
     func highest() { #expect(Configuration.supportedFeatureLevel == FeatureLevels.highest) }
 
     private func levels(_ world: World) -> [UInt32] { world.servers.map(\.replica.machine.featureLevel) }
@@ -76,7 +76,7 @@ struct FeatureLevelTests {
         #expect(world.written(follower, token) != nil)
     }
 
-    @Test("A new cluster one of whose servers was never heard takes all that the first release knows")
+    @Test("A new cluster accepts all commands of the first release, even if one server was never heard")
     func neverHeard() {
         var world = World(3, featureLevel: 1)
         world.crash(0)
@@ -94,7 +94,7 @@ struct FeatureLevelTests {
         #expect(levels(world) == [0, FeatureLevels.released, FeatureLevels.released])
     }
 
-    @Test("A command that a leader of the first release refuses is unsupported, if one server was never heard")
+    @Test("A first-release leader's refusal at level 1 is reported as unsupported for newer commands, else as busy")
     func refusedByOlderLeader() {
         var world = World(3, featureLevel: 1) { $0.raft.supportedFeatureLevel = 1 }
         let leader = world.elect()
@@ -119,7 +119,7 @@ struct FeatureLevelTests {
     }
 
     @Test(
-        "With the last old program gone the level rises by itself, the state machines hear of it, and what needs it is taken"
+        "When the last old release is gone, the level rises in all state machines, and new commands are accepted"
     )
     func upgrade() {
         let (old, new) = (FeatureLevels.released, FeatureLevels.highest)
@@ -145,7 +145,7 @@ struct FeatureLevelTests {
         #expect(levels(world) == [new, new, new])
     }
 
-    @Test("Every state machine is told the level with the first command, and once")
+    @Test("Every state machine learns the feature level once, with the first command")
     func told() {
         var world = World(3)
         let leader = world.elect()
@@ -158,7 +158,7 @@ struct FeatureLevelTests {
     }
 
     @Test(
-        "The bound on what a session keeps holds from the entry on that tells the level: with the first of that level's leader"
+        "The limit on a session's stored replies applies from the entry that raises the feature level"
     )
     func keptReplies() {
         let big = TupleSpace.Operation.write(

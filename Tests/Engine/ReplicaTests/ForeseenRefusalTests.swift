@@ -68,7 +68,7 @@ struct ForeseenRefusalTests {
         #expect(world.written(follower, token) != nil)
     }
 
-    @Test("A stranger's questions that find nothing are short, and what nobody can read is refused")
+    @Test("An anonymous client's oversized templates and keys are refused, and stay out of the log")
     func size() {
         var (world, leader) = world()
         world.command(

@@ -8,7 +8,7 @@ import TupleSpace
 struct JoiningSnapshotTests {
     /// Seed 11052 of the simulator. The cluster's first configuration stands in no log, so a server that joins and gets the log from its
     /// beginning knows no members until it has its first configuration. A snapshot that it took before named none, and nobody accepted it.
-    @Test("It takes none before it knows who the members are, and one when it does")
+    @Test("A joining server takes no snapshot until it knows the configuration")
     func namesMembers() {
         var world = World(1, spares: 1) {
             $0.snapshotEntries = 5
@@ -38,7 +38,7 @@ struct JoiningSnapshotTests {
 
     /// Seed 293 of the simulator, members forced. Which entries of a log are committed is forgotten in a crash; without a snapshot that
     /// says that it was a member, a server that was removed while it was away took itself for one that has yet to join, and asked for ever.
-    @Test("It notes with a snapshot that it is a member; so it learns of its removal even if it was away for long")
+    @Test("A new member takes a snapshot, so that it learns of its removal even after a long absence")
     func removedWhileAway() {
         var world = World(1, spares: 1)
         world.elect()

@@ -28,7 +28,7 @@ struct LongCommandTests {
         #expect(indices == indices.sorted() && own < indices[4], "\(own), \(indices)")
     }
 
-    @Test("A leader puts them into its log once, and waits for them as long as they may take")
+    @Test("A leader appends a long command once, and waits longer for its commit")
     func once() {
         var world = World(3)
         let leader = world.elect()
@@ -44,7 +44,7 @@ struct LongCommandTests {
         #expect(world.written(leader, token) != nil)
     }
 
-    @Test("A follower sends them to the leader once, and again when the connection broke")
+    @Test("A follower forwards a long command once, and again only after the connection broke")
     func forwarding() {
         final class Counter { var forwards = 0 }
         let counter = Counter()

@@ -26,7 +26,7 @@ struct LongReadTests {
 
     private func readOne(_ number: Int64) -> Query { .read(space: "s", template: Self.between(number, number)) }
 
-    @Test("They are answered apart, and whoever asks for little does not wait for them")
+    @Test("A long query runs separately, and short queries do not wait for it")
     func apart() {
         var (world, leader) = world()
         let long = world.query(leader, all, .local)
@@ -41,7 +41,7 @@ struct LongReadTests {
         #expect(world.reply(leader, long) == .count(20))
     }
 
-    @Test("Callers take turns, and those of one caller that are the same are answered together")
+    @Test("Callers take turns, and one caller's identical queries are answered together")
     func turns() {
         var (world, leader) = world()
         world.settings.longReadsPerPicture = 8
@@ -57,7 +57,7 @@ struct LongReadTests {
         #expect(strangers.allSatisfy { world.reply(leader, $0) == .noMatch })
     }
 
-    @Test("A read that waits hears of a tuple that comes while the picture is looked at")
+    @Test("A waiting read sees a tuple that is written while its long scan is running")
     func waiting() {
         var (world, leader) = world()
         let waiting = world.query(leader, readOne(77), .local, timeout: .milliseconds(500))
@@ -68,7 +68,7 @@ struct LongReadTests {
         #expect(world.replyCount(leader, waiting) == 1)
     }
 
-    @Test("A read that waits gets what was there, however late, and nothing only when its time is up")
+    @Test("A waiting read finds an existing tuple however late the scan ends, and its timeout starts after the scan")
     func timeOut() {
         var (world, leader) = world()
         let there = world.query(leader, readOne(20), .local, timeout: .milliseconds(10))

@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import Replica
 
-@Suite("Members that are put back from an older copy")
+@Suite("Members that are restored from an older copy")
 struct OlderCopyTests {
     /// Ten tuples were written while one of three was away; then one of the two that have them is put back from a copy of before, and is down.
     private func begin() -> (world: World, leader: Int, forgetful: Int, away: Int) {
@@ -25,7 +25,7 @@ struct OlderCopyTests {
         return (world, leader, forgetful, away)
     }
 
-    @Test("It hears that it had more, helps to elect nobody before it is repaired, and nothing is lost")
+    @Test("A restored member learns that it lost entries and does not vote until it is repaired; nothing is lost")
     func isRepaired() {
         var (world, leader, forgetful, away) = begin()
         world.run(milliseconds: 1_000)
@@ -63,7 +63,7 @@ struct OlderCopyTests {
         #expect(world.servers.allSatisfy { $0.replica.mayVote })
     }
 
-    @Test("If those who know come too late they say what was lost, and follow the others")
+    @Test("A server that returns too late with the lost entries reports the loss, and follows the others")
     func tooLate() {
         var (world, leader, forgetful, away) = begin()
         world.crash(leader)
@@ -81,7 +81,7 @@ struct OlderCopyTests {
         #expect(world.servers.allSatisfy { $0.replica.machine.tupleCount == 0 && $0.fatal == nil })
     }
 
-    @Test("A server that has in its state what the others have lost stops")
+    @Test("A server stops if it has applied entries that the others have lost")
     func stateOfBefore() {
         var (world, leader, forgetful, away) = begin()
         world.isolate(leader)
@@ -96,16 +96,16 @@ struct OlderCopyTests {
     }
 }
 
-@Suite("A process that stood still")
+@Suite("A process that was paused")
 struct StandstillTests {
-    @Test("Takes in what has arrived before it judges the others, and never puts that off for long")
+    @Test("handles received messages before it checks its peers' timeouts, but never delays that check for long")
     func grace() {
         var standstill = Standstill()
         var last = MonotonicTime(nanoseconds: 1_000_000_000)
         func pass(after milliseconds: UInt64) -> Bool {
             let now = last.advanced(byMilliseconds: milliseconds)
             defer { last = now }
-            return standstill.pass(at: now, behind: last)
+            return standstill.pass(at: now, after: last)
         }
         #expect([5, 5, 50].map(pass) == [false, false, false])
         #expect([400, 5, 5, 10, 5].map(pass) == [true, true, true, false, false])

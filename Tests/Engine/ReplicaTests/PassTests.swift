@@ -20,18 +20,18 @@ struct PassTests {
         let all = world.servers[0].replica.machine.appliedIndex
         world.crash(0)
         world.restart(0)
-        var most: UInt64 = 0
+        var maximum: UInt64 = 0
         for _ in 0..<500 where world.servers[0].replica.machine.appliedIndex < all {
             let before = world.servers[0].replica.machine.appliedIndex
             world.milliseconds += 10
             world.pass(0)
             world.sync(0)
-            most = max(most, world.servers[0].replica.machine.appliedIndex - before)
+            maximum = max(maximum, world.servers[0].replica.machine.appliedIndex - before)
         }
         #expect(world.servers[0].replica.machine.appliedIndex >= all)
         #expect(world.servers[0].replica.machine.tupleCount == 50)
         #expect(all > 50)
-        #expect(most < 10, "200 bytes are a few entries, and not all \(all) of them")
+        #expect(maximum < 10, "200 bytes are a few entries, and not all \(all) of them")
     }
 
     @Test("The leader accepts no forwarded commands that are truncated, miscounted or too long")

@@ -51,7 +51,7 @@ struct PeerMessageTests {
         #expect(Self.decoded(Self.encoded(message)) == message)
     }
 
-    @Test("A piece of a snapshot is taken without its checksum, as the first release sends it to strangers")
+    @Test("A snapshot chunk is accepted without a checksum, as the first release sends it")
     func uncheckedPiece() {
         let piece = PeerMessage.snapshotPiece(
             SnapshotChunk(index: LogIndex(5), term: Term(6), offset: 7, total: 800, bytes: [1, 2]))
@@ -65,7 +65,7 @@ struct PeerMessageTests {
         #expect(Self.decoded(whole + [0]) == nil)
     }
 
-    @Test("Rubbish never traps, and what it may mean does not trap a replica either")
+    @Test("Corrupted messages crash neither the decoder nor a replica")
     func rubbish() {
         var random = SplitMix(seed: 42)
         var world = World(3)

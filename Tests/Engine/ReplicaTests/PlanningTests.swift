@@ -13,7 +13,9 @@ extension World {
         while true {
             var due: [(at: UInt64, server: Int)] = []
             for i in servers.indices where !servers[i].isDown {
-                due.append((milliseconds + UInt64(servers[i].replica.planPass(at: now)), i))
+                // A server plans after its last pass. The passes of others do not put off its next one.
+                let last = servers[i].replica.now
+                due.append((last.nanoseconds / 1_000_000 + UInt64(servers[i].replica.planPass(at: last)), i))
             }
             guard let next = due.min(by: { ($0.at, $0.server) < ($1.at, $1.server) }), next.at <= end else { break }
             milliseconds = max(milliseconds, next.at)
@@ -51,11 +53,30 @@ struct PlanningTests {
         #expect(wakesAlone < 60 * 5)
     }
 
-    @Test("A leader that dies is replaced as soon as ever")
-    func election() {
+    @Test(
+        "A leader that dies is replaced within 400 ms, although the servers sleep", arguments: 0..<10 as Range<UInt64>)
+    func election(moment: UInt64) {
         var (world, leader) = world()
+        _ = world.sleep(milliseconds: moment * 130)
+        let followers = world.followers
         world.crash(leader)
+        for follower in followers {
+            world.pass(follower) { $0.connectionLost(NodeID(UInt64(leader + 1))) }
+        }
         _ = world.sleep(milliseconds: 400)
+        #expect(world.leader != nil)
+    }
+
+    @Test("A leader that falls silent is replaced when the first timeout ends", arguments: 0..<10 as Range<UInt64>)
+    func electionAfterSilence(moment: UInt64) throws {
+        var (world, leader) = world()
+        _ = world.sleep(milliseconds: moment * 130)
+        let first = try #require(world.followers.compactMap { world.servers[$0].replica.raft.nextElection }.min())
+        let timeout = first.since(world.now) / 1_000_000
+        // A resting leader's followers choose their timeouts between 300 and 600 ms.
+        #expect(timeout < 600)
+        world.crash(leader)
+        _ = world.sleep(milliseconds: timeout + 5)
         #expect(world.leader != nil)
     }
 
@@ -88,7 +109,7 @@ struct PlanningTests {
         #expect(!endsInTime(.deadlinesNotPlanned))
     }
 
-    @Test("Sessions live as long as a follower hears of them, and end when they are silent")
+    @Test("A session lives while a follower gets its keep-alives, and expires when they stop")
     func sessions() {
         var (world, leader) = world()
         let follower = world.followers[0]
@@ -152,10 +173,10 @@ struct PlanningTests {
         var standstill = Standstill()
         func time(_ milliseconds: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: milliseconds * 1_000_000) }
         standstill.awaits(passAt: time(1_200))
-        let afterSleep = standstill.pass(at: time(1_210), behind: time(1_000))
+        let afterSleep = standstill.pass(at: time(1_210), after: time(1_000))
         #expect(!afterSleep && !standstill.isRecent)
         standstill.awaits(passAt: time(1_400))
-        let afterPause = standstill.pass(at: time(1_460), behind: time(1_210))
+        let afterPause = standstill.pass(at: time(1_460), after: time(1_210))
         #expect(afterPause && standstill.isRecent)
     }
 }

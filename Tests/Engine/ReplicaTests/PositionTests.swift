@@ -4,11 +4,11 @@ import TupleSpace
 
 @testable import Replica
 
-@Suite("Positions that clients bring along")
+@Suite("Positions that clients supply")
 struct PositionTests {
     private func milliseconds(_ count: UInt64) -> MonotonicTime { MonotonicTime.zero.advanced(byMilliseconds: count) }
 
-    @Test("A later round that the leader confirms identifies the positions of another history")
+    @Test("A position beyond the index of a later confirmed read round belongs to another history")
     func judged() {
         var positions = UnreachedPositions()
         let tokens = (0..<4).map { RequestToken(UInt64($0)) }
@@ -23,7 +23,7 @@ struct PositionTests {
         #expect(positions.confirmed(7, at: LogIndex(1)) == [])
     }
 
-    @Test("The leader is asked about those only that stay out of reach")
+    @Test("The leader is asked only about positions that stay unreached for some time")
     func doubtful() {
         var positions = UnreachedPositions()
         positions.insert(RequestToken(1), LogIndex(50), at: milliseconds(0), before: 1)
@@ -38,7 +38,7 @@ struct PositionTests {
         #expect(!areDoubtful(1_500, 50), "nobody waits for the second any more")
     }
 
-    @Test("A subscriber and a read with a position that no leader knows are told so, at any server")
+    @Test("A subscription or read with a position beyond the leader's log fails with position-gone at any server")
     func otherHistory() {
         var world = World(3)
         let leader = world.elect()
@@ -60,7 +60,7 @@ struct PositionTests {
         }
     }
 
-    @Test("A server that is behind says nothing of the kind, with a leader or without one")
+    @Test("A server that is merely behind never reports position-gone, with or without a leader")
     func behind() {
         var world = World(3)
         let leader = world.elect()
@@ -95,7 +95,7 @@ struct PositionTests {
         #expect(world.failure(follower, alone) == .noLeader)
     }
 
-    @Test("A read that waits in vain for what is not applied here yet is told that")
+    @Test("A read that times out on a lagging server reports that its log index was not reached")
     func catchingUp() {
         var world = World(3) {
             $0.snapshotEntries = 20

@@ -254,7 +254,7 @@ struct ReadTests {
         #expect(world.servers[0].replica.reads.watches.isEmpty)
     }
 
-    @Test("A round that its leader never confirms and never gives up keeps no read beyond its time")
+    @Test("A read times out even if the leader neither confirms nor fails its round")
     func unconfirmedRound() {
         var reads = ReadRounds()
         func read(_ token: UInt64, until milliseconds: UInt64) -> ReadRounds.Read {

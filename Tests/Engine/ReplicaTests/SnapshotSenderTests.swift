@@ -3,11 +3,11 @@ import Testing
 
 @testable import Replica
 
-@Suite("Sending snapshots: window, pace and going on")
+@Suite("Sending snapshots: window, rate and resumption")
 struct SnapshotSenderTests {
     private static let pace = SnapshotSender.Pace(
         pieceBytes: 1_000, bytesPerSecond: 100_000, window: 4, answerTimeoutMilliseconds: 5_000)
-    private static let place = SnapshotPlaceInLog(index: LogIndex(50), term: Term(2))
+    private static let place = SnapshotPosition(index: LogIndex(50), term: Term(2))
     private let peer = NodeID(2)
 
     private func time(_ milliseconds: UInt64) -> MonotonicTime {
@@ -40,7 +40,7 @@ struct SnapshotSenderTests {
         #expect(reads.map(\.offset) == offsets, sourceLocation: sourceLocation)
     }
 
-    @Test("One piece goes until the receiver has said where it stands, then a window of them from there")
+    @Test("One chunk is sent until the receiver reports its offset, then a window of chunks from that offset")
     func window() {
         var exchange = begun()
         expectPieces(&exchange, time(1_050), [])
@@ -54,7 +54,7 @@ struct SnapshotSenderTests {
         expectPieces(&exchange, time(1_220), [81_000, 82_000])
     }
 
-    @Test("Over a slow link pieces become small enough to arrive in time, and nearly nothing is sent twice")
+    @Test("Over a slow link chunks become small enough to arrive in time, and nearly nothing is sent twice")
     func slowLink() {
         var exchange = SnapshotSender()
         let pace = SnapshotSender.Pace(
@@ -112,7 +112,7 @@ struct SnapshotSenderTests {
         #expect(sent - has < 3_000_000, "\(has) have arrived, \(sent) were sent")
     }
 
-    @Test("All streams together keep to the bytes a second, and each gets its turn")
+    @Test("All streams share the limit of bytes per second fairly")
     func pacing() {
         var exchange = SnapshotSender()
         let peers = [NodeID(2), NodeID(3), NodeID(5)]
@@ -160,7 +160,7 @@ struct SnapshotSenderTests {
         #expect(exchange.unfinished[peer] == Self.place)
     }
 
-    @Test("A lost piece is sent again when answers to later ones show it, once; a lost answer costs nothing")
+    @Test("A lost chunk is resent once when later replies reveal the loss; a lost reply costs nothing")
     func lostPiece() {
         var exchange = begun()
         _ = progress(&exchange, 1_000, at: 1_020)
@@ -180,7 +180,7 @@ struct SnapshotSenderTests {
         expectPieces(&exchange, time(1_250), [7_000, 8_000, 9_000, 10_000])
     }
 
-    @Test("A receiver that has less than it had is sent that, by the clock")
+    @Test("If the receiver's offset goes back, sending restarts from there after the timeout")
     func fallsBack() {
         var exchange = begun()
         _ = progress(&exchange, 40_000, at: 1_020)
@@ -192,7 +192,7 @@ struct SnapshotSenderTests {
         expectPieces(&exchange, time(2_300), [1_000, 2_000, 3_000, 4_000])
     }
 
-    @Test("When only the last word is missing, the last byte is sent again")
+    @Test("If only the final confirmation is missing, the last byte is sent again")
     func lastWord() {
         var exchange = begun(total: 1_000)
         _ = progress(&exchange, 1_000, at: 1_010)
@@ -203,7 +203,7 @@ struct SnapshotSenderTests {
         #expect(exchange.outgoing.isEmpty)
     }
 
-    @Test("Nonsense and old answers change nothing")
+    @Test("Replies with a wrong index, offset or sender change nothing")
     func nonsense() {
         var exchange = begun(total: 5_000)
         let other = exchange.progressed(

@@ -28,7 +28,7 @@ struct SnapshotTests {
         return (world, leader, away)
     }
 
-    @Test("Servers take them by policy, not all at once, and none while nothing happens")
+    @Test("Servers take snapshots at different indexes, and none while the cluster is idle")
     func policy() {
         var world = World(3) { $0.snapshotEntries = 20 }
         let leader = world.elect()
@@ -44,7 +44,7 @@ struct SnapshotTests {
         #expect(world.servers.map(\.snapshotsToTake.count) == counts)
     }
 
-    @Test("Changes count, however few commands make them")
+    @Test("Many changes trigger a snapshot, even if few commands make them")
     func changesCount() {
         var world = World(1) { $0.snapshotCommands = 100 }
         world.elect()
@@ -59,7 +59,7 @@ struct SnapshotTests {
         #expect(world.servers[0].snapshotsToTake.count == 1)
     }
 
-    @Test("Commands count, however few entries they share")
+    @Test("Many commands trigger a snapshot, even if they share few entries")
     func commandsCount() {
         var world = World(1) { $0.snapshotCommands = 100 }
         world.elect()
@@ -90,7 +90,7 @@ struct SnapshotTests {
         #expect(world.servers[0].snapshotsToTake.count == 1)
     }
 
-    @Test("One that could not be written is tried again, and not at once")
+    @Test("A snapshot that could not be written is retried after a delay")
     func retry() {
         var world = World(1) {
             $0.snapshotEntries = 10
@@ -110,7 +110,7 @@ struct SnapshotTests {
         #expect(world.servers[0].replica.newestSnapshotIndex > .zero)
     }
 
-    @Test("A server that is too far behind is sent one, and has the same state then")
+    @Test("A server that is too far behind is sent a snapshot, and then has the leader's state")
     func catchesUp() {
         var (world, leader, away) = behind()
         world.restart(away)
@@ -121,7 +121,7 @@ struct SnapshotTests {
         #expect(world.servers[leader].replica.snapshots.sender.outgoing.isEmpty)
     }
 
-    @Test("Lost pieces are sent again")
+    @Test("Lost chunks are sent again")
     func lostPieces() {
         var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 1_000 }
         world.restart(away)
@@ -213,7 +213,7 @@ struct SnapshotTests {
         #expect(world.servers[away].replica.machine.digest == world.servers[leader].replica.machine.digest)
     }
 
-    @Test("One that was begun before a stream and is finished during it leaves in the log what the receiver needs then")
+    @Test("A snapshot that finishes during a transfer keeps the log entries that the receiver will need")
     func finishedDuringStream() {
         var (world, leader, away) = behind { $0.snapshotBytesPerSecond = 1_200 }
         let sent = world.servers[leader].replica.newestSnapshotIndex
@@ -252,7 +252,7 @@ struct SnapshotTests {
         #expect(world.servers[leader].replica.snapshots.sender.outgoing.isEmpty)
     }
 
-    @Test("A leader whose newest snapshot has rotted takes another one at once, and sends that")
+    @Test("A leader whose newest snapshot is damaged takes another one at once, and sends that")
     func rotted() {
         var (world, leader, away) = behind()
         let rotten = world.servers[leader].replica.newestSnapshotIndex
@@ -281,7 +281,7 @@ struct SnapshotTests {
         #expect(world.servers[leader].snapshotsToTake.count == takenBefore + 2)
     }
 
-    @Test("Damage that only the receiver of all of it finds is told to the sender, which then checks its own file")
+    @Test("The receiver reports a wrong final checksum to the sender, which then checks its own file")
     func rottedAtTheEnd() {
         var (world, leader, away) = behind()
         let rotten = world.servers[leader].replica.newestSnapshotIndex
@@ -319,7 +319,7 @@ struct SnapshotTests {
         #expect(world.servers[away].replica.machine.digest == world.servers[leader].replica.machine.digest)
     }
 
-    @Test("A piece from a server that does not lead is refused with the reason")
+    @Test("A chunk from a server that is not the leader is refused with the reason")
     func otherSender() {
         var world = World(3)
         let leader = world.elect()

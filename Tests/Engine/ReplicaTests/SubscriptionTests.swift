@@ -15,7 +15,7 @@ struct SubscriptionTests {
         return token
     }
 
-    @Test("A subscriber is first told where it begins, then of what matches, in order")
+    @Test("A subscriber first gets its start position, then the matching events in order")
     func live() {
         var world = World(3)
         world.elect()
@@ -30,7 +30,7 @@ struct SubscriptionTests {
         #expect(world.events(follower, two) == [2])
     }
 
-    @Test("One who resumes gets everything behind its position, page by page, without gap or repeat")
+    @Test("A resuming subscriber gets all events after its position, page by page, without gap or repeat")
     func resume() {
         var world = World(1) { $0.eventsPerDelivery = 7 }
         world.elect()
@@ -75,7 +75,7 @@ struct SubscriptionTests {
     }
 
     /// Subscribers with all kinds of templates come, go and resume elsewhere; each must have got what a look at every event says.
-    @Test("Each gets exactly what matches, whoever else there is", arguments: 0..<12 as Range<UInt64>)
+    @Test("Each of many subscribers gets exactly its matching events", arguments: 0..<12 as Range<UInt64>)
     func random(seed: UInt64) {
         struct Subscriber {
             var token: RequestToken
@@ -140,7 +140,7 @@ struct SubscriptionTests {
         #expect(subscribers.count > 20 && all.count > 100)
     }
 
-    @Test("One that is idle for longer than the ring remembers still goes on when the state is replaced")
+    @Test("A subscriber that was idle for longer than events are retained continues when the state is replaced")
     func idleBeyondTheRing() {
         var subscriptions = Subscriptions()
         let (token, later) = (RequestToken(1), Position(index: 90_000, ordinal: 0))
@@ -156,7 +156,7 @@ struct SubscriptionTests {
         #expect(subscriptions[token]?.isCatchingUp == true && subscriptions.dispatched == later)
     }
 
-    @Test("Idle subscribers are moved on by heartbeats")
+    @Test("Heartbeats advance the position of idle subscribers")
     func heartbeats() {
         var world = World(1) { $0.subscriptionHeartbeatMilliseconds = 1_000 }
         world.elect()
@@ -171,7 +171,7 @@ struct SubscriptionTests {
         #expect(batches.last.map { last in before.map { last.position > $0 } ?? false } == true)
     }
 
-    @Test("One that has gone gets nothing more; order of tokens does not matter")
+    @Test("A cancelled subscription gets no more events, whatever the order of the tokens")
     func forgotten() {
         var world = World(1)
         world.elect()
@@ -186,7 +186,7 @@ struct SubscriptionTests {
         #expect(world.servers[0].replica.subscriptions.tokens == [tokens[3], tokens[2]])
     }
 
-    @Test("Their number is bounded")
+    @Test("The number of subscriptions is limited")
     func bounds() {
         var world = World(1) { $0.maximumSubscriptions = 2 }
         let tokens = (0..<3).map { _ in subscribe(&world, 0) }

@@ -20,7 +20,7 @@ struct TransferTests {
         return (world, leader)
     }
 
-    @Test("To a named server or to any, asked for anywhere, and told in which term")
+    @Test("Any server accepts a transfer to a named server or to any, and the new leader has the next term")
     func outcomes() {
         for asksLeader in [true, false] {
             for isNamed in [true, false] {
@@ -39,7 +39,7 @@ struct TransferTests {
         }
     }
 
-    @Test("To the leader itself there is nothing to do")
+    @Test("A transfer to the current leader succeeds and changes nothing")
     func toItself() {
         var (world, leader) = settled(3)
         let i = world.followers[0]
@@ -48,7 +48,7 @@ struct TransferTests {
         #expect(target(world.outcome(i, token)) == id(leader) && world.leader == leader)
     }
 
-    @Test("Lost answers and a question that is asked again of the new leader do not move it twice")
+    @Test("A request that is repeated after a lost reply does not transfer leadership twice")
     func lostAnswer() {
         var (world, leader) = settled(3)
         let i = world.followers[0]
@@ -61,7 +61,7 @@ struct TransferTests {
         #expect(world.servers.map(\.replica.counters.transfersBegun).reduce(0, +) == 1)
     }
 
-    @Test("One that does not come about is told as such, and the leader leads on")
+    @Test("A failed transfer is reported, and the leader stays")
     func failed() {
         var (world, leader) = settled(3)
         let other = world.followers[0]
@@ -138,7 +138,7 @@ struct TransferTests {
         #expect(run(.repairedStaysMute).servers.contains { !$0.replica.mayVote })
     }
 
-    @Test("A server that is elected while it loads a snapshot ends the sessions that stand in it")
+    @Test("A server that is elected while it loads a snapshot still expires that snapshot's sessions")
     func electedWhileLoading() {
         var world = World(3) {
             $0.snapshotEntries = 10

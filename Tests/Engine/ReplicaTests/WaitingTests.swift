@@ -140,7 +140,7 @@ struct WaitingTests {
 
 @Suite("Sessions")
 struct SessionTests {
-    @Test("A session ends after its time-out in silence, and not while its client says that it lives, at any server")
+    @Test("A silent session expires after its time-out, and keep-alives at a follower prevent that")
     func keepAlive() {
         var world = World(3)
         let leader = world.elect()
@@ -178,7 +178,7 @@ struct SessionTests {
         #expect(world.servers[next].replica.machine.sessionCount == 0)
     }
 
-    @Test("Signs of life that nobody can be told of are bounded")
+    @Test("The keep-alives that a server collects without a leader are bounded")
     func boundedKeepAlives() {
         var world = World(3)
         world.crash(1)

@@ -37,7 +37,7 @@ struct ClientFileTests {
         #expect(try ClientFile.defaultPath(["HOME": home.path, "STARLING_CLIENT_FILE": "c.json"]) == "c.json")
     }
 
-    @Test("is not a demo's that was killed")
+    @Test("of a demo that was killed is not used")
     func killedDemo() async throws {
         let home = FileManager.default.temporaryDirectory.appending(path: "client-file-\(UUID())")
         defer { try? FileManager.default.removeItem(at: home) }
@@ -58,7 +58,7 @@ struct ClientFileTests {
         }
     }
 
-    @Test("is read by its name")
+    @Test("is read from its path")
     func path() throws {
         let file = FileManager.default.temporaryDirectory.appending(path: "client-file-\(UUID()).json")
         defer { try? FileManager.default.removeItem(at: file) }
@@ -69,7 +69,7 @@ struct ClientFileTests {
     }
 
     @Test(
-        "that is not one is refused",
+        "is refused if it is invalid",
         arguments: [
             "", "[]", #"{"cluster":"1","servers":[]}"#, #"{"cluster":"0000000000000001","servers":[]}"#,
             #"{"cluster":"0000000000000001","servers":[{"name":"a","client":"nowhere"}]}"#,
@@ -80,7 +80,7 @@ struct ClientFileTests {
     }
 
     @Test(
-        "that is another one, or a part of one, is told so in words",
+        "is refused with the reason if it has another format or is incomplete",
         arguments: [
             (#"{"format":"starling-operator-key","cluster":"0000000000000001"}"#, "that it is a starling-operator-key"),
             (#"{"cluster":"0000000000000001","servers":[{"name":"#, "it is cut short"),

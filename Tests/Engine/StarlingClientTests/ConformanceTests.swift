@@ -14,7 +14,7 @@ struct ConformanceTests {
         await client.close()
     }
 
-    @Test("in a session of its own too", arguments: TupleStoreConformance.checks)
+    @Test("also conforms in an explicit session", arguments: TupleStoreConformance.checks)
     func sessionConforms(check: TupleStoreConformance.Check) async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }

@@ -17,7 +17,7 @@ struct ExactlyOnceTests {
         return settings
     }
 
-    @Test("asks for a change of the cluster once, and says that nobody knows when the server is lost meanwhile")
+    @Test("sends a cluster request only once, and reports outcome-unknown if the server is lost meanwhile")
     func clusterRequests() async throws {
         let cluster = try TestCluster(servers: 3)
         defer { cluster.stop() }
@@ -139,7 +139,7 @@ struct ExactlyOnceTests {
         await client.close()
     }
 
-    @Test("bears a slow server, and loses nothing by it")
+    @Test("tolerates a slow server, and loses no write")
     func slow() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -181,7 +181,7 @@ struct ExactlyOnceTests {
         await client.close()
     }
 
-    @Test("says outcome-unknown when the token goes while an answer is missing, and gives back what it may have taken")
+    @Test("reports outcome-unknown if its token is revoked while a reply is missing, and releases any tuple it took")
     func tokenGoes() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -220,7 +220,7 @@ struct ExactlyOnceTests {
         #expect(cluster.machine.tupleCount == 3, "the taken one is back")
     }
 
-    @Test("says that a session which its caller numbers has ended, though the first answer to that was lost")
+    @Test("reports success for ending a caller-numbered session, even if the first reply was lost")
     func endOfNumberedSession() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -241,7 +241,7 @@ struct ExactlyOnceTests {
         await client.close()
     }
 
-    @Test("tells at once that every server refuses it for good")
+    @Test("fails at once if every server refuses it permanently")
     func refused() async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

@@ -5,7 +5,7 @@ import ZeroMQ
 
 @Suite("The load driver", .serialized, .timeLimit(.minutes(5)))
 struct LoadDriverTests {
-    @Test("does what it was told and says how fast", arguments: LoadPlan.Operation.allCases)
+    @Test("runs the planned requests, and reports rate and latency", arguments: LoadPlan.Operation.allCases)
     func operations(_ operation: LoadPlan.Operation) async throws {
         let cluster = try TestCluster(servers: 3)
         defer { cluster.stop() }
@@ -19,7 +19,7 @@ struct LoadDriverTests {
         #expect(cluster.machine.sessionCount == 0)
     }
 
-    @Test("goes by time")
+    @Test("can run for a given duration")
     func seconds() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -29,7 +29,7 @@ struct LoadDriverTests {
         #expect(report.requests == cluster.machine.tupleCount)
     }
 
-    @Test("counts what failed, and does it again")
+    @Test("counts failed requests, and retries them")
     func failover() async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

@@ -43,7 +43,7 @@ struct PythonClientTests {
 
         """
 
-    @Test("plays its example, in the clear and encrypted", .enabled(if: isAvailable), arguments: [false, true])
+    @Test("runs its example with and without encryption", .enabled(if: isAvailable), arguments: [false, true])
     func example(_ encrypted: Bool) async throws {
         let keys = encrypted ? try CurveKeyPair.generate() : nil
         let cluster = try TestCluster(servers: 2, keys: keys)
@@ -57,12 +57,12 @@ struct PythonClientTests {
         #expect(cluster.machine.sessionCount == 0)
     }
 
-    @Test("is short: the promise of the protocol's page") func length() throws {
+    @Test("is as short as the protocol's page promises") func length() throws {
         let text = try String(contentsOf: Self.folder.appending(path: "starling_client.py"), encoding: .utf8)
         #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count <= 212)
     }
 
-    @Test("reads on behind what a server looked through in vain, either way", .enabled(if: isAvailable))
+    @Test("continues paging after a page without matches, in both directions", .enabled(if: isAvailable))
     func readsOn() async throws {
         let script = """
             from starling_client import *
@@ -144,7 +144,7 @@ struct PythonClientTests {
         #expect(try await result.output == "['job']\n")
     }
 
-    @Test("waits for what takes long to arrive over a slow link", .enabled(if: isAvailable))
+    @Test("waits for a large reply over a slow link", .enabled(if: isAvailable))
     func slowLink() async throws {
         let cluster = try TestCluster(servers: 1)
         defer { cluster.stop() }

@@ -20,7 +20,7 @@ struct QueueTests {
         try await store.count(Template(Array(repeating: .any, count: fields)), in: "jobs \(part)").count
     }
 
-    @Test("does urgent jobs first, and those without options like those with them")
+    @Test("runs jobs by priority, whether or not they have other options")
     func priorities() async throws {
         let order = Mutex<[String]>([])
         for (text, priority) in [("low", JobPriority.low), ("1", .normal), ("high", .high), ("2", .normal)] {
@@ -35,7 +35,7 @@ struct QueueTests {
         #expect(try await count("running", 4) == 0, "nobody works on anything")
     }
 
-    @Test("tries a job again that fails, later and so often, and goes on with the others")
+    @Test("retries a failing job after a delay up to its maximum attempts, and runs other jobs meanwhile")
     func attempts() async throws {
         let bad = try await jobs.add("bad")
         let good = try await jobs.add("good")
@@ -80,11 +80,15 @@ struct QueueTests {
         #expect(try await count("failed", 3) == 1, "earlier releases read these tuples")
         let again = try #require(try await jobs.actions.retry(id))
         let after = try await store.readAll(options, from: "jobs jobs", page: Page(limit: 10)).tuples.map(\.tuple)
-        #expect(before == after && after.count == 1, "\(after)")
+        #expect(again == id && after.count == 1 && after.first?.fields.prefix(3) == before.first?.fields.prefix(3))
+        guard case .map(let old)? = before.first?.fields.last, case .map(let new)? = after.first?.fields.last else {
+            throw CancellationError()
+        }
+        #expect(new.filter { !["id", "first"].contains($0.key) } == old)
         #expect(try await jobs.add("other", unique: "cat") == again)
         #expect(try await jobs.work(timeout: .milliseconds(1)) { $0.text } == 1)
         #expect(try await jobs.result(of: again) == "cat")
-        #expect(try await count("control", 3) + count("control", 5) == 0)
+        #expect(try await count("control", 3) + count("control", 5) == 1, "only the link to the job's id stays")
         // The second job of the chain is given up, too. Its result still has the id of the first one.
         let second = store.queue("second")
         try await giveUp(second)
@@ -109,7 +113,7 @@ struct QueueTests {
         #expect(try await count("control", 5) == 0, "a deleted job leaves no options")
     }
 
-    @Test("retries what a program of an earlier release gave up, and nothing that it has retried")
+    @Test("retries a failed job of an earlier release, but not a job that such a release has already retried")
     func retryEarlier() async throws {
         _ = try await store.write(Tuple([.string("7"), .string("old"), .string("error")]), to: "jobs failed", key: nil)
         #expect(try await jobs.actions.retry(TupleID(7)) != nil)
@@ -121,14 +125,14 @@ struct QueueTests {
         #expect(try await jobs.actions.retried(id) == .isGone)
     }
 
-    @Test("gives up the largest jobs, too", arguments: [1_047_000, 1_048_050, 1_048_540])
+    @Test("can mark even the largest jobs as failed", arguments: [1_047_000, 1_048_050, 1_048_540])
     func giveUpLarge(size: Int) async throws {
         let id = try await jobs.add(String(repeating: "x", count: size), priority: .high)
         try await giveUp(jobs, String(repeating: "e", count: 2_000))
         #expect(try await jobs.actions.failed().map(\.id) == [id])
     }
 
-    @Test("does the largest jobs, too, also after the death of a worker", arguments: [600_000, 1_048_566])
+    @Test("runs even the largest jobs, also after a worker has died", arguments: [600_000, 1_048_566])
     func large(size: Int) async throws {
         let id = try await jobs.add(String(repeating: "x", count: size))
         try await loseWorker()
@@ -137,7 +141,7 @@ struct QueueTests {
         #expect(try await count("running", 4) == 0)
     }
 
-    @Test("keeps a job that is too large to be given up")
+    @Test("keeps a job that is too large to be marked as failed")
     func tooLargeToGiveUp() async throws {
         let id = try await jobs.add(String(repeating: "x", count: 1_048_566))
         try await giveUp(jobs)
@@ -253,7 +257,7 @@ struct QueueTests {
         #expect(try await jobs.result(of: ids[777]) == "777")
     }
 
-    @Test("takes nothing while it is paused, and lists what comes later")
+    @Test("runs no job while it is paused, and counts, hurries and deletes delayed jobs")
     func pause() async throws {
         let later = try await jobs.add("later", delay: .seconds(60))
         try await jobs.actions.pause()
@@ -284,7 +288,7 @@ struct QueueTests {
         #expect(results.tuples.map(\.tuple.fields.last) == [.string("half")])
     }
 
-    @Test("answers whoever asks, also if the job fails")
+    @Test("replies to ask with the job's result or failure")
     func ask() async throws {
         let worker = jobs.worker(attempts: 1) { job in
             if job.text == "no" { throw Trouble() }
@@ -333,7 +337,7 @@ struct QueueTests {
         #expect(state.status == .failed && state.attempts == 1)
     }
 
-    @Test("clears all else if another user has delayed a job")
+    @Test("clears all other jobs if another user's delayed job cannot be removed")
     func clearsOwnJobs() async throws {
         let (ann, bob) = (store.acting(as: .user("ann")).queue("jobs"), store.acting(as: .user("bob")).queue("jobs"))
         _ = try await ann.add("later", delay: .seconds(3_600))
@@ -368,7 +372,7 @@ struct QueueTests {
         #expect(try await count("control", 3) == 0)
     }
 
-    @Test("does what a schedule says, once, and what was missed once")
+    @Test("runs a scheduled job once, even if it was scheduled twice or missed several times")
     func schedule() async throws {
         for _ in 0..<2 { try await jobs.schedule("report", "0 7 * * *", "weather", zone: "Europe/Berlin") }
         #expect(try await jobs.schedules().map(\.name) == ["report"])
@@ -381,9 +385,9 @@ struct QueueTests {
     }
 }
 
-@Suite("Shared parts")
+@Suite("Shared counters and limiters")
 struct SharedPartsTests {
-    @Test("A counter loses nothing among many")
+    @Test("A counter loses no concurrent increment")
     func counter() async throws {
         let store = InMemoryTupleStore()
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -394,7 +398,7 @@ struct SharedPartsTests {
         #expect(try await store.counter("visits").add(-1) == 99)
     }
 
-    @Test("A limiter permits so many calls, and then others when the time is over")
+    @Test("A limiter permits its maximum number of calls, and more after the interval")
     func limiter() async throws {
         let store = InMemoryTupleStore()
         let limiter = store.limiter("mail", calls: 3, in: .seconds(60))

@@ -184,7 +184,7 @@ struct SessionTests {
         await client.close()
     }
 
-    @Test("a session that may not leave what it shall is not opened")
+    @Test("a session with too many or too large failure tuples is not opened")
     func tooManyFailureTuples() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -236,7 +236,7 @@ struct SessionTests {
         await client.close()
     }
 
-    @Test("limits are told in words")
+    @Test("oversized tuples and too many outstanding requests are refused")
     func limits() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }

@@ -45,7 +45,7 @@ struct JSONTests {
         #expect(throws: MalformedJSON.self) { try JSONParser.parse([0x22] + bytes + [0x22]) }
     }
 
-    @Test("names the place, by line and column")
+    @Test("reports the line and column of an error")
     func place() {
         #expect(throws: MalformedJSON(reason: "expected ',' or ']' in an array", line: 2, column: 4)) {
             try parse("[1,\n 2 3]")
@@ -56,7 +56,7 @@ struct JSONTests {
     }
 
     @Test(
-        "says of typographic quotation marks what they are",
+        "points out typographic quotation marks in its errors",
         arguments: [
             (
                 "[“ada”,1]",
@@ -73,10 +73,10 @@ struct JSONTests {
 
     @Test("bounds its depth")
     func depth() throws {
-        let most = JSONParser.maximumDepth
-        _ = try parse(String(repeating: "[", count: most) + String(repeating: "]", count: most))
+        let maximum = JSONParser.maximumDepth
+        _ = try parse(String(repeating: "[", count: maximum) + String(repeating: "]", count: maximum))
         #expect(throws: MalformedJSON.self) {
-            try parse(String(repeating: "[", count: most + 1) + String(repeating: "]", count: most + 1))
+            try parse(String(repeating: "[", count: maximum + 1) + String(repeating: "]", count: maximum + 1))
         }
         #expect(throws: MalformedJSON.self) { try parse(String(repeating: "{\"a\":", count: 1_000_000)) }
         // Siblings are not nested.
@@ -92,7 +92,7 @@ struct JSONTests {
             let double = Double(bitPattern: generator.next())
             guard double.isFinite else { continue }
             guard case .double(let back) = try JSONParser.parse(JSON.double(double).bytes) else {
-                Issue.record("\(double) is no double any more")
+                Issue.record("\(double) is not a double any more")
                 continue
             }
             #expect(back.bitPattern == double.bitPattern)
@@ -123,7 +123,7 @@ struct JSONTests {
         #expect(parsed > 100)
     }
 
-    @Test("base64 is strict and comes back as it went")
+    @Test("base64 is strict and survives a round trip")
     func base64() {
         var generator = SplitMix(seed: 5)
         for count in 0..<70 {

@@ -12,7 +12,7 @@ struct TupleJSONTests {
     }
     private func print(_ tuple: Tuple) -> String { String(decoding: TupleJSON.json(tuple).bytes, as: UTF8.self) }
 
-    @Test("every value has one text")
+    @Test("every kind of value has one canonical text")
     func texts() throws {
         let value = Tuple([
             .null, .bool(true), .int(5), .double(5), .string("x"), .bytes([0, 1]), .symbol("s"),
@@ -32,7 +32,7 @@ struct TupleJSONTests {
         #expect(try tuple("[9007199254740993]") == tuple(#"[{"int":"9007199254740993"}]"#))
     }
 
-    @Test("any tuple comes back as it went")
+    @Test("any tuple survives a round trip")
     func roundTrip() throws {
         var generator = SplitMix(seed: 11)
         for _ in 0..<2_000 {
@@ -122,7 +122,7 @@ struct TupleJSONTests {
     }
 
     @Test(
-        "a wrong template is named with its place",
+        "an invalid template is reported with the path of the error",
         arguments: [
             (#"[{"type":"strng"}]"#, "template[0].type"), (#"[{"type":1}]"#, "template[0].type"),
             (#"[{"range":[1]}]"#, "template[0].range"),
@@ -135,7 +135,7 @@ struct TupleJSONTests {
         #expect(error?.path == path)
     }
 
-    @Test("regular expressions are read and written, and what is not of their dialect is told")
+    @Test("regular expressions are read and written, and invalid ones are reported with their position")
     func regex() throws {
         #expect(try template(#"[{"regex":"^a+$"}]"#) == Template([.regex("^a+$")]))
         #expect(TemplateJSON.json(Template([.regex("^a+$")])).text == #"[{"regex":"^a+$"}]"#)

@@ -96,7 +96,7 @@ struct ChangeFeedTests {
         var log = Log()
         let queues = ChangeQueues()
         let feed = queues.open(["a"], of: log.machine, as: .anonymous).feed
-        log.machine.begin(behind: 100)
+        log.machine.begin(after: 100)
         queues.fill(from: log.machine)
         let failure = await #expect(throws: Failure.self) { try await feed.next() }
         #expect(failure?.code == .positionGone)

@@ -18,7 +18,7 @@ struct ClockCorrectionTests {
     }
 
     @Test(
-        "by seconds, an hour, 400 days or 73 years: new ids ascend, and tell the right time",
+        "If it was ahead by seconds, an hour, 400 days or 73 years, new ids ascend and give the right time",
         arguments: [3_000, hour, 400 * 24 * hour, 73 * 365 * 24 * hour])
     func correctsTime(ahead: UInt64) {
         var (test, last) = corrected(ahead: ahead)
@@ -54,7 +54,7 @@ struct ClockCorrectionTests {
         #expect(test.machine.corrections == ClockCorrections())
     }
 
-    @Test("When nothing was written for as long as ids were ahead, they tell the time by themselves again")
+    @Test("Once the real time has caught up with the ids, they need no correction")
     func passesLastID() {
         var (test, _) = corrected()
         test.write(1)
@@ -63,7 +63,7 @@ struct ClockCorrectionTests {
         #expect(test.machine.corrections.ahead == 0)
     }
 
-    @Test("A time is where the ids are that tell it")
+    @Test("A time maps to the first id written at that time, across corrections")
     func firstID() {
         var (test, during) = corrected()
         var ids: [(id: TupleID, time: UInt64)] = []
@@ -102,7 +102,7 @@ struct ClockCorrectionTests {
         }
     }
 
-    @Test("Clocks that jump for ever make no more than some thousand corrections, and ids that are never too high")
+    @Test("Clocks that keep jumping cause a bounded number of corrections, and ids never overflow")
     func flapping() {
         var test = TestMachine(level: FeatureLevels.clocks)
         var chance = SplitMix(seed: 1)

@@ -15,7 +15,7 @@ struct DamagedBytesTests {
         #expect(harness.machine.digest != before.digest)
     }
 
-    @Test("A malformed operation is answered, and answered again")
+    @Test("A malformed operation gets an error reply, also when it is repeated")
     func malformedOperation() {
         var harness = Harness(sessions: 1)
         for _ in 1...2 {

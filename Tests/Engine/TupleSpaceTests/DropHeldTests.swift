@@ -48,7 +48,7 @@ struct DropHeldTests {
         }
     }
 
-    @Test("can still be completed, and are answered again")
+    @Test("can still be completed, and a repeated take gets its original reply")
     func completed() {
         var test = TestMachine(level: FeatureLevels.highest)
         test.write("job")
@@ -62,7 +62,7 @@ struct DropHeldTests {
         #expect(test.outcome(take) == taken)
     }
 
-    @Test("are only those of this space that are older than the tuple that is named; what is there stays")
+    @Test("are dropped only in that space and only if older than the given id; visible tuples stay")
     func bounds() {
         var test = TestMachine(level: FeatureLevels.highest)
         test.write("old")
@@ -81,7 +81,7 @@ struct DropHeldTests {
         #expect([test.count(), test.count(in: "other"), test.count(in: "new")] == [.count(1), .count(1), .count(1)])
     }
 
-    @Test("are dropped by admins only; without that a job returns to its queue whatever the policy says by then")
+    @Test("are dropped only by admins; otherwise a job returns to its queue, whatever the policy says by then")
     func jobs() {
         var test = TestMachine(level: FeatureLevels.highest)
         let worker = test.know("worker")

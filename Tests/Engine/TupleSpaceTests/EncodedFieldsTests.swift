@@ -11,7 +11,7 @@ struct EncodedFieldsTests {
         func acting(as credential: Credential) -> any TupleStore { inner.acting(as: credential) }
     }
 
-    @Test("are those that the caller finds on pages, and may read")
+    @Test("are the same as those found by paging, and only those that the caller may read")
     func same() async throws {
         let store = InMemoryTupleStore()
         for number in 0..<2_500 {

@@ -8,7 +8,7 @@ struct FailureTupleTests {
         test.harness.apply(0, 0, .expireSessions(sessions.map { SessionID($0) }))
     }
 
-    @Test("are written once when their session is ended for its silence, in order, and go to whoever waits")
+    @Test("are written once and in order when their session expires, and go to waiting takes")
     func deposited() throws {
         var test = TestMachine()
         let ann = test.know("ann")
@@ -46,7 +46,7 @@ struct FailureTupleTests {
         #expect(test.kinds == [.write, .write, .expire, .expire])
     }
 
-    @Test("are refused if one of them is, and what was left before stays")
+    @Test("are all refused if one is invalid, and the earlier ones stay")
     func refused() {
         var test = TestMachine()
         test.send(.leave([FailureTuple(Tuple(1), to: "s")]))
@@ -106,7 +106,7 @@ struct FailureTupleTests {
         #expect(test.send(.leave([one]), session: 1) == .done)
     }
 
-    @Test("go under no idempotency key: they are a session's")
+    @Test("cannot be set with an idempotency key")
     func notKeyed() {
         var test = TestMachine()
         let operation = TupleSpace.Operation.keyed(key: "k", digest: [], .leave([]))

@@ -1,7 +1,7 @@
 import Testing
 import TupleSpace
 
-@Suite("Tuples that are looked for by their ids")
+@Suite("Tuples that are looked up by id")
 struct FindingTests {
     /// Leaves it to one question for each.
     private struct OneByOne: SharedTupleStore, TupleStoreWrapper {
@@ -27,7 +27,7 @@ struct FindingTests {
         return ids.reversed() + [TupleID(1), ids[0], TupleID(.max)]
     }
 
-    @Test("are those that one question for each finds, in their order, for everybody")
+    @Test("match the results of one query per id, in order, for every caller")
     func sameAsOneByOne() async throws {
         let store = InMemoryTupleStore()
         let ids = try await fill(store)
@@ -45,7 +45,7 @@ struct FindingTests {
         try await compare(0, as: .anonymous)
     }
 
-    @Test("are refused where somebody may read nothing, and whose token nobody knows")
+    @Test("are refused if the caller may not read the space, or has an unknown token")
     func refusal() async throws {
         let store = InMemoryTupleStore()
         let ids = try await fill(store)
@@ -60,7 +60,7 @@ struct FindingTests {
         }
     }
 
-    @Test("come all, however large they are together")
+    @Test("are all returned, however large they are in total")
     func large() async throws {
         let store = InMemoryTupleStore()
         let text = String(repeating: "x", count: 900_000)

@@ -5,7 +5,7 @@ import Testing
 @Suite("Names that are the same")
 struct FoldingTests {
     @Test(
-        "Capitals and ways to write a letter make no difference",
+        "Case and Unicode normalization make no difference",
         arguments: [
             ["board", "Board", "BOARD"], ["vorst\u{E4}nde", "Vorsta\u{308}nde", "VORST\u{C4}NDE"],
             ["\u{3BF}\u{3B4}\u{3CC}\u{3C2}", "\u{39F}\u{394}\u{38C}\u{3A3}"], ["\u{1E9E}", "\u{DF}"],

@@ -67,7 +67,7 @@ struct ForgedSnapshotTests {
         }
     }
 
-    @Test("unless it was put together as it was")
+    @Test("unless its blocks are reassembled unchanged")
     func isSound() throws {
         let restored = try Self.sound.restored()
         #expect(Self.sound.bytes == encoded(Self.machine) && encoded(restored) == Self.sound.bytes)
@@ -76,7 +76,7 @@ struct ForgedSnapshotTests {
     }
 
     @Test(
-        "if one of its blocks of level 4 ends too early or goes on",
+        "if a block of level 4 is truncated, has trailing bytes, or is out of order",
         arguments: [.policies, .tokens, .reservations, .failureTuples] as [ImageBlock])
     func lengths(block: ImageBlock) {
         expectRefused("") { $0[block].removeLast() }
@@ -87,7 +87,7 @@ struct ForgedSnapshotTests {
         }
     }
 
-    @Test("for policies: twice, in another order, of a space that is not there, or such as nobody could set")
+    @Test("if policies are repeated, out of order, invalid, or for a space that does not exist")
     func policies() {
         let (all, s, t) = (Self.policy(""), Self.policy("s"), Self.policy("t"))
         for blocks in [all + all + s + t, s + all + t, all + s + s + t, all + t + s] {
@@ -101,7 +101,7 @@ struct ForgedSnapshotTests {
         expectRefused("at most \(Limits.policyBytes) bytes") { $0[.policies] = Self.policy("s", large) }
     }
 
-    @Test("for tokens: twice, in another order, or such as nobody could set")
+    @Test("if tokens are repeated, out of order or invalid")
     func tokens() {
         let (low, high) = (Self.token(.test(1)), Self.token(.test(2)))
         for blocks in [low + low, high + low] {
@@ -113,7 +113,7 @@ struct ForgedSnapshotTests {
         expectRefused("hexadecimal") { $0[.tokens][1] = UInt8(ascii: "G") }
     }
 
-    @Test("for more tokens, reservations or bytes of failure tuples than there may be")
+    @Test("if it exceeds the limit on tokens or on bytes of failure tuples, but not for many reservations")
     func limits() throws {
         let digits = String(repeating: "0", count: 58)
         var block: [UInt8] = []
@@ -133,10 +133,10 @@ struct ForgedSnapshotTests {
         #expect(throws: MalformedBytes.self) { try forged.restored() }
 
         var machine = Self.machine
-        let most = Limits.reservations + Limits.placesKept
+        let maximum = Limits.reservations + Limits.placesKept
         // Only the number of tuples limits that of reservations.
-        for _ in 0..<most { machine.reserveAnother() }
-        #expect(try restore(encoded(machine), pieceBytes: 1 << 20).reservationCount == most + 2)
+        for _ in 0..<maximum { machine.reserveAnother() }
+        #expect(try restore(encoded(machine), pieceBytes: 1 << 20).reservationCount == maximum + 2)
 
         machine = Self.machine
         let text = Value.string(String(repeating: "x", count: Limits.failureTupleBytesPerSession - 6))
@@ -155,7 +155,7 @@ struct ForgedSnapshotTests {
     }
 
     @Test(
-        "for reservations: twice, in another order, of no tuple or one that is not held by it alone, or newer than all ids"
+        "if reservations are repeated, out of order, newer than all ids, or not the only holder of their tuple"
     )
     func reservations() throws {
         let ids = Self.machine.reservations.ids
@@ -176,7 +176,7 @@ struct ForgedSnapshotTests {
         expectRefused("caller") { $0[.reservations] = first + Self.reservation(ids[1], tuples[1], caller: [0xFF]) }
     }
 
-    @Test("for two commands that hold one tuple, though the counts agree")
+    @Test("if two commands hold one tuple, even though the counts agree")
     func heldTwice() {
         var test = TestMachine()
         for number in 1...2 {
@@ -192,7 +192,7 @@ struct ForgedSnapshotTests {
     }
 
     @Test(
-        "for failure tuples: of no session, twice, in another order, none, too many, too large, or such as nobody could leave"
+        "if failure tuples have no session, or are repeated, out of order, empty, too many, too large or invalid"
     )
     func failureTuples() {
         let tuple = Self.failureTuple
@@ -213,7 +213,7 @@ struct ForgedSnapshotTests {
         }
     }
 
-    @Test("for a waiter with flags that are unknown, or that holds and reserves")
+    @Test("if a waiter has unknown flags, or both holds and reserves")
     func waiterFlags() {
         var test = TestMachine()
         _ = test.wait(.reserve(1_000, timeout: .forever))

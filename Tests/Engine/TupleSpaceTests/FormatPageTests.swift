@@ -179,7 +179,7 @@ struct FormatPageTests {
         #expect(Set(Self.page.keys) == Set(written.keys))
     }
 
-    @Test("is read as it is written")
+    @Test("has examples that survive encoding and decoding")
     func roundTrips() throws {
         for (_, value) in Self.values { #expect(try decode(value.encode, Value.init(from:)) == value) }
         for (_, template) in Self.templates { #expect(try decode(template.encode, Template.init(from:)) == template) }

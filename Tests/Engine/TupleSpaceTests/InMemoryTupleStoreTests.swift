@@ -9,7 +9,7 @@ struct InMemoryTupleStoreTests {
         try await TupleStoreConformance { InMemoryTupleStore() }.run(check)
     }
 
-    @Test("gives everybody their rights", arguments: RightsConformance.checks)
+    @Test("enforces access rights", arguments: RightsConformance.checks)
     func rights(check: RightsConformance.Check) async throws {
         let store = InMemoryTupleStore()
         // No digest to trust, but another for each text.

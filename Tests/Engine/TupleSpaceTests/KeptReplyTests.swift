@@ -42,7 +42,7 @@ struct KeptReplyTests {
     ]
 
     @Test(
-        "are bounded: whatever comes then is refused with the limit, is not done, and is done when some were acknowledged"
+        "are limited: further commands are refused with the limit, and succeed after an acknowledgement"
     )
     func refused() {
         let (fresh, takes) = full()
@@ -69,7 +69,7 @@ struct KeptReplyTests {
         }
     }
 
-    @Test("are let go, waits are cancelled, held tuples given back and the session ended, however much it keeps")
+    @Test("do not prevent acknowledging, cancelling, releasing or ending the session when they exceed the limit")
     func exempt() {
         var test = full().test
         let waiting = test.wait(.take("never", timeout: .forever))
@@ -93,7 +93,7 @@ struct KeptReplyTests {
         #expect(test.send(.write(1))?.failure == .keepsTooMuch)
     }
 
-    @Test("are bounded for takes-all and transactions alone in a cluster that has just begun")
+    @Test("limit only take-all and transactions until the cluster's feature level is raised")
     func lowerLevel() {
         var test = full(level: 0).test
         overfill(&test)
@@ -109,7 +109,7 @@ struct KeptReplyTests {
     }
 
     @Test(
-        "end those who wait, when a tuple comes that would be kept; it goes to the next, and who only holds it may have it"
+        "fail waiting takes when they exceed the limit; the tuple goes to the next waiter, which may hold it"
     )
     func waiting() {
         var test = full().test

@@ -18,7 +18,7 @@ struct LeaseTests {
         harness.machine.answer(.count(space: "s", template: Template([.any])))
     }
 
-    @Test("Renewing counts from now, ends, or removes the lease; in another space it finds nothing")
+    @Test("Renewing restarts, ends or removes a lease, and finds nothing in another space")
     func renewing() {
         var harness = Harness(sessions: 1)
         let id = write(&harness, 1, .int(1), lease: 500)
@@ -38,7 +38,7 @@ struct LeaseTests {
         #expect(failure.message.contains("\(Limits.leaseMilliseconds)"))
     }
 
-    @Test("One entry ends so many leases, the next one the rest, and what is overdue cannot be renewed meanwhile")
+    @Test("One entry expires a limited number of leases and the next the rest; overdue ones cannot be renewed")
     func manyAtOnce() {
         var harness = Harness(sessions: 1)
         let total = Limits.expiriesPerEntry + 10
@@ -55,7 +55,7 @@ struct LeaseTests {
         #expect(count(harness) == .count(0))
     }
 
-    @Test("Take-all is bounded in bytes, and by what the session keeps")
+    @Test("Take-all is limited in bytes, and by the session's unacknowledged replies")
     func takeAllBytes() {
         var harness = Harness(sessions: 1)
         var sequence: UInt64 = 0

@@ -108,7 +108,7 @@ struct MemoryTests {
         #expect(test.machine.tuples.isVisible(kept.rawValue, in: "s") || test.machine.heldCount == 1)
     }
 
-    @Test("Requests that wait take no memory without end, and workers may wait while tuples take all of it")
+    @Test("Waiting requests use limited memory, and other users can still wait when one user's share is full")
     func waiting() {
         var test = test()
         _ = fill(&test, as: "mallory")

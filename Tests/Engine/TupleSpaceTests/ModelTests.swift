@@ -17,7 +17,7 @@ struct ModelTests {
         #expect(run.harness.events() == run.model.events)
     }
 
-    @Test("and the kinds of things that can happen do happen")
+    @Test("and the random runs cover every expected kind of outcome")
     func coverage() {
         let expected: Set<String> = [
             "done", "written", "found", "noMatch", "session-expired", "already-acknowledged", "idempotency-mismatch",
@@ -38,7 +38,7 @@ struct ModelTests {
 
     /// Each of `TupleMutations`, by its bit, but `removedTokensWait`: chance seldom finds that one, and the simulator has a script for it.
     @Test(
-        "and with a defence switched off it does not", .thorough,
+        "but differs from it when a defence is switched off", .thorough,
         arguments: (0..<32 as Range<UInt32>).filter { $0 != 29 })
     func mutation(bit: UInt32) {
         let isFound = (0..<60 as Range<UInt64>).contains { seed in

@@ -80,7 +80,24 @@ struct QueueStepTests {
         for count in [UInt64(0), 0, 1, 2] {
             #expect(harness.machine.answer(.count(space: "jobs", template: Template([.any]))) == .count(count))
             harness.leaseTime += 300
+            harness.wallStamp += 300
             harness.apply(2, count + harness.leaseTime, .acknowledge)
+        }
+    }
+
+    @Test("shows a job at its time of day after an outage, while a delay goes on where it stood")
+    func timeOfDay() throws {
+        var harness = Harness(sessions: 1, 2)
+        harness.apply(0, 0, .raiseLevel(FeatureLevels.timesOfDay))
+        harness.apply(1, 1, write("a", after: 500))
+        let step = Transaction.Step.writeHidden(
+            space: "jobs", .init([.value("b")]), lease: .forever, until: .at(milliseconds: harness.wallStamp + 800))
+        harness.apply(1, 2, .statement(Transaction([.init(.always, [step])])))
+        #expect(harness.machine.nextTimeOfDay == harness.wallStamp + 800)
+        for (passed, shown) in [(UInt64(799), UInt64(0)), (1, 1), (60_000, 1)] {
+            harness.wallStamp += passed
+            harness.apply(2, passed, .acknowledge)
+            #expect(harness.machine.answer(.count(space: "jobs", template: Template([.any]))) == .count(shown))
         }
     }
 
@@ -102,7 +119,7 @@ struct QueueStepTests {
         #expect(harness.reply(1, 6, add(1))?.failure?.message.contains("a sum is of ints") == true)
     }
 
-    @Test("is known by its code: what older servers cannot read is refused under the old one in their words")
+    @Test("needs its feature level and its own operation code, and is malformed under the old code")
     func isNew() throws {
         for operation in [hold(), write("a", after: 5), .releaseLater(sequence: 1, milliseconds: 5)] {
             #expect(FeatureLevels.needed(byCommand: operation) == FeatureLevels.queues)

@@ -10,7 +10,7 @@ struct RegexTests {
         TemplateField.regex(pattern).matches(.string(text))
     }
 
-    @Test("are found anywhere, unless they are tied to the ends; and in strings only")
+    @Test("match anywhere unless they are anchored, and match only strings")
     func basics() {
         #expect(finds("b", "abc") && !finds("^b", "abc") && finds("^a.c$", "abc") && !finds("^a$", "a\n"))
         #expect(finds("a|é", "é") && finds("^[à-ü]$", "é") && finds("^.$", "😀") && !finds(".", "\n"))
@@ -43,7 +43,7 @@ struct RegexTests {
         #expect(failure?.code == .invalidTemplate)
     }
 
-    @Test("that the dialect has are all taken by the engine")
+    @Test("Every expression that the dialect accepts is accepted by the engine")
     func accepted() {
         var random = SplitMix(seed: 7)
         let pieces = Array("ab\\[](){}|*+?^$.,-019dwsDWSbBtnrpQE:é/ ").map(String.init)

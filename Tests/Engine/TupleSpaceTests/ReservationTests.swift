@@ -5,7 +5,7 @@ import Testing
 
 @Suite("A reservation")
 struct ReservationTests {
-    @Test("that is overdue is over, though its entry ended others first")
+    @Test("that is overdue cannot be completed, even if its expiry is deferred to the next entry")
     func overdue() {
         var test = TestMachine()
         var last = ReservationID(0)
@@ -22,7 +22,7 @@ struct ReservationTests {
         #expect(test.machine.reservationCount == 0)
     }
 
-    @Test("lasts so long at most, given or extended; a time-out is bounded too")
+    @Test("has a maximum duration, also when it is extended, and a maximum time-out")
     func bounds() {
         var test = TestMachine()
         test.write(1)
@@ -43,7 +43,7 @@ struct ReservationTests {
     }
 
     @Test(
-        "is one of so many below feature level 9: the next is refused, asked for or waited for, and there is room again when one is over"
+        "is refused at the limit below feature level 9, also for a waiter, until another one ends"
     )
     func limit() throws {
         var test = TestMachine()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import TupleSpace
 
-@Suite("A snapshot's pieces")
+@Suite("A snapshot's chunks")
 struct RestorePiecesTests {
     /// Some blocks of tuples, and records longer than the short pieces.
     private func machine() -> StateMachine {
@@ -24,7 +24,7 @@ struct RestorePiecesTests {
         #expect(restored.answer(.count(space: "s", template: Template([.literal(.int(599)), .any]))) == .count(1))
     }
 
-    @Test("that end too early are refused, wherever", arguments: [1, 1_000])
+    @Test("are refused if the snapshot is truncated", arguments: [1, 1_000])
     func cut(_ pieceBytes: Int) {
         let bytes = encoded(machine())
         for end in [0, 1, 19, 20, 24, 25, 26, 70_000, bytes.count - 1] {
@@ -33,7 +33,7 @@ struct RestorePiecesTests {
     }
 
     @Test(
-        "may be indexed apart: the same is found; an index that lacks a tuple is refused",
+        "may be indexed separately with the same result; an index that lacks a tuple is refused",
         arguments: [100, 1 << 16, 1 << 30])
     func indexedApart(_ pieceBytes: Int) throws {
         let bytes = encoded(machine())

@@ -95,7 +95,7 @@ struct RightsTests {
     }
 
     @Test(
-        "There are so many tokens at most; one that is there may be changed, and there is room again when one is gone")
+        "At the limit of tokens a new one is refused until one is removed, but existing ones can be changed")
     func tokenLimit() throws {
         var test = TestMachine()
         for number in 0..<Limits.tokens - 1 {
@@ -113,7 +113,7 @@ struct RightsTests {
         #expect(set(2, "bob") == .done)
     }
 
-    @Test("A space exists from its first policy; where there are as many as there may be, the next is refused")
+    @Test("A policy creates its space, and is refused if that would exceed the limit of spaces")
     func spaceLimit() {
         var test = TestMachine()
         for number in 0..<Limits.spaces - 1 {
@@ -127,7 +127,7 @@ struct RightsTests {
         test.setPolicy(Policy(), of: "")
     }
 
-    @Test("A session is its opener's, by name, with whatever token")
+    @Test("A session belongs to the user who opened it, with any of that user's tokens")
     func sessionOwner() {
         var test = TestMachine()
         let (ann, bob) = (test.know("ann"), test.know("bob"))

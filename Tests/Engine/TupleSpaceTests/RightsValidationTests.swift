@@ -33,7 +33,7 @@ struct RightsValidationTests {
     }
 
     @Test(
-        "A condition, at its limits",
+        "A condition at its limits is accepted",
         arguments: [
             .user(name(1)), .user(name(Limits.spaceNameBytes)), .role("é"), .fieldIsCaller(0),
             .fieldIsCaller(Limits.fieldsPerTuple - 1), exists(.field(Limits.fieldsPerTuple - 1)),
@@ -46,7 +46,7 @@ struct RightsValidationTests {
     }
 
     @Test(
-        "A condition, beyond them",
+        "A condition beyond its limits is refused with the reason",
         arguments: [
             (.user(""), "a user's name has 1 to 128 bytes"), (.user(name(129)), "a user's name has 1 to 128 bytes"),
             (.user("a\u{7}"), "no control characters"), (.user("#a"), "a user's name begins neither with # nor with !"),
@@ -73,7 +73,7 @@ struct RightsValidationTests {
         }
     }
 
-    @Test("A rule has so many clauses at most, and a clause so many conditions; the right is named")
+    @Test("A rule with too many clauses or conditions is refused, and the error names the right")
     func counts() {
         let clause = [Condition](repeating: .signedIn, count: Self.conditions)
         expectTaken(.setPolicy(space: "s", Policy(read: Rule([[Condition]](repeating: clause, count: Self.clauses)))))
@@ -86,7 +86,7 @@ struct RightsValidationTests {
         }
     }
 
-    @Test("A policy has so many bytes at most")
+    @Test("A policy that exceeds the maximum size is refused")
     func bytes() {
         func policy(bytes: Int) -> Policy {
             // All but the text has 14 bytes.
@@ -111,7 +111,7 @@ struct RightsValidationTests {
         expectTaken(.setPolicy(space: "s", Policy(administer: Rule([[Self.exists(.caller, .role, .value(1))]]))))
     }
 
-    @Test("A policy is for a space with a name that spaces may have, or for all without one")
+    @Test("A policy needs a valid space name, or the empty name for all spaces")
     func spaces() {
         for space in [Self.name(Limits.spaceNameBytes + 1), "a\n"] {
             let operation = TupleSpace.Operation.setPolicy(space: space, Policy())
@@ -123,7 +123,7 @@ struct RightsValidationTests {
         expectTaken(.setPolicy(space: "", Policy()))
     }
 
-    @Test("A token's user and roles have names, and the roles are so many, ascending, each once")
+    @Test("A token needs valid user and role names; its roles are limited in number, sorted and unique")
     func tokens() {
         func token(_ user: String, _ roles: [String]) -> TokenRecord {
             var record = TokenRecord(digest: .test(1), user: user)

@@ -7,7 +7,7 @@ struct SessionTests {
         if case .failed(let failure)? = reply { failure.code } else { nil }
     }
 
-    @Test("is opened once, however often")
+    @Test("is not changed by opening it again")
     func reopen() {
         var harness = Harness(sessions: 1)
         #expect(harness.reply(1, 0, .openSession(timeoutMilliseconds: 20_000)) == .done)
@@ -15,7 +15,7 @@ struct SessionTests {
         #expect(harness.machine.sessionTimeout(SessionID(1)) == 10_000)
     }
 
-    @Test("has a window with a limit that it names")
+    @Test("refuses commands beyond its window, and names the limit")
     func window() {
         var harness = Harness(sessions: 1)
         for i in 1...UInt64(Limits.sessionWindow) { harness.add(1, i, .cancel(sequence: 0)) }
@@ -30,7 +30,7 @@ struct SessionTests {
         #expect(harness.machine.tupleCount == 1)
     }
 
-    @Test("in which as many takes wait as may refuses the next, names the limit, and goes on without loss")
+    @Test("refuses waiting takes beyond its limit, names the limit, and continues without loss")
     func waiters() {
         var test = TestMachine()
         let limit = Limits.waitersPerSession

@@ -39,7 +39,7 @@ struct ShareTests {
     }
 
     @Test(
-        "Without any policy, and while older programs may be there, one caller may have all", arguments: [true, false])
+        "Without a policy, or at an older feature level, one caller may open all sessions", arguments: [true, false])
     func open(isOld: Bool) {
         var test = isOld ? test(level: FeatureLevels.released) : TestMachine(level: FeatureLevels.shares)
         let before = test.machine.sessionCount
@@ -120,7 +120,7 @@ struct ShareTests {
         #expect(test.send(.leave([]), as: "ann", session: 9) == .done)
     }
 
-    @Test("Keys, reservations, waiting takes and failure tuples are counted by caller, and no more when they are gone")
+    @Test("Keys, reservations, waiting takes and failure tuples count against their caller until they are gone")
     func counted() throws {
         var test = test()
         let (ann, key) = ("ann", CallerCounts.key(Array("ann".utf8)))

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The state machine")
 struct StateMachineTests {
-    @Test("makes ids of the wall stamp that never go back")
+    @Test("derives ids from the wall clock, and they never decrease")
     func ids() {
         var harness = Harness(sessions: 1)
         let stamp = harness.wallStamp
@@ -41,16 +41,16 @@ struct StateMachineTests {
         #expect(restored.events(after: first, limit: 3) == Array(events.prefix(3)))
     }
 
-    @Test("goes on from a snapshot that was moved on, and then from no position of before")
+    @Test("refuses to resume events from earlier positions after its index was moved forward")
     func movedOn() throws {
         var harness = Harness(sessions: 1)
         for sequence in 1...3 as ClosedRange<UInt64> { _ = harness.reply(1, sequence, .write(7)) }
         let last = harness.machine.lastPosition
         var same = harness.machine
-        same.begin(behind: last.index)
+        same.begin(after: last.index)
         #expect(same.events(after: Position(index: 0, ordinal: 0), limit: 9)?.count == 3)
         var moved = harness.machine
-        moved.begin(behind: last.index + 1_000)
+        moved.begin(after: last.index + 1_000)
         #expect(moved.appliedIndex == last.index + 1_000 && moved.tupleCount == 3 && moved.digest == same.digest)
         for position in [last, Position(index: last.index + 999, ordinal: 7)] {
             #expect(moved.events(after: position, limit: 9) == nil)
@@ -58,7 +58,7 @@ struct StateMachineTests {
         #expect(moved.events(after: moved.lastPosition, limit: 9) == [])
     }
 
-    @Test("expires so many waiters in one entry and the rest in the next, in order of deadline")
+    @Test("expires a limited number of waiters per entry, in order of deadline")
     func expiry() {
         var harness = Harness(sessions: 1)
         let count = UInt64(Limits.expiriesPerEntry) + 10
@@ -74,7 +74,7 @@ struct StateMachineTests {
         #expect(harness.machine.nextDeadline == nil)
     }
 
-    @Test("knows in which spaces something happened, and forgets it once it has told")
+    @Test("reports which spaces had events, and then forgets them")
     func news() {
         func concerns(_ space: String, _ news: SpacesWithNews) -> Bool {
             var index = TemplateIndex()
@@ -96,7 +96,7 @@ struct StateMachineTests {
         #expect(concerns("s3", harness.machine.takeNews()))
     }
 
-    @Test("captures what was, whatever comes afterwards")
+    @Test("captures an image that later commands do not change")
     func captureIsFrozen() throws {
         var harness = Harness(sessions: 1)
         for i in 1...2_000 as ClosedRange<UInt64> { harness.apply(1, i, .write(.int(Int64(i)))) }
@@ -110,7 +110,7 @@ struct StateMachineTests {
         #expect(try restore(after, pieceBytes: 10_000).tupleCount == 2_000)
     }
 
-    @Test("gives up on a template that leaves too many to examine, wherever it was restored")
+    @Test("gives up on a template with too many candidates, at the same limit after a restore")
     func tooBroad() throws {
         var harness = Harness(sessions: 1)
         for i in 1...50 as ClosedRange<UInt64> { harness.apply(1, i, .write(.int(Int64(i)), "x")) }
@@ -130,7 +130,7 @@ struct StateMachineTests {
         }
     }
 
-    @Test("pages on behind as many tuples as it looks at, either way, where everything else gives up")
+    @Test("continues paging after the last tuple examined, in both directions, where other operations give up")
     func readingOn() async throws {
         var test = TestMachine()
         test.harness.machine.tuples.examinedCandidates = 100
@@ -256,7 +256,7 @@ struct OrderedChunksTests {
         }
     }
 
-    @Test("as does a list of postings, whose newest stand in itself", arguments: 0..<6 as Range<UInt64>)
+    @Test("A posting list behaves like a sorted set", arguments: 0..<6 as Range<UInt64>)
     func postings(seed: UInt64) {
         var chance = SplitMix(seed: seed)
         var list = PostingList()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import TupleSpace
 
-@Suite("The index of those who wait outside of the replicated state")
+@Suite("The index of waiting readers and subscribers")
 struct TemplateIndexTests {
     private static let spaces = ["s", "t", "e\u{301}", "\u{E9}"]
 
@@ -48,7 +48,7 @@ struct TemplateIndexTests {
     }
 
     /// Templates come and go; each event is compared with a look at every one of them.
-    @Test("finds in ascending order whoever a look at each would find", arguments: 0..<20 as Range<UInt64>)
+    @Test("finds the same matches as a linear scan, in ascending order", arguments: 0..<20 as Range<UInt64>)
     func random(seed: UInt64) {
         var source = Source(chance: SplitMix(seed: seed))
         var index = TemplateIndex()
@@ -75,7 +75,7 @@ struct TemplateIndexTests {
         #expect(index.count == naive.count && matched > 3_000)
     }
 
-    @Test("An event does not look at those that cannot match, however many there are")
+    @Test("An event is not compared with templates that cannot match, however many there are")
     func looksAtFew() {
         var index = TemplateIndex()
         for key: UInt64 in 0..<3_000 {
@@ -92,7 +92,7 @@ struct TemplateIndexTests {
         #expect(withView(of: event) { index.matches($0) } == [5])
     }
 
-    @Test("An event is in the ring what it was")
+    @Test("An event is unchanged by the ring's encoding")
     func views() {
         var source = Source(chance: SplitMix(seed: 7))
         for number in 1...200 {

@@ -28,7 +28,7 @@ struct TransactionTests {
         #expect(harness.machine.answer(.count(space: "s", template: last)) == .count(1))
     }
 
-    @Test("that would go round for ever go round once: each is done once")
+    @Test("that trigger one another in a cycle each run only once")
     func ring() {
         var harness = Harness(sessions: 1)
         for i in 0..<3 { harness.apply(1, UInt64(i + 1), moves(i, (i + 1) % 3)) }
@@ -37,7 +37,7 @@ struct TransactionTests {
         #expect(harness.machine.answer(.count(space: "s", template: Template([0, "x"]))) == .count(1))
     }
 
-    @Test("that fail when their guard is met leave the tuple to the next, and are over")
+    @Test("that fail after their guard is met end, and leave the tuple to the next waiter")
     func failsLater() {
         var harness = Harness(sessions: 1, 2)
         let needs = TupleSpace.Operation.statement(
@@ -89,7 +89,7 @@ struct TransactionTests {
         #expect(harness.machine.tupleCount == 2)
     }
 
-    @Test("that would write to one space too many do nothing, now or when their guard is met")
+    @Test("that would exceed the limit of spaces change nothing, whether they run at once or after waiting")
     func tooManySpaces() {
         var harness = Harness(sessions: 1, 2)
         var sequence: UInt64 = 0
@@ -142,7 +142,7 @@ struct TransactionTests {
     }
 
     @Test(
-        "that cannot be meant are refused, with the place",
+        "that are invalid are refused, naming the faulty part",
         arguments: [
             (Transaction([]), "1 to 8 alternatives, and this one has 0"),
             (

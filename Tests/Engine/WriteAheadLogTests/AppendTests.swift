@@ -38,7 +38,7 @@ struct AppendTests {
         #expect(recovered.entries.last == entry(4, term: 4))
     }
 
-    @Test("how much is committed is there after a restart as it was said last, and may become less")
+    @Test("the commit index that was stored last is recovered after a restart, even if it decreased")
     func committed() throws {
         let server = Server()
         var (log, recovered, _) = try server.open()

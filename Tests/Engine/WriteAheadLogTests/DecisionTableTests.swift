@@ -162,7 +162,7 @@ struct DecisionTableTests {
         if expected.last == 7 { #expect(found.recovered.hardState == sound.hardState, "\(place)") }
     }
 
-    @Test("every single damaged byte leads to exactly the row that its place calls for", arguments: 0..<8)
+    @Test("every single damaged byte leads to exactly the row for its offset", arguments: 0..<8)
     func everyByte(_ part: Int) throws {
         var rows: Set<String> = []
         for segment in 0..<2 {

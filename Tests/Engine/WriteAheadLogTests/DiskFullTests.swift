@@ -28,7 +28,7 @@ struct DiskFullTests {
     }
 
     @Test(
-        "Scenario 27: a damaged log is opened on a full disk, for its repair; what was put by makes room for the demand"
+        "Scenario 27: a damaged log opens on a full disk, and the reserve makes room for the repair file"
     )
     func damagedAndFull() throws {
         let server = Server(options: smallOptions)
@@ -135,7 +135,7 @@ struct DiskFullTests {
     }
 
     @Test(
-        "an entry too big for what is free is refused without harm, and taken when there is room for it, not for less")
+        "an entry too big for the free space is refused without harm, and accepted only once there is room for it")
     func oversized() throws {
         let server = Server(options: tinyOptions)
         let (log, _, _) = try server.open()
@@ -178,7 +178,7 @@ struct DiskFullTests {
         #expect(recovered.entries.last == entry(last + 2))
     }
 
-    @Test("A mark that depends on what waits before it is not made ahead")
+    @Test("A snapshot's mark that depends on earlier waiting writes is not written ahead of them")
     func dependentMark() throws {
         let server = Server(options: tinyOptions)
         let (log, _, _) = try server.open()

@@ -7,12 +7,12 @@ import Testing
 /// The guarantees that the log needs from a file system. The real and the simulated one pass the same checks.
 @Suite("Both file systems keep the same promises")
 struct FileSystemConformanceTests {
-    @Test("the simulated one")
+    @Test("The simulated file system passes the conformance checks")
     func simulated() throws {
         try conformance(SimulatedFileSystem(seed: 1), "place")
     }
 
-    @Test("the machine's")
+    @Test("The real file system passes the conformance checks")
     func posix() throws {
         try withTemporaryDirectory { path in
             try conformance(PosixFileSystem(), path + "/place")
@@ -23,7 +23,7 @@ struct FileSystemConformanceTests {
         }
     }
 
-    @Test("the machine's, where it is full, read-only, or belongs to somebody else")
+    @Test("The real file system tolerates unsyncable or unreadable directories, and a lock file on a full device")
     func unfriendly() throws {
         let files = PosixFileSystem()
         // It cannot be synced, as nothing of it is on a disk.

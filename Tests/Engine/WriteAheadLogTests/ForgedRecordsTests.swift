@@ -79,7 +79,7 @@ struct ForgedRecordsTests {
         #expect(try term(secret: 0, rotting: 2, forged: 5_000) == 5_000)
     }
 
-    @Test("a forged commit mark hides nothing that stands behind it")
+    @Test("a forged commit mark hides no later record")
     func hides() throws {
         let known = LogIdentity(cluster: testCluster, node: testNode, name: "s1", secret: 0)
         var bytes: [UInt8] = []
@@ -99,7 +99,7 @@ struct ForgedRecordsTests {
     }
 
     /// Computed by other means than this program. If this fails, every log of version 2 would be taken for damage.
-    @Test("version 2: where the secret is in an identity, and how a segment's checksums begin from it")
+    @Test("version 2: the identity file stores the secret, which salts the segments' checksums")
     func golden() throws {
         let identity = LogIdentity(cluster: testCluster, node: testNode, name: "s1", secret: 0x0102_0304_0506_0708)
         #expect(SegmentHeader.salt(identity, id: 1) == 0xB031_D2AE)

@@ -222,7 +222,7 @@ struct FormatTests {
     }
 
     @Test(
-        "a file of another node is refused; a snapshot may come from any, and a demand for repair counts all the same")
+        "another node's genesis or segment file is refused, but its snapshot or repair file is accepted")
     func otherNode() throws {
         for kind in Self.kinds where kind.magic == .genesis || kind.magic == .segment {
             let server = try golden()

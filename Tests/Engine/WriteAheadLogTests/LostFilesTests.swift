@@ -134,7 +134,7 @@ struct LostFilesTests {
         }
     }
 
-    @Test("a place that the disk cannot read is damage like any other, never a torn tail")
+    @Test("an unreadable sector counts as damage, never as a torn tail")
     func unreadableEntries() throws {
         for index in [70, 80] as [UInt64] {
             let (server, log) = try filled()

@@ -62,7 +62,7 @@ struct OfflineRecoveryTests {
         #expect(state.findings == [])
     }
 
-    @Test("the survivor keeps all it has, in a cluster of its own, above all terms it knows, and is its only voter")
+    @Test("the survivor keeps its data, and becomes the only voter of a new cluster in a higher term")
     func recover() throws {
         let server = try survivor()
         let before = try start(server)
@@ -176,7 +176,7 @@ struct OfflineRecoveryTests {
         #expect(chunk == (hasSnapshot ? snapshotPayload(before.snapshot, bytes: 1_000) : [1, 2, 3]))
     }
 
-    @Test("a new key takes the place of the old one")
+    @Test("a new key replaces the old one")
     func newKey() throws {
         let server = try survivor()
         let recovery = try recovery(server)
@@ -223,7 +223,7 @@ struct OfflineRecoveryTests {
         }
         #expect(throws: FileSystemError.self) { try nothing.list("dota") }
 
-        // testNode is no member.
+        // testNode is not a member.
         let stranger = Server(options: tinyOptions)
         let (log, _, _) = try stranger.open()
         try log.append([write([entry(1)])])

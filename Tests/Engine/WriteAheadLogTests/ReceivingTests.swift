@@ -65,7 +65,7 @@ struct ReceivingTests {
         #expect(resumedAt.count > 3)
     }
 
-    @Test("Scenario 22: all received and not yet named when the process ended: only its end is missing")
+    @Test("Scenario 22: a snapshot that was fully received before a crash only needs to be finished")
     func allReceived() throws {
         let file = try file()
         let server = Server()
@@ -79,7 +79,7 @@ struct ReceivingTests {
         #expect(try server.contents(place.fileName) == file)
     }
 
-    @Test("Pieces from two peers are not combined into one snapshot: the transfer starts over")
+    @Test("Chunks from two peers are not combined into one snapshot: the transfer starts over")
     func otherPeer() throws {
         let (one, other) = (try file(node: NodeID(8)), try file(node: NodeID(9)))
         #expect(one != other && one.count == other.count)

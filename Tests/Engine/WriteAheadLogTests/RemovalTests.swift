@@ -25,13 +25,13 @@ struct RemovalTests {
         return directory.removal
     }
 
-    @Test("that it was removed outlives a crash, with the place if it is known", arguments: [nil, 7])
+    @Test("The record of a removal survives a crash, with its log index if that is known", arguments: [nil, 7])
     func durable(_ index: UInt64?) throws {
         let place = index.map { LogIndex($0) }
         #expect(try removal(removed(at: place)) == .init(index: place))
     }
 
-    @Test("another cluster's, another node's and an unreadable word say nothing; a newer one is refused")
+    @Test("A removal file that is unreadable or of another cluster or node is ignored; a newer version is refused")
     func doubtful() throws {
         func change(_ body: (inout FileHeader) -> Void) throws -> Server {
             let server = try removed(at: LogIndex(7))

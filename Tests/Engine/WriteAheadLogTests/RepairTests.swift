@@ -44,7 +44,7 @@ struct RepairTests {
         #expect(recovered.hardState == HardState(term: Term(5)), "\(place)")
     }
 
-    @Test("opening gives what stands before the damage, in a term not below any that stands behind it, and no vote")
+    @Test("opening recovers the entries before the damage and the highest term after it, and forbids voting")
     func opening() throws {
         let server = try damaged()
         let (log, recovered, report) = try server.open()
@@ -180,7 +180,7 @@ struct RepairTests {
         #expect(tested > 5)
     }
 
-    @Test("that a server is repaired is durable or not at all, and a failure of that is final")
+    @Test("marking a log as repaired is atomic, and a failure poisons the log")
     func markRepaired() throws {
         for step in 0..<2 {
             for loss in SimulatedFileSystem.CrashLoss.allCases {
@@ -246,7 +246,7 @@ struct RepairTests {
 
 @Suite("The simulated process ends where it is told to")
 struct EndOfProcessTests {
-    @Test("after so many changes nothing changes any more, until the crash")
+    @Test("after the given number of changes every further change fails, until the crash")
     func end() throws {
         let files = SimulatedFileSystem(seed: 1)
         try files.createDirectory("d")

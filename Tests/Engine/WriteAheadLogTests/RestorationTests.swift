@@ -66,7 +66,7 @@ struct RestorationTests {
         #expect(throws: SnapshotRestorationError.inUse(path: testPath)) { try restore(server) }
     }
 
-    @Test("a restored server knows the cluster of the backup, and the later data")
+    @Test("a restored directory records the backup's origin, and still opens if that record is damaged")
     func origin() throws {
         let server = try disk()
         let saved = try SnapshotReader("backups/s", place: nil, cluster: nil, files: server.files).cluster
@@ -86,14 +86,14 @@ struct RestorationTests {
     @Test("the log of a new history begins beyond whatever clients may know of an old one")
     func newHistory() {
         // A second later, and behind all that a fast disk has taken meanwhile.
-        let first = LogIndex.ofNewHistory(behind: saved.index, at: now)
-        #expect(LogIndex.ofNewHistory(behind: saved.index, at: now + 1_000) > first + 200_000)
+        let first = LogIndex.ofNewHistory(after: saved.index, at: now)
+        #expect(LogIndex.ofNewHistory(after: saved.index, at: now + 1_000) > first + 200_000)
         // A clock that is wrong takes nothing back.
-        #expect(LogIndex.ofNewHistory(behind: first + 7, at: 0) == first + 8)
-        #expect(LogIndex.ofNewHistory(behind: saved.index, at: .max).rawValue < 1 << 53)
+        #expect(LogIndex.ofNewHistory(after: first + 7, at: 0) == first + 8)
+        #expect(LogIndex.ofNewHistory(after: saved.index, at: .max).rawValue < 1 << 53)
     }
 
-    @Test("a log that is moved on keeps all distances")
+    @Test("moving a log forward shifts all its indexes by the same amount")
     func moved() {
         let log = RecoveredLog(
             hardState: HardState(), snapshot: snapshot(20), entries: [entry(19), entry(20), entry(21)],

@@ -9,7 +9,7 @@ import Testing
 struct ScenarioTests {
     private func seeds(_ count: Int) -> [UInt64] { (1...UInt64(count)).map { $0 } }
 
-    @Test("Scenario 1: what append returned for is there after any crash")
+    @Test("Scenario 1: an entry whose append has returned survives a crash")
     func acknowledgedBeforeSync() throws {
         for seed in seeds(100) {
             let server = Server(seed: seed)
@@ -19,7 +19,7 @@ struct ScenarioTests {
         }
     }
 
-    @Test("Scenario 2: snapshot and mark are apart, and a crash between them neither skips nor repeats an entry")
+    @Test("Scenario 2: a crash between a snapshot and its mark in the log neither skips nor repeats an entry")
     func crashBetweenSnapshotAndMark() throws {
         let server = Server()
         let (log, _, _) = try server.open()
@@ -70,7 +70,7 @@ struct ScenarioTests {
         #expect(survivals == [1, 2])
     }
 
-    @Test("Scenario 16: a vote that was stored is there after any crash, and one that was not may not be told")
+    @Test("Scenario 16: a stored vote survives any crash, and a failed write leaves the old vote or the new one")
     func voteIsThere() throws {
         for seed in seeds(60) {
             let server = Server(seed: seed, options: tinyOptions)
@@ -141,7 +141,7 @@ struct ScenarioTests {
         }
     }
 
-    @Test("Scenario 29: an older snapshot stands in for a damaged newest one if the log covers the way from it")
+    @Test("Scenario 29: an older snapshot replaces a damaged newest one if the log has all entries since then")
     func olderSnapshot() throws {
         let server = Server()
         let (log, _, _) = try server.open()
@@ -170,7 +170,7 @@ struct ScenarioTests {
         #expect(try server.restart().recovered.snapshot == snapshot(100))
     }
 
-    @Test("a received snapshot takes the log's place, with or without what follows it")
+    @Test("a received snapshot replaces the log, and keeps or drops the log's tail")
     func installed() throws {
         for keepsTail in [true, false] {
             let server = Server()

@@ -71,7 +71,7 @@ struct SnapshotTests {
         #expect(throws: SnapshotError.self) { try store.verify(place) }
     }
 
-    @Test("a piece is not handed out if a bit has rotted in a chunk that it touches, in the header or in the end")
+    @Test("a byte range is not served if the header, the footer or a chunk that it touches is damaged")
     func rottenPieces() throws {
         let server = Server()
         let store = try store(server)
@@ -104,7 +104,7 @@ struct SnapshotTests {
         #expect(throws: SnapshotError.self) { try store.verify(place) }
     }
 
-    @Test("pieces of a file that is cut into chunks in another way are handed out if the file is whole")
+    @Test("byte ranges are served from an intact file with another chunk size")
     func otherChunks() throws {
         let server = Server()
         let store = try store(server)
@@ -133,7 +133,7 @@ struct SnapshotTests {
         }
     }
 
-    @Test("a failed write leaves no file and concerns nobody; the next attempt succeeds")
+    @Test("a failed write leaves no temporary file and does not affect the log; the next attempt succeeds")
     func retry() throws {
         let server = Server()
         let (log, _, _) = try server.open()
@@ -206,7 +206,7 @@ struct SnapshotTests {
     }
 
     @Test(
-        "a received snapshot that is damaged, cut short, of another cluster or of another place is refused and removed")
+        "a received snapshot that is damaged, truncated, or of another cluster or index is refused and removed")
     func receiveBad() throws {
         let metadata = snapshot(40)
         let place = SnapshotPlace(index: metadata.index, term: metadata.term)

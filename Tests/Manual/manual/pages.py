@@ -9,7 +9,16 @@ ROOT = Path(__file__).resolve().parents[3]
 RUN = ("sh", "python", "javascript")
 NOTES = ("", "background", "quiet", "fails", "soon", "types: ", "not run: ")
 # The pages for contributors are left out, because script/test and script/verify run their commands.
-MANUAL = ("README.md", "docs/README.md", "docs/first-steps.md", "docs/lessons.md", "docs/people", "docs/administration", "docs/programming")
+MANUAL = (
+    "README.md",
+    "docs/README.md",
+    "docs/first-steps.md",
+    "docs/lessons.md",
+    "docs/tutorials",
+    "docs/people",
+    "docs/administration",
+    "docs/programming",
+)
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$|^<!-- (sh|python)(.*)\n((?:.*\n)*?)-->$", re.MULTILINE)
 
 
@@ -49,6 +58,20 @@ def blocks(page):
         shown, code, hidden, note, hidden_code = found.groups()
         language, _, rest = (shown if hidden is None else hidden + note).partition(" ")
         yield Block(text.count("\n", 0, found.start()) + 1, language, rest.strip(), code if hidden is None else hidden_code)
+
+
+def wrong_outputs(page, printed):
+    """Yields the lines of `text output` blocks that the block before them did not print. `printed` has each block's output by its line."""
+    lines = iter(())
+    for block in blocks(page):
+        if block.runs:
+            lines = iter(printed.get(block.line, "").splitlines())
+        elif (block.language, block.note) == ("text", "output"):
+            for shown in filter(str.strip, block.text.splitlines()):
+                pattern = ".*".join(r"\s+".join(map(re.escape, part.split())) for part in shown.split("…"))
+                if shown.strip() != "…" and not any(re.fullmatch(pattern, line.strip()) for line in lines):
+                    yield f"line {block.line}: nothing has printed {shown!r}"
+                    break
 
 
 def wrong_notes(page):

@@ -12,7 +12,7 @@ PAGE = ROOT / "docs/administration/settings.md"
 # Commands that together take every setting that has a flag.
 TAKERS = ("serve", "post", "login")
 # `--no-curve` says `curve: no`.
-WITHOUT_FLAG = ("token", "setup-secret", "cluster-secret", "object-store-key")
+WITHOUT_FLAG = ("token", "setup-secret", "cluster-secret", "former-cluster-secret", "object-store-key")
 
 
 def differences(program):

@@ -11,7 +11,7 @@ import sys
 import time
 from pathlib import Path
 
-from .pages import ROOT, blocks
+from .pages import ROOT, blocks, wrong_outputs
 
 # Seconds. Generous: the machine may be busy, and whatever is well needs none of this.
 STARTING, RUNNING, STOPPING = 180, 600, 15
@@ -103,7 +103,10 @@ class Trial:
         answers = log.read_text(errors="replace").split("\n== ")
         if status:
             return f"exit code {status} at {answers[-1].splitlines()[0]}: {tail(log)}"
-        return "\n".join(f"an error was answered: {answer}" for answer in answers if '"error":"' in answer and " fails\n" not in answer)
+        errors = [f"an error was answered: {answer}" for answer in answers if '"error":"' in answer and " fails\n" not in answer]
+        printed = {int(found[1]): found[2] for answer in answers if (found := re.fullmatch(r"line (\d+) .*?\n(.*)", answer, re.DOTALL))}
+        errors += [f"{wrong}:\n{tail(log)}" for wrong in wrong_outputs(page, printed)]
+        return "\n".join(errors)
 
     def piece(self, block):
         """The block as a part of the script."""

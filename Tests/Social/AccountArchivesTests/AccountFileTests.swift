@@ -8,7 +8,7 @@ import TupleJSON
 import WebBasics
 
 /// Files as other services and this one hand them out, and as people save them.
-@Suite("Files with somebody's own data")
+@Suite("Files with a user's exported data")
 struct AccountFileTests {
     /// In pieces that end anywhere.
     private func read(_ bytes: [UInt8], named name: String = "outbox.json") throws -> AccountFileReader {
@@ -65,7 +65,7 @@ struct AccountFileTests {
         #expect(post.time == 1_714_557_600_000)
     }
 
-    @Test("what is to be more private is so for posts that are made later, too")
+    @Test("limiting an export's visibility applies to its scheduled posts, too")
     func limiting() {
         var export = AccountExport()
         for visibility in Visibility.allCases {
@@ -88,7 +88,7 @@ struct AccountFileTests {
         #expect(HTMLText.text(of: "1 < 2 &copy; &#x41;&#66; & more") == "1 < 2 © AB & more")
     }
 
-    @Test("a Mastodon post keeps its warning, its language, whom it is for, and its parent")
+    @Test("a Mastodon post keeps its warning, language, visibility and parent")
     func mastodonPost() throws {
         let file = Self.outbox(
             Self.note(
@@ -108,7 +108,7 @@ struct AccountFileTests {
     }
 
     @Test(
-        "whom a Mastodon post is for",
+        "a Mastodon post's visibility follows from its to and cc fields",
         arguments: [
             (
                 #""to":["https://www.w3.org/ns/activitystreams#Public"],"cc":["https://a.example/ann/followers"]"#,
@@ -127,7 +127,7 @@ struct AccountFileTests {
             try read(Self.outbox(Self.note("\"content\":\"x\",\(fields)"))).export.posts.first?.visibility == expected)
     }
 
-    @Test("what does not say for whom it is is left out, and if nothing else is there the file is refused")
+    @Test("posts without an audience are skipped, and a file with only such posts is refused")
     func unaddressed() throws {
         let note =
             #"{"type":"Create","published":"2024-05-01T10:00:00Z","object":{"type":"Note","content":"<p>Hello</p>"}}"#
@@ -139,7 +139,7 @@ struct AccountFileTests {
         #expect(reader.export.posts.map(\.message) == ["x"] && reader.leftOut.reasons.map(\.count) == [1])
     }
 
-    @Test("a Mastodon profile comes along")
+    @Test("a Mastodon profile is imported with its name, bio and fields")
     func actor() throws {
         let file = """
             {"@context":["https://www.w3.org/ns/activitystreams",{"toot":"http://joinmastodon.org/ns#"}],"type":"Person","name":"Ann",
@@ -190,7 +190,7 @@ struct AccountFileTests {
     private func read(_ notes: [String], _ tweets: [String]) throws -> AccountFileReader {
         var long = LongTweets()
         for (name, entries) in [("note_tweet", notes), ("tweets", tweets)] {
-            var reader = AccountFileReader(address: "", keptBytes: 0, long: long)
+            var reader = AccountFileReader(address: "", retainedBytes: 0, long: long)
             try reader.add(Array("window.YTD.\(name).part0 = [ \(entries.joined(separator: ",")) ]".utf8))
             try reader.endPart(fileName: "\(name).js")
             if name == "tweets" { return reader }
@@ -225,7 +225,7 @@ struct AccountFileTests {
         #expect(reader.export.posts[0].pictures.count == 1)
     }
 
-    @Test("a long post stays as it is where its whole text is not there, or might be another's")
+    @Test("a long tweet stays truncated if its full text is missing or ambiguous")
     func cutTweets() throws {
         let start = Self.start
         let notes = [note("\(start) one", 10), note("\(start) two", 10), note("\(start) much later", 50), "{}"]
@@ -238,7 +238,7 @@ struct AccountFileTests {
         expectRefusal("window.YTD.note_tweet.part0 = [ \(notes[0]) ]", named: "note-tweet.js", "only data/tweets.js")
     }
 
-    @Test("older archives have other names", arguments: ["window.YTD.tweet.part0", "Grailbird.data.tweets_2012_01"])
+    @Test("older Twitter archives are read", arguments: ["window.YTD.tweet.part0", "Grailbird.data.tweets_2012_01"])
     func oldTwitter(_ variable: String) throws {
         let file =
             "\(variable) = \n [ {\"id_str\":\"1\",\"text\":\"Hello\",\"created_at\":\"2012-01-03 12:22:33 +0000\"} ];\n"
@@ -248,7 +248,7 @@ struct AccountFileTests {
 
     // MARK: - What is none
 
-    @Test("what cannot be taken says what to choose instead")
+    @Test("an unsupported or malformed file is refused with the reason, or with the file to choose instead")
     func refusals() {
         expectRefusal("PK\u{3}\u{4}", named: "archive.zip", "choose one file from it: outbox.json")
         expectRefusal("window.YTD.deleted_tweets.part0 = [ ]", "not window.YTD.deleted_tweets.part0")
@@ -269,7 +269,7 @@ struct AccountFileTests {
 
     // MARK: - Our own
 
-    @Test("our own file has everything that it was made of")
+    @Test("a Starling export is read back unchanged")
     func starling() throws {
         var export = AccountExport()
         export.profile.displayName = "Ann"
@@ -296,7 +296,7 @@ struct AccountFileTests {
         #expect(reader.leftOut.reasons.map(\.count) == [1])
     }
 
-    @Test("it may have been saved in UTF-16; other encodings are named", arguments: [false, true])
+    @Test("UTF-16 is read, and the error for a Latin-1 file names that encoding", arguments: [false, true])
     func encodings(isBigEndian: Bool) throws {
         let text = #"{"topics":["thé"]}"#
         let bytes = ("\u{FEFF}" + text).utf16.flatMap { unit in [UInt8(unit >> 8), UInt8(unit & 0xFF)] }
@@ -310,7 +310,7 @@ struct AccountFileTests {
             "\(String(describing: error))")
     }
 
-    @Test("files that are made to use up memory or time, or to end the server, do none of it", .timeLimit(.minutes(5)))
+    @Test("files crafted to exhaust memory or time, or to crash the server, do no harm", .timeLimit(.minutes(5)))
     func hostile() throws {
         #expect(WrittenTime.milliseconds("2026-01-01T00:00:00+9223372036854775807") == nil)
         let links = Array(repeating: #"{"url":"a","expanded_url":"aa"}"#, count: 60).joined(separator: ",")

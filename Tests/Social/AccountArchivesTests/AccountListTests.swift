@@ -41,7 +41,7 @@ struct AccountListTests {
     }
 
     @Test(
-        "a list is imported only as what its name and its columns say",
+        "a list is refused if its file name and columns leave its kind unclear",
         arguments: [
             ("blocked_accounts (do not follow).csv", ""), ("do_not_follow.csv", ""), ("followers.csv", ""),
             ("unfollowed.csv", ""), ("Mappe2.csv", ""), ("following_blocked.csv", ""),
@@ -51,7 +51,7 @@ struct AccountListTests {
         expectRefusal(head + "eve@starling.example\n", named: name, "Rename it to following_accounts.csv")
     }
 
-    @Test("lists of blocked people stay such, whatever else is in their names")
+    @Test("a block list is imported as blocks, whatever else its file name contains")
     func blockedPeople() throws {
         for name in ["blocked_accounts_i_follow.csv", "Blocks.csv", "block lists.csv", "blocked_accounts-2026.csv"] {
             let export = try read("eve@starling.example\n", named: name).export
@@ -93,7 +93,7 @@ struct AccountListTests {
         #expect(other.personal.lists == [.init(title: "Choir", people: ["ann"])])
     }
 
-    @Test("whoever is called like a word in another column is neither followed nor blocked")
+    @Test("a row with an unexpected column is refused, so that no stray word is followed or blocked")
     func mixedColumns() throws {
         for (file, name) in [
             ("ann@starling.example,choir\n", "lists.csv"), ("rude,ann@starling.example\n", "blocked_accounts.csv"),
@@ -110,7 +110,7 @@ struct AccountListTests {
         }
     }
 
-    @Test("files know the people and posts of an address that the site had before")
+    @Test("people and posts at a former address of the site are recognized as local")
     func formerAddress() throws {
         var reader = AccountFileReader(address: "https://new.example", formerly: ["https://old.example"])
         try reader.add(Array("ann@old.example\nbob@new.example\neve@b.example\n".utf8))
@@ -155,7 +155,7 @@ struct AccountListTests {
         }
     }
 
-    @Test("a spreadsheet's own document is to be saved as CSV")
+    @Test("a spreadsheet document is refused with the advice to save it as CSV")
     func spreadsheets() {
         let old = #expect(throws: BlogError.self) {
             try read([0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1], named: "a.xls")

@@ -26,7 +26,7 @@ struct TupleTests {
         #expect((OutboxEntry(stored(fields)) == nil) == action.isForServers)
     }
 
-    @Test("records are read as they were written, and not as each other")
+    @Test("records are read back unchanged, and are not mistaken for another type of record")
     func records() {
         var host = HostRecord(host: "b.example")
         (host.sent, host.failures, host.nextTry, host.silentSince) = (7, 2, 2_000, 1_000)

@@ -30,7 +30,7 @@ struct AccountTests {
         }
     }
 
-    @Test("the first can still be made if that ended midway, behind the policies")
+    @Test("the first can still be created if an earlier setup stopped after installing the policies")
     func halfSetUp() async throws {
         let test = TestMicroblog()
         for (space, policy) in BlogPolicies.all {
@@ -58,7 +58,7 @@ struct AccountTests {
         }
     }
 
-    @Test("an unknown name and a wrong password are refused in the same words")
+    @Test("an unknown name and a wrong password are refused with the same error")
     func wrongPassword() async throws {
         try await TestMicroblog.use { test in
             var refusals: [BlogError] = []
@@ -87,13 +87,13 @@ struct AccountTests {
         #expect(PasswordRules.problem(String(repeating: "ab c", count: 33), of: "bobbob") != nil)
     }
 
-    @Test("the list of common passwords has thousands that are long enough, as they are looked for")
+    @Test("the list of common passwords is lowercase ASCII, and has thousands with at least 8 characters")
     func commonPasswords() {
         #expect(PasswordRules.common.count { $0.count >= 8 } >= 3_000)
         #expect(PasswordRules.common.allSatisfy { $0 == $0.lowercased() && $0.allSatisfy(\.isASCII) })
     }
 
-    @Test("an invitation lets one person in, as what it says")
+    @Test("an invitation admits one person, with the role that it names")
     func invitation() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -149,7 +149,7 @@ struct AccountTests {
         }
     }
 
-    @Test("a key for programs is good at the tuplespace, until it is taken back")
+    @Test("an API key gives access to the tuplespace until it is revoked")
     func keys() async throws {
         try await TestMicroblog.use { test in
             let bob = try await test.microblog.sessions.makeKey(
@@ -221,7 +221,7 @@ struct AccountTests {
         }
     }
 
-    @Test("admins who leave at the same moment leave one behind")
+    @Test("if the last two admins delete their accounts concurrently, one deletion fails")
     func lastAdmin() async throws {
         try await TestMicroblog.use { test in
             _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .admin)
@@ -247,7 +247,7 @@ struct AccountTests {
             client: "c", application: "an app", redirect: "app://x", scopes: Scopes("read write"), challenge: challenge)
     }
 
-    @Test("a code is good once, for the application it was made for, and a second use takes back what the first gave")
+    @Test("an authorization code works once and only for its application, and reusing it revokes the token")
     func codes() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -287,7 +287,7 @@ struct AccountTests {
         }
     }
 
-    @Test("scopes allow what they say and nothing beside")
+    @Test("scopes allow only the actions that they name")
     func scopes() {
         let scopes = Scopes("read write:statuses nonsense")
         #expect(scopes.allow("read:accounts") && scopes.allow("write:statuses"))

@@ -4,7 +4,7 @@ import Testing
 import TupleSpace
 
 /// A store that reports a fault when a transaction changes public data and names no `LocalAction`. Other instances
-/// would not learn of such a change. `TestMicroblog` uses it, so all tests check this.
+/// would not learn of such a change. `TestMicroblog` uses it, so all tests check this. It also reports tuples whose layout is missing from `Records.all`.
 struct ActionCheckingStore: SharedTupleStore, TupleStoreWrapper {
     private static let publicSpaces: Set = [
         BlogSpaces.posts, BlogSpaces.limited, BlogSpaces.relations, BlogSpaces.accounts,
@@ -36,6 +36,7 @@ struct ActionCheckingStore: SharedTupleStore, TupleStoreWrapper {
             let changed = transaction.alternatives.flatMap(\.changedSpaces).filter(Self.publicSpaces.contains)
             if !changed.isEmpty { Issue.record("A transaction changes \(changed) and names no action.") }
         }
+        for tuple in Records.undeclaredTuples(in: operation) { Issue.record("No layout declares \(tuple).") }
         let done = try await base.perform(operation, key: key)
         if case .statement(_, let results) = done.reply, let action = LocalAction.current {
             actions.add(action, results)
@@ -71,7 +72,7 @@ final class CommittedActions: Sendable {
         case .nothing: return
         case .post(_, let step, _): resolved = written(by: step).map(Action.post) ?? .other
         case .edit(let id, _): resolved = .edit(id)
-        case .delete(let id, let author): resolved = .delete(id, by: author)
+        case .delete(let id, let author, _): resolved = .delete(id, by: author)
         case .restore(let id, let author): resolved = .restore(id, by: author)
         case .add(let fact, let step):
             #expect(written(by: step) != nil)
@@ -133,12 +134,13 @@ struct LocalActionTests {
     @Test("A public change without a LocalAction is a fault", arguments: [BlogSpaces.posts, BlogSpaces.accounts])
     func unnamed(_ space: String) async throws {
         let database = TestMicroblog().microblog.database
-        let written = Transaction.Step.write([.string("a")], to: space)
+        let count = space == BlogSpaces.posts ? 3 : 5
+        let written = Transaction.Step.write(Array(repeating: .string("a"), count: count), to: space)
         try await database.commit(BlogTransaction([written], federating: .nothing))
         await withKnownIssue { try await database.commit(BlogTransaction([written])) }
         // `replace` does not name its space.
-        let read = Transaction.Guard.read(space: space, .init(Template([.any])))
-        let replaced = Transaction.Step.replace(.guard, with: [.string("b")])
+        let read = Transaction.Guard.read(space: space, .init(Template(Array(repeating: .any, count: count))))
+        let replaced = Transaction.Step.replace(.guard, with: Array(repeating: .string("b"), count: count))
         try await database.commitIfMatched(BlogTransaction(if: read, [replaced], federating: .nothing))
         await withKnownIssue { try await database.commitIfMatched(BlogTransaction(if: read, [replaced])) }
     }
@@ -146,7 +148,8 @@ struct LocalActionTests {
     @Test("Private changes need no LocalAction")
     func notPublic() async throws {
         let database = TestMicroblog().microblog.database
-        try await database.commit(BlogTransaction([.write([.string("a")], to: BlogSpaces.own)]))
+        try await database.commit(
+            BlogTransaction([.write(Fact.bookmark(by: "bob", post: 1).fields, to: BlogSpaces.own)]))
     }
 
     @Test("New posts have their own ids in their actions", arguments: [Visibility.public, .private], [false, true])
@@ -168,7 +171,7 @@ struct LocalActionTests {
         }
     }
 
-    @Test("Each action says what it does, and says nothing if it changes nothing")
+    @Test("Each public change records its action, and a repeated or private change records none")
     func actions() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))

@@ -42,7 +42,7 @@ struct AutoDeletionTests {
             async let other: Void = worker.round()
             try await worker.round()
             try await other
-            let claim = Claim([.string("auto-deletion")], in: BlogSpaces.settings, of: blog.database)
+            let claim = Claim(.autoDeletion, of: blog.database)
             try await eventually("the round is over") { try await claim.state() != .claimed }
         }
     }
@@ -188,7 +188,7 @@ struct AutoDeletionTests {
             try await site.blog.autoDeletion.set(nil, as: site.bob)
             await expectProblem(.signedOut) { try await worker.delete(third, by: rule) }
             let entries = try await site.takeEntries()
-            #expect(entries.map(\.action) == [.deleting] && entries.first?.object == first.rawValue)
+            #expect(entries.map(\.action) == [.delete] && entries.first?.object == first.rawValue)
         }
     }
 }

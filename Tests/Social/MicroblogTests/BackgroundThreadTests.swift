@@ -14,7 +14,7 @@ struct BackgroundThreadTests {
         #expect(niceness - usual <= 5)
     }
 
-    @Test("A task that waited for a background thread continues with the usual priority")
+    @Test("A task that waited for a background thread continues with the default priority")
     func priority() async throws {
         let thread = BackgroundThread(named: "test", limit: 100)
         @Sendable func niceness(of thread: UInt32) -> Int32 {

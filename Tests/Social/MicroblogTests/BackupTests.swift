@@ -7,6 +7,8 @@ import TupleSpace
 
 /// Backups that are only counted.
 private final class CountedBackups: SiteBackups {
+    let serverName = "a"
+    func setAwaitsRestore(_ awaits: Bool) {}
     let isNamed: Bool
     let turn: Int
     private let count = Mutex(0)

@@ -6,7 +6,7 @@ import TupleSpace
 
 @Suite("References to blobs")
 struct BlobReferenceTests {
-    @Test("A tuple refers to blobs by maps that name one, however deep they stand, and by nothing else")
+    @Test("A tuple refers to a blob only through a map with a valid blob key, at any depth")
     func references() {
         let (a, b) = (BlobID(of: [1]), BlobID(of: [2]))
         func blob(_ id: BlobID) -> Value.MapEntry { .init(key: "blob", value: .string(id.description)) }

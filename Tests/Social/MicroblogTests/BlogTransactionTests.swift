@@ -4,10 +4,10 @@ import TupleSpace
 
 @Suite("Building transactions")
 struct BlogTransactionTests {
-    private static let space = BlogSpaces.settings
+    private static let space = "scratch"
     private static let digest = [UInt8](repeating: 1, count: 32)
 
-    @Test("A reference leads to its step, whichever checks come before it", arguments: [false, true])
+    @Test("A reference resolves to its step, however many checks precede it", arguments: [false, true])
     func references(checksAccount: Bool) async throws {
         try await TestMicroblog.use { test in
             let (database, bob) = (test.microblog.database, try await test.signIn("bob"))

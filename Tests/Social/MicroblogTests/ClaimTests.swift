@@ -76,7 +76,7 @@ struct ClaimTests {
         #expect(try await late.state() == .claimed)
     }
 
-    @Test("Finished work is free again only when it is forgotten")
+    @Test("Finished work can be claimed again only after its record expires")
     func finish() async throws {
         let test = TestMicroblog()
         let (own, other) = claims(test)

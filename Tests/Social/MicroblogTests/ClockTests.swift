@@ -44,7 +44,8 @@ struct ClockTests {
             let shown = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: nil).statuses.map(\.id)
             #expect(shown == ids.reversed())
             let exported = try await blog.export(of: bob).posts
-            #expect(exported.dropFirst().map(\.time) == (1...3).map { Self.noon + 1_000 + $0 * 60_000 })
+            let times: [UInt64] = [61_000, 121_000, 181_000].map { Self.noon + $0 }
+            #expect(exported.dropFirst().map(\.time) == times)
         }
     }
 

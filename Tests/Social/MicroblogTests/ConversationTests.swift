@@ -12,7 +12,7 @@ struct ConversationTests {
         return try await test.microblog.posts.post(draft, as: user)
     }
 
-    @Test("are one for each thread and those who take part, the newest first, and nobody else's")
+    @Test("are listed per thread and set of participants, newest first, and only for participants")
     func list() async throws {
         try await TestMicroblog.use { test in
             let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
@@ -35,7 +35,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("of any length are found in time, and one more reply is no new one")
+    @Test("are identified in a bounded number of steps, and another reply to a long one does not start a new one")
     func longThreads() {
         var state = BlogIndex.State()
         let author = Int32(state.number(of: "mallory"))
@@ -57,7 +57,7 @@ struct ConversationTests {
         #expect(state.root(of: 300 << 16, &known) == 1 << 16)
     }
 
-    @Test("are read, or removed, until somebody says something new")
+    @Test("can be marked as read or removed, and return as unread with a new post")
     func marks() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -110,7 +110,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("count as news until they are read, as do the notifications of them")
+    @Test("count as unread until they are marked as read, and so do their notifications")
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -140,7 +140,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("stay away after somebody has left them, until that is undone")
+    @Test("stay hidden after a user leaves them, despite new posts, until the user restores them")
     func left() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -155,7 +155,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("are news only as long as the reader may see them")
+    @Test("count as unread only while the reader may see them")
     func rights() {
         var state = BlogIndex.State()
         var post = Post(id: TupleID(5 << 16), user: "bob", topic: "board", message: "hi")
@@ -168,8 +168,7 @@ struct ConversationTests {
         #expect(state.conversationNews(for: "ann").unread == 1)
         state.change(.block(by: "bob", "ann"), 3, isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 0)
-        let ann = Account(id: TupleID(4), name: "ann", role: .moderator)
-        state.change(account: StoredTuple(id: ann.id, tuple: Tuple(ann.fields)), isPresent: true)
+        state.change(.block(by: "bob", "ann"), 3, isPresent: false)
         #expect(state.conversationNews(for: "ann").unread == 1)
     }
 }

@@ -65,7 +65,7 @@ struct DecisionTests {
             try await blog.decisions.decide(Measure(.limit, days: 1), about: "mallory", by: staff)
             func check(_ blog: Microblog, isLimited: Bool) {
                 let seen = ([nil, "bob", "carol", "mallory"] as [AccountName?]).map { reader in
-                    blog.index.read { !$0.everything(for: reader, StatusPage(limit: 9)).ids.isEmpty }
+                    blog.index.read { !$0.everything(for: reader.map(Reader.member), StatusPage(limit: 9)).ids.isEmpty }
                 }
                 #expect(seen == [!isLimited, !isLimited, true, true])
                 #expect(blog.index.read { $0.notifications(of: "bob").isEmpty } == isLimited)

@@ -34,7 +34,7 @@ struct DeletingTests {
         return count
     }
 
-    @Test("come back as they were, if whoever deleted them undoes it", arguments: ["bob", "alice"])
+    @Test("can be restored unchanged, but only by the user who deleted them", arguments: ["bob", "alice"])
     func undo(name: AccountName) async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, who) = (test.microblog, try await test.signIn("bob"), try await test.signIn(name))
@@ -43,7 +43,9 @@ struct DeletingTests {
             for _ in 0..<2 {
                 try await blog.posts.delete(post, canUndo: true, as: who)
                 for reader in [nil, "bob", "carol"] as [AccountName?] {
-                    await expectProblem(.notFound) { _ = try await blog.timelines.status(post, for: reader) }
+                    await expectProblem(.notFound) {
+                        _ = try await blog.timelines.status(post, for: reader.map(Reader.member))
+                    }
                 }
                 let others = [try await test.signIn("carol"), name == "bob" ? try await test.signIn("alice") : bob]
                 for other in others {
@@ -61,7 +63,7 @@ struct DeletingTests {
         }
     }
 
-    @Test("go by themselves, with all that was said of them", arguments: [true, false])
+    @Test("are removed with all related records, at once or when the time to undo ends", arguments: [true, false])
     func expiry(canUndo: Bool) async throws {
         try await TestMicroblog.use { test in
             let bob = try await test.signIn("bob")

@@ -6,7 +6,7 @@ import Testing
 /// Before there are accounts anybody may write anything anywhere. Afterwards none of that may count.
 @Suite("The first account")
 struct FirstAccountTests {
-    @Test("what was planted before there were accounts is good for nothing afterwards")
+    @Test("invitations, sessions and secrets planted before it are invalid afterwards")
     func planted() async throws {
         let test = TestMicroblog()
         let mallory = test.raw(nil)
@@ -82,7 +82,7 @@ struct FirstAccountTests {
         try await test.raw(BlogSpaces.server).count(Template([.literal(.string("planted")), .any]), in: space).count
     }
 
-    @Test("what somebody holds of what was planted does not come back afterwards; a job does", arguments: Hold.allCases)
+    @Test("planted tuples that a client holds do not return after setup, but held jobs do", arguments: Hold.allCases)
     func held(hold: Hold) async throws {
         let test = TestMicroblog()
         let giveBack = try await plant(in: BlogSpaces.emptyAtFirst + ["jobs"], hold, test)
@@ -93,7 +93,7 @@ struct FirstAccountTests {
         #expect(try await test.signIn("alice").role == .admin)
     }
 
-    @Test("the end of what was planted takes nothing from what admins said since")
+    @Test("dropping a planted tuple does not remove an identical right that an admin set later")
     func sameAsPlanted() async throws {
         let right = ["private", "board"]
         let test = TestMicroblog()
@@ -111,7 +111,7 @@ struct FirstAccountTests {
         #expect(test.microblog.index.read { $0.isPrivate(topic: "board") })
     }
 
-    @Test("whatever was written to the microblog's own spaces goes, however many fields it has")
+    @Test("setup empties the microblog's own spaces of tuples with any number of fields")
     func everySpace() async throws {
         let test = TestMicroblog()
         let kept = ["blog", "names"]
@@ -134,7 +134,7 @@ struct FirstAccountTests {
         }
     }
 
-    @Test("beside an older server, which would give back what is held, the first account waits until nothing is")
+    @Test("with an older server, which cannot drop held tuples, setup fails until no tuple is held")
     func olderServers() async throws {
         let test = TestMicroblog()
         let (microblog, moment) = test.interrupted()
@@ -152,7 +152,7 @@ struct FirstAccountTests {
         #expect(try await count(in: BlogSpaces.accounts, test) == 0)
     }
 
-    @Test("what strangers hold since an earlier program made the first account does not come back either")
+    @Test("held tuples are also dropped if an earlier release created the first account")
     func earlierProgram() async throws {
         let test = TestMicroblog()
         let giveBack = try await plant(in: [BlogSpaces.accounts, BlogSpaces.sessions], .reservation, test)
@@ -170,7 +170,7 @@ struct FirstAccountTests {
         for space in [BlogSpaces.accounts, BlogSpaces.sessions] { #expect(try await count(in: space, test) == 0) }
     }
 
-    @Test("a planted mark that a crash left behind the policies is undone by an operator")
+    @Test("an operator can unblock a setup that crashed and left a planted marker protected by the policies")
     func crashed() async throws {
         let test = TestMicroblog()
         _ = try await test.raw(nil).write(Tuple([.string("set-up"), .string("mallory")]), to: "settings", key: nil)
@@ -183,7 +183,7 @@ struct FirstAccountTests {
         #expect(try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password).role == .admin)
     }
 
-    @Test("while somebody makes the first account nobody else does, as they clear away what they find")
+    @Test("a second setup is refused while one is in progress, and deletes nothing")
     func turn() async throws {
         let test = TestMicroblog()
         for (space, policy) in BlogPolicies.all {

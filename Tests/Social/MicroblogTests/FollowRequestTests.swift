@@ -30,10 +30,11 @@ struct FollowRequestTests {
             #expect(blog.accounts.preferences(of: "bob").approvesFollowers)
             let secret = try await post("for friends", .private, blog, as: bob)
             func canRead(_ name: AccountName) async throws -> Bool {
-                try await blog.timelines.statuses([secret], for: name).count == 1
+                try await blog.timelines.statuses([secret], for: .member(name)).count == 1
             }
             func isAtHome(_ name: AccountName) async throws -> Bool {
-                try await blog.timelines.statuses(.home, StatusPage(), for: name).statuses.map(\.id).contains(secret)
+                try await blog.timelines.statuses(.home, StatusPage(), for: .member(name)).statuses.map(\.id).contains(
+                    secret)
             }
             try await blog.relationships.relate("bob", .follow, true, as: mallory)
             // A program cannot get around it.
@@ -50,7 +51,7 @@ struct FollowRequestTests {
             #expect(blog.relationships.requestCount(to: "bob") == 1)
             #expect(!blog.timelines.suggestions(for: "mallory", limit: 9).contains { $0.account.name == "bob" })
             #expect(try await blog.export(of: mallory).following == ["bob"])
-            func notices() async throws -> [BlogIndex.Notification.Kind] {
+            func notices() async throws -> [NotificationKind] {
                 try await blog.notifications.notifications(of: bob, StatusPage()).map(\.notification.kind)
             }
             #expect(try await notices() == [.followRequest, .follow])
@@ -72,7 +73,7 @@ struct FollowRequestTests {
         }
     }
 
-    @Test("a block ends the request, and only a follower is remembered as one")
+    @Test("a block cancels the request, and does not give the requester a former follower's access")
     func blocks() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -89,7 +90,7 @@ struct FollowRequestTests {
         }
     }
 
-    @Test("all who wait are followers once nobody must wait, and the time counts from the last change")
+    @Test("pending requests are accepted when approval is turned off, and stay accepted when it is turned on again")
     func opening() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -139,7 +140,7 @@ struct FollowRequestTests {
         }
     }
 
-    @Test("a follow that was held back while others had to wait does not count, either")
+    @Test("an old follow tuple that is held and given back after approval was turned on does not count")
     func heldTuples() {
         var state = beginning
         let follow = Fact.follow(by: "ann", "bob")

@@ -99,7 +99,7 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
     }
 }
 
-@Suite("The indexes that a server derives")
+@Suite("A server's index")
 struct FollowingTests {
     private static func post(_ message: String, _ store: any TupleStore) async throws -> WriteResult {
         try await store.write(Post.tuple(user: "a", topic: "t", message: message), to: "blog", key: nil)
@@ -175,7 +175,7 @@ struct FollowingTests {
         #expect(await waiting.value == isRebuilt)
     }
 
-    @Test("is shown as it was while it cannot be made anew")
+    @Test("keeps serving its old content while it cannot be rebuilt")
     func unreachable() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
@@ -193,7 +193,7 @@ struct FollowingTests {
         }
     }
 
-    @Test("is made once the server has everything, and before that only where there is no leader")
+    @Test("is built once the server has caught up, or from incomplete data if there is no leader")
     func behind() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
@@ -211,7 +211,7 @@ struct FollowingTests {
         #expect(blog.accounts.counts(of: "a").posts == 1)
     }
 
-    @Test("is made of everything again after it had to be made anew without a leader")
+    @Test("is rebuilt from complete data after it had to be rebuilt without a leader")
     func anewWithoutLeader() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         let blog = Microblog(store: store)
@@ -240,7 +240,7 @@ struct FollowingTests {
         #expect(!blog.index.isReady)
     }
 
-    @Test("has everything for whoever waits for that, however late the server hears of it")
+    @Test("has every committed post after a linearizable catch-up, however late the events arrive")
     func late() async throws {
         try await TestMicroblog.use { test in
             let (store, bob) = (LateStore(test.store, late: BlogSpaces.posts), try await test.signIn("bob"))
@@ -254,7 +254,7 @@ struct FollowingTests {
         }
     }
 
-    @Test("words of posts that were changed while nobody listened are found")
+    @Test("finds the new text of a post that was edited while the server was down")
     func changedMeanwhile() async throws {
         let directory = FileManager.default.temporaryDirectory.appendingPathComponent(
             "starling-words-\(UUID().uuidString)")
@@ -284,7 +284,7 @@ struct FollowingTests {
         }
     }
 
-    @Test("comes back when the file of words is damaged")
+    @Test("rebuilds the search file if it is damaged")
     func damagedFile() async throws {
         let directory = FileManager.default.temporaryDirectory.appendingPathComponent(
             "starling-words-\(UUID().uuidString)")

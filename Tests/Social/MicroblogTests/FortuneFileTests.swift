@@ -3,7 +3,7 @@ import Testing
 
 @Suite("A file of fortunes")
 struct FortuneFileTests {
-    @Test("is quotations between lines of a percent sign, in order, under its name as the topic")
+    @Test("is split into quotations at lines with a percent sign, in order, with its name as the topic")
     func quotations() {
         let file = FortuneFile(name: "wisdom", bytes: Array("one\ntwo\n%\n\tthree %\n%% four\n%\n%\n\n%\nfive".utf8))
         #expect(file.topic == "wisdom")
@@ -33,14 +33,14 @@ struct FortuneFileTests {
         #expect(PostRules.problem(message: file.quotations[0]) == nil)
     }
 
-    @Test("shows what a terminal shows of letters struck over each other")
+    @Test("resolves backspace overstrikes as a terminal does")
     func overstrikes() {
         let file = FortuneFile(name: "x", bytes: Array("whole ____\u{8}\u{8}\u{8}\u{8}BODY! _\u{8}N a\u{8}_b".utf8))
         #expect(file.quotations == ["whole BODY! N ab"])
         #expect(file.problems.count == 1)
     }
 
-    @Test("is told from the files beside it by its name")
+    @Test("is distinguished from index files and hidden files by its name")
     func names() {
         #expect(["art", "songs-poems"].allSatisfy(FortuneFile.isFortuneFile))
         #expect(!["art.dat", "art.u8", ".hidden"].contains(where: FortuneFile.isFortuneFile))

@@ -1,10 +1,10 @@
 import Microblog
 import Testing
 
-@Suite("The language of a text without one")
+@Suite("The language of a post that declares none")
 struct GuessedLanguageTests {
     @Test(
-        "is known if only one language has such letters",
+        "is guessed only if the script identifies one language",
         arguments: [
             ("今日は晴れ", "ja"), ("今天是晴天", "zh"), ("안녕하세요", "ko"), ("#1 مرحبا", "ar"), ("שלום", "he"),
             ("καλημέρα", "el"), ("Guten Tag", nil), ("доброе утро", nil), ("👍 1", nil), ("", nil),

@@ -17,7 +17,9 @@ struct HiddenPostTests {
             _ = try await blog.posts.post(.init(message: "more #tea", topic: "board"), as: alice)
             _ = try await blog.posts.post(.init(message: "my #tea"), as: bob)
             for (reader, count) in [(nil, 1), ("bob", 1), ("alice", 2)] as [(AccountName?, Int)] {
-                #expect(blog.timelines.topic("tea", for: reader, now: blog.clock.now).summary.posts == count)
+                #expect(
+                    blog.timelines.topic("tea", for: reader.map(Reader.member), now: blog.clock.now).summary.posts
+                        == count)
             }
         }
     }
@@ -50,15 +52,15 @@ struct HiddenPostTests {
             let store = LateStore(test.store, late: BlogSpaces.limited)
             let other = Microblog(store: store)
             try await test.following(other, store) {
-                #expect(try await other.posts.usualVisibility(answering: nil, as: carol) == .public)
+                #expect(try await other.posts.defaultVisibility(answering: nil, as: carol) == .public)
                 store.gate.closeUntilAwaited()
                 var draft = Draft(message: "@carol hello")
                 draft.visibility = .direct
                 let post = try await blog.posts.post(draft, as: bob)
                 #expect(other.index.read { !$0.isPresent(post.rawValue) })
-                #expect(try await other.posts.usualVisibility(answering: post, as: carol) == .direct)
+                #expect(try await other.posts.defaultVisibility(answering: post, as: carol) == .direct)
                 await expectProblem(.notFound) {
-                    _ = try await other.posts.usualVisibility(answering: TupleID(post.rawValue + 99), as: carol)
+                    _ = try await other.posts.defaultVisibility(answering: TupleID(post.rawValue + 99), as: carol)
                 }
             }
         }

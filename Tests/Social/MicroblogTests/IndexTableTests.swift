@@ -25,7 +25,7 @@ struct IndexTableTests {
         ]
     }
 
-    @Test("is what the tuples said, and leaves nothing behind")
+    @Test("matches the facts that were added, and is empty after they are removed")
     func roundTrip() {
         var state = BlogIndex.State()
         for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: true) }
@@ -83,7 +83,7 @@ struct IndexTableTests {
         #expect(answers == [30])
     }
 
-    @Test("does not look at all edits of a post for its other claims")
+    @Test("yields only a post's latest edit when its claims are listed")
     func edits() {
         var marks = MarkTable()
         marks.set(.details, 10, by: 1, on: 5, isPresent: true)
@@ -97,7 +97,7 @@ struct IndexTableTests {
 @Suite("Long lists do not stop others")
 struct LongListShareTests {
     /// Three replies to one post, each with 1,500 replies by somebody whom carol mutes.
-    @Test("a page of a thread looks at some thousand replies, and the next page has the others")
+    @Test("a page of a thread scans a limited number of replies, and later pages have the rest")
     func thread() {
         var state = BlogIndex.State()
         var last: UInt64 = 1
@@ -122,7 +122,7 @@ struct LongListShareTests {
         #expect(found == answers.reversed() && pages > 1)
     }
 
-    @Test("a long conversation is found in several goes, and is complete")
+    @Test("a conversation of 1,700 posts is found completely")
     func conversation() {
         let index = BlogIndex()
         index.change { state in
@@ -143,7 +143,7 @@ struct LongListShareTests {
         #expect(index.conversation(with: 3 << 16, of: "bob") != nil && index.conversation(with: 5, of: "bob") == nil)
     }
 
-    @Test("apps see a post once that many boost, and again the next day")
+    @Test("a post that many people boost appears once in an app's home timeline, and again the next day")
     func repeats() {
         var state = BlogIndex.State()
         let hour: UInt64 = 3_600_000 << 16

@@ -4,7 +4,7 @@ import TupleSpace
 
 @Suite("Invitations")
 struct InvitationTests {
-    @Test("one for many lets in as many, also at the same moment, and says how many came")
+    @Test("an invitation admits exactly its number of people, even concurrently, and counts its uses")
     func many() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -23,12 +23,12 @@ struct InvitationTests {
                 _ = try await blog.accounts.signUp(name: "hal", password: TestMicroblog.password, invitation: code)
             }
             let shown = try #require(try await blog.accounts.invitations(for: alice).first)
-            #expect(shown.used == 4 && shown.places == 4 && shown.note == "the choir" && shown.code == code)
+            #expect(shown.used == 4 && shown.places == 4 && shown.note == "the choir" && shown.code == nil)
             #expect(!blog.accounts.isGood(shown))
         }
     }
 
-    @Test("an invitation ends when it is revoked, and when whoever made it may not invite any more")
+    @Test("an invitation ends when it is revoked, or when its creator may no longer invite")
     func ended() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -39,7 +39,7 @@ struct InvitationTests {
             // Others' are for admins to see.
             _ = try await blog.accounts.invite(as: .user, by: alice)
             let own = try await blog.accounts.invitations(for: bob)
-            #expect(own.map(\.code) == [second.code, first.code])
+            #expect(own.map(\.digest) == [second.digest, first.digest])
             #expect(try await blog.accounts.invitations(for: alice).count == 3)
             try await blog.accounts.takeBack(invitation: try #require(own.first).id, by: bob)
             for (name, invitation, isGood) in [("dan", second, false), ("eve", first, true)]
@@ -57,7 +57,7 @@ struct InvitationTests {
         }
     }
 
-    @Test("links of earlier programs, which kept only a digest, let one person in")
+    @Test("an invitation from an earlier release, which stored only a digest, admits one person")
     func former() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -73,7 +73,7 @@ struct InvitationTests {
         }
     }
 
-    @Test("what cannot be is refused")
+    @Test("an invalid number of uses, duration or note is refused")
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))

@@ -44,7 +44,7 @@ struct KeptPictureTests {
         Tuple([.string("bob"), .string("image/gif"), .string(description), .int(2), .int(3), .bytes(bytes)])
     }
 
-    @Test("their bytes are beside the tuplespace, and the store knows which are needed")
+    @Test("their bytes are stored as blobs, and the blob store knows which are still referenced")
     func references() async throws {
         let blobs = NotedBlobs()
         try await TestMicroblog.use {
@@ -65,7 +65,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("what 0.1.0 kept in tuples moves, also what is no picture: ids, descriptions and leases stay")
+    @Test("media that 0.1.0 stored in tuples move to blobs, and keep their ids, descriptions and leases")
     func moving() async throws {
         let blobs = NotedBlobs()
         blobs.open(false)
@@ -95,7 +95,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("a post keeps its pictures, also if the server that made it ended at that very moment")
+    @Test("a post keeps its pictures even if the server crashes right after it commits the post")
     func endedMidway() async throws {
         try await TestMicroblog.use { test in
             let bob = try await test.signIn("bob")
@@ -120,7 +120,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("while an older server is there, a picture has to fit into a tuple")
+    @Test("a picture must fit into a tuple while an older server is in the cluster")
     func closed() async throws {
         let blobs = NotedBlobs()
         blobs.open(false)
@@ -135,7 +135,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("who may see a picture is known before it is opened: its bytes may be on another server")
+    @Test("access to a picture is checked without its bytes, which may be on another server")
     func found() async throws {
         try await TestMicroblog.use { test in
             let image = try await send(Self.gif, test, as: try await test.signIn("bob"))
@@ -150,7 +150,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("what is said of a picture at one server is not lost at another that is behind")
+    @Test("a picture's new description is not lost by a change at a lagging server")
     func describedElsewhere() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -166,7 +166,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("a photo that lies on its side in its file is measured as it is shown, also one that 0.1.0 kept")
+    @Test("a rotated photo that 0.1.0 stored is reported with its upright width and height")
     func onItsSide() async throws {
         let blobs = NotedBlobs()
         blobs.open(false)
@@ -188,7 +188,7 @@ struct KeptPictureTests {
     private static let processor = PictureProcessor(.thisProcess(withVips: true))
 
     @Test(
-        "what is made of a photo tells neither where nor with what it was taken, in any format",
+        "a processed JPEG or WebP photo is upright, and no longer names the camera",
         .enabled { await processor.abilities()?.hasSizes ?? false }, arguments: ["photo.jpg", "photo.webp"])
     func untold(name: String) async throws {
         try await TestMicroblog.use {
@@ -205,7 +205,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "a photo is kept upright in two sizes, which its post names to whoever may read it",
+        "a photo is stored upright and in two sizes, which a post that only claims it does not reveal",
         .enabled { await processor.abilities()?.hasSizes ?? false })
     func sizes() async throws {
         try await TestMicroblog.use {
@@ -228,7 +228,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "an avatar that an earlier release kept as it came becomes square and small, at the same address",
+        "an avatar that an earlier release stored unprocessed is cropped to a square, and keeps its id",
         .enabled { await processor.abilities()?.hasSizes ?? false })
     func profilePictures() async throws {
         let blobs = BlobsInMemory()
@@ -248,7 +248,7 @@ struct KeptPictureTests {
             try await test.following(other) {
                 var done: Set<UInt64> = []
                 // One server does the work for all.
-                let claim = Claim([.string("portraits")], in: BlogSpaces.settings, of: blog.database)
+                let claim = Claim(.portraits, of: blog.database)
                 #expect(try await claim.take(for: .seconds(60)))
                 await other.pictures.resizeProfilePictures(except: &done)
                 #expect(done.isEmpty)
@@ -278,7 +278,7 @@ struct KeptPictureTests {
         try await TestMicroblog.use { test in #expect(!test.microblog.pictures.pictureTypes.contains("heic")) }
     }
 
-    @Test("nobody fills the disk with what comes in, or takes the share of others")
+    @Test("uploads are limited in total size, in requests per user, and by free disk space")
     func uploads() throws {
         var limits = UploadSpace.Limits()
         (limits.bytes, limits.requestsPerPerson) = (10, 2)

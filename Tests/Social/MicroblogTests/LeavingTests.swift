@@ -73,7 +73,7 @@ struct LeavingTests {
         return (dora, post, answer)
     }
 
-    @Test("leave nothing but what others said, and their name to nobody")
+    @Test("leave only other people's replies, and their name cannot be registered again")
     func nothing() async throws {
         try await TestMicroblog.use { test in
             let (blog, (dora, post, answer)) = (test.microblog, try await useDora(test))
@@ -95,7 +95,7 @@ struct LeavingTests {
         }
     }
 
-    @Test("are deleted by an admin, too, for people who cannot do it themselves")
+    @Test("can also be deleted by an admin or an operator")
     func forOthers() async throws {
         try await TestMicroblog.use { test in
             let (blog, (dora, _, _)) = (test.microblog, try await useDora(test))
@@ -127,7 +127,7 @@ struct LeavingTests {
         }
     }
 
-    @Test("and suspended ones are downloaded by a ticket, for an hour")
+    @Test("a suspended account's data can be downloaded with a ticket that lasts an hour")
     func dataTickets() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -148,7 +148,7 @@ struct LeavingTests {
         }
     }
 
-    @Test("that a server left halfway, or an earlier program did not clear, are cleared by the next")
+    @Test("are cleaned up later if the deletion was interrupted, or an earlier release left data")
     func halfway() async throws {
         try await TestMicroblog.use { test in
             let (blog, (dora, _, _)) = (test.microblog, try await useDora(test))
@@ -183,7 +183,7 @@ struct LeavingTests {
         #expect(StaffNames.contains(name) == isStaff)
     }
 
-    @Test("but an admin may give them")
+    @Test("a staff invitation or an operator can assign a name that looks like the staff's")
     func staffAccounts() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))

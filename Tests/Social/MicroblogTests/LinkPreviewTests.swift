@@ -93,7 +93,7 @@ struct LinkPreviewTests {
         }
     }
 
-    @Test("Nothing of a preview is shown where they are off, and it is deleted")
+    @Test("Turning previews off hides and deletes the existing ones, and requests no new ones")
     func off() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -109,7 +109,7 @@ struct LinkPreviewTests {
         }
     }
 
-    @Test("A server that was slower than its claim stores no preview, and does not take the work for done")
+    @Test("A server whose claim has expired stores no preview, and leaves the work to another server")
     func expiredClaim() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog
@@ -125,7 +125,7 @@ struct LinkPreviewTests {
         }
     }
 
-    @Test("Texts of pages fit into a line, and turn no direction")
+    @Test("A preview's texts are shortened to one line, without control or text direction characters")
     func texts() {
         var card = PreviewCard(link: "https://a.example/")
         card.title = " one\n\ttwo\u{0}\u{202E} " + String(repeating: "x", count: 500)

@@ -3,10 +3,10 @@ import InputFiles
 import Testing
 import TupleSpace
 
-@Suite("Long lists, of which little is wanted")
+@Suite("Paging through long lists with few matches")
 struct LongListTests {
     @Test(
-        "pages have everything that is wanted, once and in order, and look at few ids each", arguments: UInt64(1)...30)
+        "pages return every match once and in order, and each scans a limited number of ids", arguments: UInt64(1)...30)
     func pages(seed: UInt64) {
         var random = SeededGenerator(state: seed)
         let lists = (0..<Int.random(in: 1...6, using: &random)).map { _ in
@@ -42,7 +42,7 @@ struct LongListTests {
         }
     }
 
-    @Test("the home timeline of somebody who follows many has all that belongs there", arguments: UInt64(1)...4)
+    @Test("the home timeline is complete for a user who follows many people", arguments: UInt64(1)...4)
     func home(seed: UInt64) {
         var (random, state) = (SeededGenerator(state: seed), BlogIndex.State())
         let names = (0..<80).map { AccountName("user\($0)") }
@@ -71,7 +71,7 @@ struct LongListTests {
         #expect(found == expected && expected.count > 100)
     }
 
-    @Test("whoever follows the pages finds the one picture behind very many posts")
+    @Test("paging finds the only post with a picture after 25,000 newer posts")
     func rarePicture() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

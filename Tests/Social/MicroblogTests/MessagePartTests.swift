@@ -16,7 +16,7 @@ struct MessagePartTests {
     }
 
     @Test(
-        "what leads somewhere is found, and only that",
+        "hashtags, mentions and links are recognized, and nothing else is",
         arguments: [
             ("#a and (#b), @alice: see https://x.example/#c.", ["#a", "#b", "@alice", "https://x.example/#c"]),
             ("mail a@b.example, C# and &#39; and x#y", []),
@@ -28,7 +28,7 @@ struct MessagePartTests {
     func parts(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }
 
     @Test(
-        "addresses end where the sentence around them goes on",
+        "a link excludes the punctuation of the surrounding sentence",
         arguments: [
             ("https://a.example/b_", ["https://a.example/b_"]), ("_https://a.example/b_", ["https://a.example/b"]),
             ("[https://a.example/b], `https://a.example/c`", ["https://a.example/b", "https://a.example/c"]),
@@ -78,7 +78,7 @@ struct MessagePartTests {
         ] as [(String, [String])])
     func elsewhere(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }
 
-    @Test("a megabyte of anything is read in no time", .timeLimit(.minutes(5)))
+    @Test("a megabyte of pathological text is parsed in bounded time", .timeLimit(.minutes(5)))
     func long() {
         for (start, repeated) in [
             ("@x http://a", ")"), ("", "http://?"), ("", "#"), ("", "#-"), ("", "@a"), ("", "http://a"), ("", "ä#"),
@@ -92,7 +92,7 @@ struct MessagePartTests {
         }
     }
 
-    @Test("joined, they are the message")
+    @Test("joining the parts gives the original message")
     func whole() {
         for message in [
             "#a @b http://c d", "no parts", "#a#b", "@a@b", "http://a.example)(", "a\n#b\n", "@a@b.example:1:2",

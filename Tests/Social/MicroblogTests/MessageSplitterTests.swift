@@ -56,7 +56,7 @@ struct MessageSplitterTests {
         }
     }
 
-    @Test("tears no address, name or #word, and counts an address as clients do")
+    @Test("never splits a link, mention or hashtag, and counts a link's length as clients do")
     func addresses() {
         let address = "https://a.example/" + String(repeating: "x", count: 182)
         let fits = String(repeating: "y", count: 476) + " " + address

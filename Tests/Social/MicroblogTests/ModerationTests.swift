@@ -18,7 +18,7 @@ struct ModerationTests {
         ).user
     }
 
-    @Test("an application deletes what its owner wrote, whatever its owner may do")
+    @Test("an application can delete only its owner's posts, even if the owner is an admin")
     func applications() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -34,7 +34,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("moderators delete what users wrote, and admins what anybody did")
+    @Test("moderators can delete only ordinary users' posts, and admins can delete anybody's")
     func ranks() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog
@@ -55,7 +55,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("who is suspended shows nothing of their own until they are let in again, and a cleared profile stays empty")
+    @Test("a suspension hides the user's profile and posts until it is lifted, and a cleared profile stays empty")
     func profiles() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -68,21 +68,22 @@ struct ModerationTests {
             let post = try await blog.posts.post(.init(message: "hi"), as: bob)
             try await blog.accounts.pin(post, true, as: bob)
             /// Whether the reader sees bob's name, profile, posts, pinned posts and picture.
-            func seen(by reader: AccountName?) async throws -> [Bool] {
+            func seen(by reader: Reader?) async throws -> [Bool] {
                 let account = try #require(blog.accounts.account(named: "bob"))
                 return [
                     account.displayName != nil, account.shownProfile != Profile(),
-                    try await !blog.timelines.statuses(.by("bob"), StatusPage(), for: reader).statuses.isEmpty,
+                    try await !blog.timelines.statuses(.by("bob"), StatusPage(), for: reader)
+                        .statuses.isEmpty,
                     try await !blog.accounts.pinned(by: "bob", for: reader).isEmpty,
                     try await blog.pictures.findPicture(picture.id, key: nil, for: reader) != nil,
                 ]
             }
             #expect(try await seen(by: nil) == [true, true, true, true, true])
             _ = try await blog.accounts.setStanding(.suspended, of: "bob", by: alice)
-            for reader in [nil, "carol"] as [AccountName?] {
+            for reader in [nil, "carol"] as [Reader?] {
                 #expect(try await seen(by: reader) == [false, false, false, false, false])
             }
-            #expect(try await seen(by: "alice") == [false, false, true, true, false])
+            #expect(try await seen(by: alice.reader) == [false, false, true, true, false])
             #expect(try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses.isEmpty)
             #expect(try await blog.timelines.statuses([post], for: "carol").isEmpty)
             try await blog.moderation.clearProfile(of: "bob", [.texts], by: alice)
@@ -119,7 +120,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("whoever reports a lot hides nobody else's report")
+    @Test("a user's open reports are limited, so that they cannot crowd out other users' reports")
     func reports() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -158,7 +159,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("there is one open report for each person and post, with what they said last")
+    @Test("repeated reports of a post by one user merge into one open report with the latest comment")
     func repeatedReports() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -180,7 +181,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("reports about moderators and admins are for admins, and not for whom they are about")
+    @Test("only admins handle reports about staff, and not those about themselves if there is another admin")
     func reportsAboutStaff() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -226,7 +227,7 @@ struct ModerationTests {
         }
     }
 
-    @Test("nothing is said of a post that is not there yet: its id may become a private one's")
+    @Test("actions on a future post id are refused, because a private post may get that id")
     func future() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

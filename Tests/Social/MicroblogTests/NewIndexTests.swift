@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("A server that has just begun")
+@Suite("A server that has just started")
 struct NewIndexTests {
     private static let names: [AccountName] = ["alice", "bob", "carol", "mallory"]
 
@@ -15,7 +15,31 @@ struct NewIndexTests {
         let (other, isSet) = (Self.names[.random(in: 0..<4, using: &random)], Bool.random(using: &random))
         let (post, author) = posts[.random(in: 0..<posts.count, using: &random)]
         let message = ["hi", "hi @\(other)", "@bob and @carol", "#tea"][.random(in: 0..<4, using: &random)]
-        switch Int.random(in: 0..<18, using: &random) {
+        switch Int.random(in: 0..<40, using: &random) {
+        case 18..<36:
+            let samples = RecordSamples(
+                owner: user.name, other: other, post: post.rawValue, author: author.name,
+                number: .random(in: 1...2, using: &random))
+            let kind = PersonalRecord.Kind.allCases[.random(in: 0..<PersonalRecord.Kind.allCases.count, using: &random)]
+            try await replace(
+                kind.template(by: user.name), in: kind.space,
+                by: isSet || .random(using: &random) ? samples.fields(of: kind) : nil, blog)
+        case 36:
+            let kind = [FactKind.bookmark, .topic, .dismissed, .quotePolicy][.random(in: 0..<4, using: &random)]
+            let samples = RecordSamples(
+                owner: user.name, other: other, post: post.rawValue, author: author.name, number: 1)
+            try await replace(
+                kind.template(by: user.name), in: kind.layout.space, by: isSet ? samples.fields(of: kind) : nil, blog)
+        case 37:
+            let fields = [
+                Value.string(Bool.random(using: &random) ? TopicRight.isPrivate : TopicRight.restricted),
+                .string("cake"),
+            ]
+            try await replace(Template(exactly: fields), in: BlogSpaces.topics, by: isSet ? fields : nil, blog)
+        case 38..<40:
+            // Two tuples of one setting may exist at once, and either may go first.
+            let fields = Site.privacyLayout.fields(.name(other))
+            try await replace(Template(exactly: fields), in: BlogSpaces.settings, by: isSet ? fields : nil, blog)
         case 0..<4:
             var draft = Draft(message: message, answers: isSet ? post : nil)
             draft.visibility = [.public, .public, .private, .direct][.random(in: 0..<4, using: &random)]
@@ -41,7 +65,13 @@ struct NewIndexTests {
         }
     }
 
-    @Test("tells everybody the same as one that was there all the time", arguments: UInt64(1)...8)
+    private func replace(_ former: Template, in space: String, by fields: [Value]?, _ blog: Microblog) async throws {
+        let steps =
+            [Transaction.Step.takeIfAny(space: space, .init(former))] + (fields.map { [.write($0, to: space)] } ?? [])
+        try await blog.database.commit(BlogTransaction(steps, federating: .nothing))
+    }
+
+    @Test("builds the same index from the tuples as a server that saw each change", arguments: UInt64(1)...8)
     func same(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
             var (random, users) = (SeededGenerator(state: seed), [SignedInUser]())
@@ -49,20 +79,17 @@ struct NewIndexTests {
             var posts = [
                 (id: try await test.microblog.posts.post(.init(message: "first"), as: users[1]), author: users[1])
             ]
-            for _ in 0..<150 {
+            for _ in 0..<400 {
                 do { try await act(test, as: users, &posts, &random) } catch is BlogError {}
             }
             let next = Microblog(store: test.store)
             try await test.following(next) {
                 for name in Self.names {
-                    var (old, new) = (try await view(test.microblog, name), try await view(next, name))
-                    // Both hear of the last changes a moment later.
-                    for _ in 0..<10_000 where old != new {
-                        try await Task.sleep(for: .milliseconds(2))
-                        (old, new) = (try await view(test.microblog, name), try await view(next, name))
-                    }
+                    for blog in [test.microblog, next] { try await blog.database.catchUp(.linearizable) }
+                    let (old, new) = (try await view(test.microblog, name), try await view(next, name))
                     #expect(old.told == new.told, "\(name)")
                     #expect(old.lists == new.lists, "\(name)")
+                    for (table, text) in old.tables { #expect(text == new.tables[table], "\(table) for \(name)") }
                 }
             }
         }
@@ -71,12 +98,15 @@ struct NewIndexTests {
     private struct View: Equatable {
         var told: [BlogIndex.Notification]
         var lists: [[Status]] = []
+        var tables: [String: String] = [:]
     }
 
     private func view(_ blog: Microblog, _ name: AccountName) async throws -> View {
-        var view = View(told: blog.index.read { Array($0.notifications(of: name)) })
+        var view = View(told: blog.index.read { Array($0.notifications(of: .member(name))) })
+        view.tables = blog.index.read { $0.dump(for: name) }
         for list in [PostSelection.home, .everything, .by(name), .favourites] {
-            view.lists.append(try await blog.timelines.statuses(list, StatusPage(limit: 80), for: name).statuses)
+            view.lists.append(
+                try await blog.timelines.statuses(list, StatusPage(limit: 80), for: .member(name)).statuses)
         }
         return view
     }

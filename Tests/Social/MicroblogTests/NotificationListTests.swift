@@ -8,7 +8,7 @@ struct NotificationListTests {
         var from: Int32
     }
 
-    @Test("has the newest ones of a person, in whatever order they come", arguments: [false, true])
+    @Test("keeps only the newest ones, in whatever order they arrive", arguments: [false, true])
     func limit(isReversed: Bool) {
         var state = BlogIndex.State()
         let person = state.number(of: "ann")
@@ -23,7 +23,7 @@ struct NotificationListTests {
         #expect(state.people[person].notifications.prefix(2).map(\.id) == [23, 24])
     }
 
-    @Test("keeps the newest ones, in order, whatever comes and goes", arguments: UInt64(1)...4)
+    @Test("matches a sorted model through random insertions and removals", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
         var (random, list, model) = (SeededGenerator(state: seed), NotificationList(), [Entry]())
         let limit = 40

@@ -2,12 +2,12 @@
 import Testing
 import TupleSpace
 
-@Suite("Who is notified of what")
+@Suite("Notifications")
 struct NotificationTests {
     private typealias Notification = BlogIndex.Notification
     private static let day: UInt64 = 86_400_000 << 16
 
-    @Test("what is done with one thing within a day is one group, and a page has whole ones")
+    @Test("notifications of one kind about one post on one day form a group, which a page does not split")
     func groups() {
         let day = Self.day
         let all = [
@@ -17,16 +17,16 @@ struct NotificationTests {
             Notification(id: 2 * day + 2, kind: .favourite, from: "c", post: 7),
             Notification(id: 2 * day + 1, kind: .favourite, from: "c", post: 9),
         ]
-        func page(_ notifications: [Notification], _ limit: Int, _ kinds: Set<Notification.Kind>) -> [[UInt64]] {
+        func page(_ notifications: [Notification], _ limit: Int, _ kinds: Set<NotificationKind>) -> [[UInt64]] {
             BlogIndex.NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id) }
         }
         #expect(
-            page(all, 9, Notification.Kind.grouped) == [
+            page(all, 9, NotificationKind.grouped) == [
                 [3 * day + 3, 3 * day + 1], [3 * day + 2], [2 * day + 2], [2 * day + 1],
             ])
-        #expect(page(all, 2, Notification.Kind.grouped) == [[3 * day + 3, 3 * day + 1], [3 * day + 2]])
+        #expect(page(all, 2, NotificationKind.grouped) == [[3 * day + 3, 3 * day + 1], [3 * day + 2]])
         // Upwards, the page ends with the newest.
-        #expect(page(all.reversed(), 2, Notification.Kind.grouped) == [[2 * day + 2], [2 * day + 1]])
+        #expect(page(all.reversed(), 2, NotificationKind.grouped) == [[2 * day + 2], [2 * day + 1]])
         #expect(page(all, 9, []).count == 5)
         #expect(all[1].groupKey() == "ungrouped-\(3 * day + 2)")
     }
@@ -56,7 +56,7 @@ struct NotificationTests {
             }
             // Another setting about him changes nothing. A removed follower, and a user who undoes a boost, are no
             // longer notified.
-            func expectTold(_ kinds: [Notification.Kind]) async throws {
+            func expectTold(_ kinds: [NotificationKind]) async throws {
                 let next = Microblog(store: test.store)
                 try await test.following(next) {
                     for server in [blog, next] {
@@ -85,10 +85,11 @@ struct NotificationTests {
             let report = try await blog.moderation.report("mallory", [], category: "spam", comment: "", as: bob)
             #expect(try await blog.notifications.notifications(of: carol, StatusPage()).isEmpty)
             _ = try await blog.accounts.change("carol", byOperator: "a test", role: .moderator)
+            let moderator = try await test.signIn("carol")
             let next = Microblog(store: test.store)
             try await test.following(next) {
                 for server in [blog, next] {
-                    let told = try await server.notifications.notifications(of: carol, StatusPage()).map(
+                    let told = try await server.notifications.notifications(of: moderator, StatusPage()).map(
                         \.notification.id)
                     #expect(told == [report.rawValue])
                 }
@@ -163,7 +164,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("what strangers do is kept back where somebody wants that, until they accept or refuse them")
+    @Test("a notification policy holds back strangers' notifications until the user accepts or dismisses them")
     func policy() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -195,12 +196,13 @@ struct NotificationTests {
             }
             policy.actions[.notFollowers] = .drop
             try await blog.notifications.setNotificationPolicy(policy, of: carol)
-            // She is notified by the people whom she accepted.
-            #expect(try await told() == ["mallory", "mallory"])
+            // Earlier notifications stay. From now on, she hears only from the people whom she accepted.
+            for user in [bob, mallory] { try await blog.posts.mark(post, .boost, true, as: user) }
+            #expect(try await told() == ["mallory", "mallory", "mallory", "bob"])
         }
     }
 
-    @Test("a reading position moves on with each device, and never back through one that is behind")
+    @Test("a read marker updates the unread count, and a lagging server cannot overwrite a newer marker")
     func markers() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -212,7 +214,7 @@ struct NotificationTests {
                 try await blog.posts.mark(post, .favourite, true, as: user)
             }
             #expect(try await unread() == 2)
-            let kinds = BlogIndex.Notification.Kind.grouped
+            let kinds = NotificationKind.grouped
             #expect(
                 try await blog.notifications.shownUnreadNotifications(
                     of: carol, only: .init(), together: kinds, upTo: 9) == 1)
@@ -257,7 +259,7 @@ struct NotificationTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             for word in ["tea", "rain"] { _ = try await blog.posts.post(.init(message: "@carol \(word)"), as: bob) }
             try await blog.relationships.relate("carol", .follow, true, as: bob)
-            func unread(_ kinds: Set<Notification.Kind>? = nil) async throws -> Int {
+            func unread(_ kinds: Set<NotificationKind>? = nil) async throws -> Int {
                 try await blog.notifications.shownUnreadNotifications(
                     of: carol, only: .init(), together: kinds, upTo: 9)
             }
@@ -272,7 +274,7 @@ struct NotificationTests {
             // Nor is there an empty page, after which apps would look no further.
             _ = try await blog.posts.post(.init(message: "@carol more tea"), as: bob)
             let page = try await blog.notifications.notificationGroups(
-                of: carol, only: .init(), together: Notification.Kind.grouped, StatusPage(limit: 1))
+                of: carol, only: .init(), together: NotificationKind.grouped, StatusPage(limit: 1))
             #expect(page.groups.map { $0.group.members[0].kind } == [.follow])
         }
     }
@@ -287,7 +289,7 @@ struct NotificationTests {
                 let report = try await blog.moderation.report("mallory", [], category: "spam", comment: "", as: bob)
                 func told() async throws -> [Int] {
                     let groups = try await other.notifications.notificationGroups(
-                        of: alice, only: .init(), together: Notification.Kind.grouped, StatusPage()
+                        of: alice, only: .init(), together: NotificationKind.grouped, StatusPage()
                     ).groups
                     return [groups.count, try await other.notifications.notifications(of: alice, StatusPage()).count]
                 }
@@ -300,7 +302,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("who mutes somebody sees no post of theirs live, however late the server hears of it")
+    @Test("a muted user's new post is not streamed, however late the server learns of the mute")
     func mutedAMomentAgo() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

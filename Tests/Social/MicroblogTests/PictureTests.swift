@@ -27,16 +27,20 @@ struct PictureTests {
         address?.firstMatch(of: #/^\/media\/\d+\?key=([\w-]{16})$/#).map { String($0.1) }
     }
 
-    @Test("nobody but its owner sees one that is not posted, without the address that they were given")
+    @Test("an unposted picture is visible only to its owner, or through its signed URL")
     func loose() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let image = try await upload(test, as: bob)
             let key = try #require(signature(blog.pictures.shown(image, of: "bob", for: "bob").address))
             for reader in [nil, "mallory"] as [AccountName?] {
-                #expect(try await blog.pictures.picture(image.id, key: nil, for: reader) == nil)
-                #expect(try await blog.pictures.picture(image.id, key: String(key.reversed()), for: reader) == nil)
-                #expect(try await blog.pictures.picture(image.id, key: key, for: reader)?.content.bytes() == Self.gif)
+                #expect(try await blog.pictures.picture(image.id, key: nil, for: reader.map(Reader.member)) == nil)
+                #expect(
+                    try await blog.pictures.picture(
+                        image.id, key: String(key.reversed()), for: reader.map(Reader.member)) == nil)
+                #expect(
+                    try await blog.pictures.picture(image.id, key: key, for: reader.map(Reader.member))?.content.bytes()
+                        == Self.gif)
             }
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "bob")?.type == .gif)
             // Nor does the address of one lead to another.
@@ -45,7 +49,7 @@ struct PictureTests {
         }
     }
 
-    @Test("everybody sees what everybody's posts and profiles show, by its plain address")
+    @Test("pictures of public posts and profiles are visible to everybody at an unsigned URL")
     func open() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -66,7 +70,7 @@ struct PictureTests {
         }
     }
 
-    @Test("one that was taken out of a post is gone, also if the post got a warning before")
+    @Test("a picture that was removed from a post is no longer served, even if the post got a warning before")
     func takenOut() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -88,7 +92,7 @@ struct PictureTests {
         }
     }
 
-    @Test("a picture of a private topic is for those who may read there")
+    @Test("a picture in a private topic is visible only to the topic's readers")
     func privateTopic() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -99,7 +103,7 @@ struct PictureTests {
             let image = try await upload(test, as: bob)
             let id = try await post(image, topic: "board", test, as: bob)
             for reader in [nil, "mallory"] as [AccountName?] {
-                #expect(try await blog.pictures.picture(image.id, key: nil, for: reader) == nil)
+                #expect(try await blog.pictures.picture(image.id, key: nil, for: reader.map(Reader.member)) == nil)
             }
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "carol")?.isForAll == false)
             let told = try await blog.timelines.status(id, for: "carol").original.post.pictures.first?.address
@@ -114,7 +118,7 @@ struct PictureTests {
         }
     }
 
-    @Test("nobody opens another's picture, or gets its address, by a post that claims to show it")
+    @Test("a post that claims another user's picture gives no access to it")
     func claimed() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, mallory) = (test.microblog, try await test.signIn("bob"), try await test.signIn("mallory"))
@@ -132,13 +136,14 @@ struct PictureTests {
                 let told = try await blog.timelines.status(trap, for: "mallory").original.post.pictures.first?.address
                 for reader in [nil, "mallory"] as [AccountName?] {
                     #expect(
-                        try await blog.pictures.picture(image.id, key: signature(told), for: reader) == nil, "\(topic)")
+                        try await blog.pictures.picture(image.id, key: signature(told), for: reader.map(Reader.member))
+                            == nil, "\(topic)")
                 }
             }
         }
     }
 
-    @Test("what is no image is called none, whatever somebody wrote beside it")
+    @Test("stored data that is not an image gets no image type, whatever type its tuple declares")
     func noImage() async throws {
         try await TestMicroblog.use { test in
             let page = Tuple([

@@ -2,11 +2,11 @@
 import Testing
 import TupleSpace
 
-@Suite("Pictures of posts that go, or are sent again")
+@Suite("Pictures of deleted and resent posts")
 struct PicturesOfPostsTests {
     static let picture = Array(smallGIF().utf8)
 
-    @Test("who deletes a post takes nobody else's images with it, and keeps their own for a new one")
+    @Test("deleting a post removes no other user's pictures, and keeps the author's for a new post")
     func images() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -72,7 +72,7 @@ struct PicturesOfPostsTests {
         }
     }
 
-    @Test("a picture that was posted a moment ago stays, also at a server that has not heard of the post")
+    @Test("a picture that was just posted cannot be removed, even at a server that has not seen the post")
     func postedFirst() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))

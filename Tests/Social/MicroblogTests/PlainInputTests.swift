@@ -9,7 +9,7 @@ struct PlainInputTests {
     private func hasSameBytes(_ a: String, _ b: String) -> Bool { a.utf8.elementsEqual(b.utf8) }
 
     @Test(
-        "is a text with plain line ends, whichever system wrote it",
+        "has its line endings normalized, and a leading byte order mark removed",
         arguments: [
             ("one\r\ntwo\r\n", "one\ntwo\n"), ("one\rtwo\r\r\nthree", "one\ntwo\n\nthree"), ("\u{feff}one", "one"),
             ("  a\tb \n", "  a\tb \n"), ("\u{feff}", ""), ("a\u{feff}b", "a\u{feff}b"),
@@ -20,7 +20,7 @@ struct PlainInputTests {
     }
 
     @Test(
-        "is a topic without its sign, with accents written in one way",
+        "as a topic loses its leading #, and its accents are normalized",
         arguments: [
             ("#tea", "tea"), (" ##Tea\r\n", "Tea"), ("C#", "C#"), ("cafe\u{301}", "caf\u{e9}"), ("#", ""),
             ("#\u{fe0f}\u{20e3}", "#\u{fe0f}\u{20e3}"),
@@ -30,13 +30,13 @@ struct PlainInputTests {
         #expect(hasSameBytes(PostRules.plain(topic: meant), meant))
     }
 
-    @Test("is a name without the sign of a mention")
+    @Test("as a user name loses its leading @")
     func users() {
         #expect(PostRules.plain(user: " @ann ") == "ann" && PostRules.plain(user: "a@b") == "a@b")
         #expect(AccountName("@ANN").key == "ann")
     }
 
-    @Test("is posted plain, and found by what was given; what stood under that very name is still there")
+    @Test("is normalized when posted, and a query finds posts under both the given and the normalized topic")
     func blog() async throws {
         let store = InMemoryTupleStore()
         let blog = PostStore(store: store)
@@ -64,7 +64,7 @@ struct PlainInputTests {
         }
     }
 
-    @Test("names somebody in any capitals, unless somebody wrote under that very name")
+    @Test("matches a user name in any case, unless posts exist under that exact spelling")
     func people() async throws {
         try await TestMicroblog.use { test in
             let blog = PostStore(store: test.raw(nil))
@@ -82,7 +82,7 @@ struct PlainInputTests {
         }
     }
 
-    @Test("is nobody else's name, whatever somebody writes before there are accounts")
+    @Test("does not resolve to an account that was forged before setup")
     func forgedAccount() async throws {
         let store = InMemoryTupleStore()
         let forged = ["bob", "mallory", "user", "active"].map { Value.string($0) } + [.map([])]
@@ -90,7 +90,7 @@ struct PlainInputTests {
         #expect(await PostStore(store: store).accountName("bob") == nil)
     }
 
-    @Test("is plain in a post, in its changes, and in an import")
+    @Test("is normalized in new posts, edits and imports")
     func microblog() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -112,7 +112,7 @@ struct PlainInputTests {
         }
     }
 
-    @Test("opens no topic that was closed under its sign")
+    @Test("does not bypass a private topic whose stored name begins with #")
     func closedTopic() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

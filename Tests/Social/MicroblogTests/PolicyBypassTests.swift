@@ -33,7 +33,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody reads what is secret: passwords, sessions, the cluster's secret, others' bookmarks")
+    @Test("nobody can read secrets: passwords, sessions, the cluster's secret, others' bookmarks")
     func secrets() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -115,7 +115,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("a restricted topic takes posts only from its posters, a private one is there only for its readers")
+    @Test("only its posters can post in a restricted topic, and only its readers can see a private topic")
     func topics() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -134,12 +134,17 @@ struct PolicyBypassTests {
 
             #expect(try await blog.timelines.status(news, for: nil).original.post.message == "extra")
             for reader in [nil, "carol"] as [AccountName?] {
-                await expectProblem(.notFound) { _ = try await blog.timelines.status(secret, for: reader) }
+                await expectProblem(.notFound) {
+                    _ = try await blog.timelines.status(secret, for: reader.map(Reader.member))
+                }
                 #expect(
-                    try await blog.timelines.statuses(.everything, StatusPage(), for: reader).statuses.map(\.id) == [
-                        news
-                    ])
-                #expect(try await blog.timelines.statuses(.topic("board"), StatusPage(), for: reader).statuses.isEmpty)
+                    try await blog.timelines.statuses(.everything, StatusPage(), for: reader.map(Reader.member))
+                        .statuses.map(\.id) == [
+                            news
+                        ])
+                #expect(
+                    try await blog.timelines.statuses(.topic("board"), StatusPage(), for: reader.map(Reader.member))
+                        .statuses.isEmpty)
                 let raw = test.raw(reader?.text)
                 #expect(try await raw.count(Timeline.topic("board").template, in: "blog").count == 0)
                 #expect(
@@ -163,7 +168,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("what is said of another's post counts for nothing if it is not so")
+    @Test("a like that names the wrong author does not notify that user")
     func forgedNotices() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -179,7 +184,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody but its author says what a post was, replies to or has beside its words")
+    @Test("only a post's author can set its details, edit history and parent")
     func forgedClaims() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -208,7 +213,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody drowns another's notifications in what never happened")
+    @Test("forged replies and likes do not crowd out a user's real notifications")
     func drowning() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -236,7 +241,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("what is written and taken away again leaves nothing in any server's memory")
+    @Test("tuples that are written and taken again do not accumulate in the index")
     func traces() async throws {
         try await TestMicroblog.use { test in
             let (blog, mallory) = (test.microblog, test.raw("mallory"))
@@ -270,7 +275,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("a post that is replaced by something else is one no more")
+    @Test("a post disappears from timelines when its tuple is replaced by one that is not a post")
     func replaced() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog
@@ -286,7 +291,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("other capitals, or a word in a message, lead into no topic that is for some")
+    @Test("neither a different case nor a hashtag gets a post into a restricted topic")
     func topicsByOtherWays() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -312,7 +317,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("a private topic is the same in any capitals, for those who post there, too")
+    @Test("a private topic's name ignores case, for posting and for reading")
     func capitals() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -355,7 +360,9 @@ struct PolicyBypassTests {
             let id = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil).id
             try await eventually("the index has heard") { blog.index.read { $0.posts[id.rawValue] != nil } }
             for reader in [nil, "mallory"] as [AccountName?] {
-                await expectProblem(.notFound) { _ = try await blog.timelines.status(id, for: reader) }
+                await expectProblem(.notFound) {
+                    _ = try await blog.timelines.status(id, for: reader.map(Reader.member))
+                }
             }
             #expect(blog.accounts.counts(of: "bob").posts == 0)
 
@@ -366,7 +373,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("a word that stands only in a private topic is not told, not by its capitals either")
+    @Test("a hashtag that is used only in a private topic is not revealed, not even by its capitalization")
     func privateWords() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -377,7 +384,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("numbers that no tuple has are of nothing, whoever sends them")
+    @Test("the minimum and maximum ids find nothing, even after forged replies name them")
     func extremeNumbers() async throws {
         try await TestMicroblog.use { test in
             let (blog, mallory) = (test.microblog, try await test.signIn("mallory"))
@@ -393,12 +400,12 @@ struct PolicyBypassTests {
                 await expectProblem(.notFound) { _ = try await blog.posts.delete(TupleID(id), as: mallory) }
                 #expect(try await blog.pictures.image(TupleID(id)) == nil)
                 #expect(try await blog.notifications.notice(id, for: "carol") == nil)
-                #expect(!blog.timelines.isUnder("t", TupleID(id)))
+                #expect(!blog.timelines.hasHashtag("t", TupleID(id)))
             }
         }
     }
 
-    @Test("no gap tells how many posts a private topic has, or which words")
+    @Test("gaps in pages and search results do not reveal the posts of a private topic")
     func gaps() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -423,7 +430,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("who signs out everywhere lets in no application by a code from before")
+    @Test("signing out everywhere invalidates authorization codes that were not yet redeemed")
     func codes() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -442,7 +449,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody gives themselves a role by the microblog's own functions")
+    @Test("an ordinary user cannot change roles or suspend accounts through the microblog's API")
     func ownRole() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

@@ -3,7 +3,7 @@ import Testing
 @testable import Microblog
 @testable import TupleSpace
 
-@Suite("Policies of earlier programs")
+@Suite("Policies of earlier releases")
 struct PolicyRenewalTests {
     private func policy(_ space: String?, _ test: TestMicroblog) async throws -> Policy? {
         try await test.store.acting(as: .operator).policy(of: space).policy
@@ -29,7 +29,7 @@ struct PolicyRenewalTests {
     }
 
     @Test(
-        "Beside servers of the first release accounts are made with what those can read")
+        "With servers of the first release, setup installs policies that those servers can read")
     func olderServers() async throws {
         let test = TestMicroblog()
         let (microblog, moment) = test.interrupted()
@@ -43,7 +43,7 @@ struct PolicyRenewalTests {
         #expect(try await policy(nil, test) == BlogPolicies.fallback)
     }
 
-    @Test("They are renewed, with the rights that were given under them, and those that somebody chose stay")
+    @Test("Old default policies are upgraded and keep the rights granted under them, and custom policies stay")
     func renewed() async throws {
         let test = TestMicroblog()
         let `operator` = test.store.acting(as: .operator)

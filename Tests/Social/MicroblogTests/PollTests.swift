@@ -26,10 +26,11 @@ struct PollTests {
     private func results(_ test: TestMicroblog, _ id: TupleID, for reader: AccountName? = nil) async throws
         -> PollResults
     {
-        try #require(try await test.microblog.timelines.status(id, for: reader ?? "alice").original.post.poll)
+        try #require(
+            try await test.microblog.timelines.status(id, for: reader.map(Reader.member) ?? "alice").original.post.poll)
     }
 
-    @Test("count each person once, for what they may choose")
+    @Test("count one vote per person, and refuse invalid choices and the author's own vote")
     func voting() async throws {
         try await Self.use { test, alice, id in
             let blog = test.microblog
@@ -75,7 +76,7 @@ struct PollTests {
         }
     }
 
-    @Test("count nothing that a program writes and nobody could have chosen, and show nobody another's vote")
+    @Test("ignore invalid votes in raw tuples, and show nobody another user's vote")
     func rawVotes() async throws {
         try await Self.use { test, _, id in
             let poll = try await results(test, id).poll
@@ -103,7 +104,7 @@ struct PollTests {
         }
     }
 
-    @Test("are for those who may read the post, whichever way they vote")
+    @Test("count only votes of users who may read the post, including votes in raw tuples")
     func closed() async throws {
         try await Self.use(.private) { test, _, id in
             let mallory = try await test.signIn("mallory")
@@ -117,7 +118,7 @@ struct PollTests {
         }
     }
 
-    @Test("begin anew when the options change, and go on when only the words do")
+    @Test("reset their votes when the options change, but not when only the text changes")
     func changing() async throws {
         try await Self.use { test, alice, id in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -175,7 +176,7 @@ struct PollTests {
         }
     }
 
-    @Test("notify at their end whatever others claimed about them, and all overdue ones at once")
+    @Test("notify at their end despite forged details, and all overdue ones end at once")
     func endingAnyhow() async throws {
         try await Self.use { test, alice, id in
             let (blog, mallory) = (test.microblog, test.raw("mallory"))
@@ -196,7 +197,7 @@ struct PollTests {
         #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
     }
 
-    @Test("are counted once for all who look on, until somebody votes or they ask something else")
+    @Test("cache their results until the cache is invalidated, or the poll or its author differs")
     func countedOnce() throws {
         let known = KnownVotes()
         var poll = try Poll(options: ["Tea", "Coffee"], lasting: 300, from: Self.now)
@@ -240,7 +241,7 @@ struct PollTests {
         }
     }
 
-    @Test("go along in one's own data, and are text for whoever imports them")
+    @Test("are exported with their votes, and imported as plain text")
     func ownData() async throws {
         try await Self.use { test, alice, id in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -273,7 +274,7 @@ struct PollTests {
         #expect(try Poll(options: ["a", "", "b"], lasting: 300, from: 7).end == 300_007)
     }
 
-    @Test("are read from tuples within bounds only")
+    @Test("are not read from tuples with invalid options or an invalid end")
     func tuples() throws {
         let poll = try Poll(options: ["a", "b"], isMultiple: true, hidesTotals: true, lasting: 300, from: 0)
         #expect(Poll(poll.value.entries ?? []) == poll)

@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import Microblog
 
-@Suite("Reading a search")
+@Suite("Parsing a search query")
 struct PostQueryTests {
     private func conditions(_ text: String) -> [PostQuery.Condition] { PostQuery(text).parts.map(\.condition) }
 
@@ -35,7 +35,7 @@ struct PostQueryTests {
         #expect(PostQuery("-\"two sugars\" tea").parts.map(\.isExcluded) == [true, false])
     }
 
-    @Test("a year, a month or a day is all of it")
+    @Test("a date condition covers the whole year, month or day")
     func times() {
         // 2026-01-01, 2026-02-01, 2026-02-02, 2026-03-01 and 2027-01-01, 00:00 UTC.
         let (year, february, second, march, next) = (

@@ -66,7 +66,7 @@ struct PostRulesTests {
             PostRules.problem(message: tower)?.description == "a message has at most 32000 bytes; this one has 32001")
     }
 
-    @Test("refuse messages that say nothing, and control characters but newline and tab")
+    @Test("refuse blank messages, and control characters other than newline and tab")
     func messages() {
         #expect(PostRules.problem(message: "") != nil)
         #expect(PostRules.problem(message: " \n\t\u{a0}") != nil)
@@ -76,7 +76,7 @@ struct PostRulesTests {
         #expect(PostRules.problem(message: "a\n\tb") == nil)
     }
 
-    @Test("name the sign that has to go, and its place")
+    @Test("name the invalid character and its position")
     func places() {
         #expect(
             PostRules.problem(message: "one\nt\u{e9}\u{1b}[31m")?.description
@@ -93,13 +93,13 @@ struct PostRulesTests {
         }
     }
 
-    @Test("judge what is posted, and not how it was given")
+    @Test("check the normalized input, not the raw input")
     func given() {
         #expect(PostRules.problems(user: "@alice", topic: "#tea ", message: "a\r\nb").isEmpty)
         #expect(PostRules.problems(user: "@", topic: "#", message: "\u{feff}\r\n").count == 3)
     }
 
-    @Test("tell of every field at once")
+    @Test("report the problems of all fields at once")
     func all() {
         #expect(PostRules.problems(user: "", topic: "", message: "").map(\.field) == [.user, .topic, .message])
     }

@@ -33,7 +33,7 @@ struct BlogTests {
         #expect(oldest.posts.map(\.message) == ["1"] && !oldest.hasOlder)
     }
 
-    @Test("passes over tuples that are no posts")
+    @Test("skips tuples that are not posts")
     func otherTuples() async throws {
         _ = try await post("alice", "tea", "1")
         for fields: [Value] in [
@@ -56,7 +56,7 @@ struct BlogTests {
         #expect(try await blog.page(of: .everyone, limit: 1).posts.map(\.message) == ["raw"])
     }
 
-    @Test("lists topics and users by who was last, with counts")
+    @Test("lists topics and users by most recent post, with counts")
     func activity() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))

@@ -17,7 +17,7 @@ struct PostponedPushTests {
         return push
     }
 
-    @Test("wait for any server, and are known until then")
+    @Test("are stored for any server to send when they are due, and expire an hour later")
     func due() async throws {
         let test = TestMicroblog()
         let push = try await postpone(test, by: 400)

@@ -138,7 +138,7 @@ struct PushTests {
         #expect(likes == [7, 8])
     }
 
-    @Test("tuples that somebody writes push to nobody but applications of theirs that may")
+    @Test("subscriptions in raw tuples count only for the user's own sessions with the push scope")
     func forgeries() async throws {
         try await TestMicroblog.use { test in
             let (bob, reader) = (try await signIn(test, "bob"), try await signIn(test, "mallory", scopes: "read"))

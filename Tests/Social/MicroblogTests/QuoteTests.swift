@@ -16,7 +16,7 @@ struct QuoteTests {
     }
 
     private func quote(_ id: TupleID, for reader: AccountName?, _ blog: Microblog) async throws -> Quote? {
-        try await blog.timelines.status(id, for: reader).original.post.quote
+        try await blog.timelines.status(id, for: reader.map(Reader.member)).original.post.quote
     }
 
     @Test("Each reader sees the quoted post as they may, at each server")
@@ -64,7 +64,7 @@ struct QuoteTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "Earl Grey"), as: bob)
             let quote = try await blog.posts.post(draft("Look", quoting: post), as: carol)
-            func told(_ user: SignedInUser) async throws -> [BlogIndex.Notification.Kind] {
+            func told(_ user: SignedInUser) async throws -> [NotificationKind] {
                 try await blog.notifications.notifications(of: user, StatusPage()).map(\.notification.kind)
             }
             func expect(_ ids: [TupleID], _ state: Quote.State) async throws {

@@ -10,7 +10,7 @@ struct RaceTests {
         try await test.store.acting(as: .operator).tokens().tokens
     }
 
-    @Test("a password that is reset while it is looked at is good for nothing any more")
+    @Test("a password that is reset while it is being checked is refused")
     func reset() async throws {
         try await TestMicroblog.use { test in
             let (blog, moment) = test.interrupted()
@@ -47,7 +47,7 @@ struct RaceTests {
         }
     }
 
-    @Test("a key says nothing that its owner was only when they asked for it")
+    @Test("creating an API key fails if its owner's role changes meanwhile")
     func role() async throws {
         try await TestMicroblog.use { test in
             _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .moderator)
@@ -64,7 +64,7 @@ struct RaceTests {
         }
     }
 
-    @Test("who signs out everywhere lets in no application that shows its code just then")
+    @Test("redeeming an authorization code fails if the user signs out everywhere meanwhile")
     func code() async throws {
         try await TestMicroblog.use { test in
             let wish = ApplicationGrant(
@@ -83,7 +83,7 @@ struct RaceTests {
         }
     }
 
-    @Test("who is signed out while their post is looked up neither changes it nor deletes it")
+    @Test("an edit or deletion fails if the user is signed out while the post is looked up")
     func posts() async throws {
         try await TestMicroblog.use { test in
             let id = try await test.microblog.posts.post(.init(message: "mine"), as: try await test.signIn("bob"))
@@ -103,7 +103,7 @@ struct RaceTests {
         }
     }
 
-    @Test("who changes a part of their profile takes back nothing that they changed on another device since")
+    @Test("a profile update does not undo changes that another device made to other fields")
     func profile() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -116,7 +116,7 @@ struct RaceTests {
     }
 
     @Test(
-        "a post that somebody changes while it is deleted goes, and one that is deleted while they change it stays away"
+        "a deletion wins over a concurrent edit, whichever commits first"
     )
     func changedAndDeleted() async throws {
         try await TestMicroblog.use { test in
@@ -149,7 +149,7 @@ struct RaceTests {
         }
     }
 
-    @Test("what two apps say of a post at once is there, the later one and the former")
+    @Test("two concurrent edits of a post both appear in its history")
     func changedTwice() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -168,7 +168,7 @@ struct RaceTests {
         }
     }
 
-    @Test("who is suspended is signed out, also if the server ends that does it")
+    @Test("a suspended user is signed out even if the server crashes right after the suspension commits")
     func suspendedMidway() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -189,7 +189,7 @@ struct RaceTests {
         }
     }
 
-    @Test("of two posts that say the same the one that is meant is changed, or goes")
+    @Test("an edit or deletion affects only the intended one of several identical posts")
     func twins() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -204,7 +204,7 @@ struct RaceTests {
         }
     }
 
-    @Test("the secret that anybody could read before there were accounts is nobody's afterwards")
+    @Test("a cluster secret that was read during setup is replaced, and does not stay cached")
     func secret() async throws {
         let test = TestMicroblog()
         let (blog, moment) = test.interrupted()
@@ -216,7 +216,7 @@ struct RaceTests {
         #expect(try await blog.database.clusterSecret() == new && old != new)
     }
 
-    @Test("a server hears when the cluster's secret becomes another")
+    @Test("a server learns when another server replaces the cluster's secret")
     func secretHeard() async throws {
         let test = TestMicroblog()
         let following = Task { await test.microblog.run() }

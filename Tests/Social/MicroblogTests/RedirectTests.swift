@@ -1,7 +1,7 @@
 import Microblog
 import Testing
 
-@Suite("Where the codes of apps go")
+@Suite("Redirect URIs of apps")
 struct RedirectTests {
     private func accepts(_ registered: String, _ asked: String) -> Bool {
         ClientApplication(name: "x", redirects: [registered], scopes: .usual, website: "").accepts(redirect: asked)
@@ -19,7 +19,7 @@ struct RedirectTests {
     func accepted(registered: String, asked: String) { #expect(accepts(registered, asked)) }
 
     @Test(
-        "no other host, path, scheme or query gets one",
+        "a redirect to another host, path, scheme or query is refused",
         arguments: [
             ("https://a.example/auth", "https://b.example/auth?x"),
             ("https://a.example/auth", "https://a.example/auth/?x"),

@@ -55,7 +55,7 @@ struct RepeatedTupleTests {
         ]
     }
 
-    @Test("mean the same to an old server as to one that reads only what is left", arguments: UInt64(1)...8)
+    @Test("give the same index on a running server as on one that loads what remains", arguments: UInt64(1)...8)
     func compared(seed: UInt64) {
         var (random, old, left) = (SeededGenerator(state: seed), beginning, [UInt64: Fact]())
         for id in UInt64(100)..<500 {

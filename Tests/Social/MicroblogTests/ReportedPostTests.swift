@@ -47,8 +47,12 @@ struct ReportedPostTests {
             let bytes = try await blog.pictures.picture(picture.image.id, key: key, for: nil)?.content.bytes()
             #expect(bytes == Array(smallGIF().utf8))
             for reader in [nil, "bob", "carol", "alice"] as [AccountName?] {
-                #expect(try await blog.pictures.findPicture(picture.image.id, key: nil, for: reader) == nil)
-                await expectProblem(.notFound) { _ = try await blog.timelines.status(post, for: reader) }
+                #expect(
+                    try await blog.pictures.findPicture(picture.image.id, key: nil, for: reader.map(Reader.member))
+                        == nil)
+                await expectProblem(.notFound) {
+                    _ = try await blog.timelines.status(post, for: reader.map(Reader.member))
+                }
             }
 
             // A moderator can undo the resolution for five minutes.
@@ -88,7 +92,7 @@ struct ReportedPostTests {
         }
     }
 
-    @Test("Nobody shows moderators a post that they may not read themselves, not even one that is restored later")
+    @Test("A report does not show moderators a post that the reporter may not read, even if it is restored later")
     func closed() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -194,17 +198,19 @@ struct ReportedPostTests {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
-            let most = BlogLimits.postsPerReport
+            let maximum = BlogLimits.postsPerReport
             var ids: [TupleID] = []
-            for number in 1..<2 * most { ids.append(try await blog.posts.post(.init(message: "\(number)"), as: bob)) }
+            for number in 1..<2 * maximum {
+                ids.append(try await blog.posts.post(.init(message: "\(number)"), as: bob))
+            }
             // One post is in both reports.
-            for part in [ids.prefix(most), ids.suffix(most)] {
+            for part in [ids.prefix(maximum), ids.suffix(maximum)] {
                 _ = try await blog.moderation.report(
                     "bob", Array(part), category: "spam", comment: "", as: carol)
             }
             let reports = try await blog.moderation.reports(for: alice).reports
             #expect(Set(reports.flatMap(\.posts)) == Set(ids) && reports.count == 2)
-            for (report, left) in zip(reports, [most, 0]) {
+            for (report, left) in zip(reports, [maximum, 0]) {
                 try await blog.moderation.resolve(report: report.id, by: alice)
                 await test.store.pass(milliseconds: 500_000)
                 #expect(try await copies(test) == UInt64(left))
@@ -212,7 +218,7 @@ struct ReportedPostTests {
         }
     }
 
-    @Test("A copy stays if the server crashes before it has made the report, and any server lets it go without one")
+    @Test("A copy survives a crash before its report is written, and is pruned later if there is no report")
     func crash() async throws {
         let clock = ClusterClock()
         try await TestMicroblog.use(clock: clock) { test in

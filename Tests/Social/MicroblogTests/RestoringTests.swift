@@ -170,7 +170,7 @@ struct RestoringTests {
     }
 
     @Test(
-        "The last backup is the one that the site made last, and not the one before, which is all that a backup knows")
+        "The last backup is taken from the latest state, because a backup records only the one before it")
     func lastBackup() async throws {
         try await TestMicroblog.use { test in
             let (site, time) = (test.microblog.site, test.microblog.clock.now + 86_400_000)
@@ -274,7 +274,7 @@ struct RestoringTests {
         }
     }
 
-    @Test("Admins see what the restore undid, and do it again. Until then, nobody gets in whom it let in again")
+    @Test("Admins see the actions that a restore undid and can redo them; revoked access stays revoked meanwhile")
     func undone() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog

@@ -9,10 +9,11 @@ struct SchedulingTests {
     private static let hour: UInt64 = 3_600_000
 
     private func posts(_ test: TestMicroblog, by name: AccountName = "bob") async throws -> [PostContent] {
-        try await test.microblog.timelines.statuses(.by(name), StatusPage(), for: name).statuses.map(\.original.post)
+        try await test.microblog.timelines.statuses(.by(name), StatusPage(), for: .member(name)).statuses.map(
+            \.original.post)
     }
 
-    @Test("are made when their time has come, once, whichever servers are there")
+    @Test("are published once when they are due, even if two servers try at the same time")
     func once() async throws {
         try await TestMicroblog.use { test in
             let (blog, other) = (test.microblog, Microblog(store: test.store))
@@ -41,7 +42,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("wait for the leader's clock where a server's own is ahead of it")
+    @Test("wait for the leader's clock if a server's own clock is ahead")
     func clocks() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -54,7 +55,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("wait for their author if they were suspended at that time")
+    @Test("are not published if their author is suspended when they are due, until the author reschedules them")
     func suspended() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -94,7 +95,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("are made a day late at the most, and else are left to their author")
+    @Test("are not published more than a day late, and stay in their author's list")
     func tooLate() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -105,7 +106,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("can be moved and cancelled by their author, with the poll and pictures that they have")
+    @Test("can be rescheduled and cancelled only by their author, and keep their poll's duration")
     func changing() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -126,7 +127,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("are cancelled also at a server that has not heard yet to when they were moved")
+    @Test("can be cancelled at a server that has not yet seen that they were rescheduled")
     func movedAMomentAgo() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -150,7 +151,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("keep their pictures, which nobody can take away before, with what is said of them meanwhile")
+    @Test("protect their pictures from removal, and show later changes to the descriptions")
     func pictures() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -168,7 +169,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("go along in one's own data, and are scheduled again once")
+    @Test("are exported, and scheduled only once by repeated imports")
     func ownData() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -206,7 +207,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("are so many a day, and keep the rules of posts")
+    @Test("are limited per day, and must follow the rules of posts")
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -238,7 +239,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("that any program writes do no harm", arguments: [Value.int(0), .int(.max), .string("now")])
+    @Test("in invalid tuples are skipped, and block no others", arguments: [Value.int(0), .int(.max), .string("now")])
     func rawRecords(time: Value) async throws {
         try await TestMicroblog.use { test in
             let post = Value.map(["message": .string(String(repeating: "x", count: 600))])

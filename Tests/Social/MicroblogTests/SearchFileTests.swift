@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The file of the search index")
 struct SearchFileTests {
-    @Test("is for its owner only, as it has the words of private posts; also one that an earlier program made")
+    @Test("is readable only by its owner, even if an earlier release created it with wider permissions")
     func mode() throws {
         let path = FileManager.default.temporaryDirectory.appendingPathComponent("starling-\(UUID()).search").path
         defer { for ending in ["", "-wal", "-shm"] { try? FileManager.default.removeItem(atPath: path + ending) } }

@@ -7,7 +7,8 @@ import TupleSpace
 @Suite("Searching posts")
 struct SearchTests {
     private func found(_ blog: Microblog, _ text: String, for reader: AccountName? = nil) async -> [TupleID]? {
-        try? await blog.timelines.search(PostQuery(text, blog.clock), limit: 9, for: reader).statuses.map(\.id)
+        try? await blog.timelines.search(PostQuery(text, blog.clock), limit: 9, for: reader.map(Reader.member)).statuses
+            .map(\.id)
     }
 
     /// Waits until the index has heard of what was done.
@@ -17,11 +18,11 @@ struct SearchTests {
         try await eventually("'\(text)' finds \(ids)") { await found(blog, text, for: reader) == ids }
     }
 
-    @Test("takes the last word for the beginning of any word, however many there are and wherever they stand")
+    @Test("treats the last word as a prefix, however many words begin with it")
     func beginnings() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
-            let many = (0...SQLiteDatabase.mostCompletions).map { "stone\($0)" }.joined(separator: " ")
+            let many = (0...SQLiteDatabase.maximumCompletions).map { "stone\($0)" }.joined(separator: " ")
             var hidden = Draft(message: "cold Windmühle")
             hidden.details.warning = "Weather"
             var ids: [TupleID] = []
@@ -51,7 +52,7 @@ struct SearchTests {
         }
     }
 
-    @Test("keeps all words of a text with a zero when more is said about the post")
+    @Test("still finds the words after a NUL character when the post's details change")
     func zero() async throws {
         try await TestMicroblog.use { test in
             let id = try await test.store.acting(as: .user("eve")).write(
@@ -66,7 +67,7 @@ struct SearchTests {
         }
     }
 
-    @Test("finds what stands beside the message: descriptions, warnings and the options of polls")
+    @Test("finds text in picture descriptions, content warnings and poll options")
     func besideTheMessage() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -159,7 +160,8 @@ struct SearchTests {
                 try await blog.relationships.relate("carol", relation, true, as: bob)
             }
             func found(_ name: String, _ withBlocked: Bool, for reader: AccountName) -> [AccountName] {
-                blog.timelines.accounts(like: name, withBlocked: withBlocked, limit: 9, for: reader).map(\.name)
+                blog.timelines.accounts(like: name, withBlocked: withBlocked, limit: 9, for: .member(reader)).map(
+                    \.name)
             }
             try await eventually("the index knows of the block") { found("carol", false, for: "bob") == [] }
             #expect(found("carol", true, for: "bob") == ["carol"])

@@ -36,7 +36,7 @@ struct SecondFactorTests {
         return pending
     }
 
-    @Test("Codes are those of RFC 6238, and last for one step more or less")
+    @Test("Codes match RFC 6238, and are accepted within one time step")
     func vectors() {
         let key = AuthenticatorKey(bytes: Array("12345678901234567890".utf8))
         #expect(key.text == "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ")

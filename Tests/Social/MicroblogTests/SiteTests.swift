@@ -4,7 +4,7 @@ import TupleSpace
 
 @Suite("The site as a whole")
 struct SiteTests {
-    @Test("the first account is made with the secret of any server's log, until there is one")
+    @Test("the setup secret from any server's log is valid until the first account exists")
     func setupSecret() async throws {
         let test = TestMicroblog()
         let other = Microblog(store: test.store)
@@ -29,7 +29,7 @@ struct SiteTests {
         try await eventually("it is good for nothing any more") { try await !other.accounts.isSetupSecret("of b") }
     }
 
-    @Test("admins say what the site is, and nobody else does")
+    @Test("only admins and operators can change the site's name and rules")
     func site() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog
@@ -42,13 +42,13 @@ struct SiteTests {
             #expect(try await blog.site.readSite() == blog.site.current && blog.site.siteChanged != nil)
             site.name = ""
             try await blog.site.setSite(site, byOperator: "operator")
-            try await eventually("the index has it") { blog.site.current.name == Site.usualName }
+            try await eventually("the index has it") { blog.site.current.name == Site.defaultName }
             site.name = String(repeating: "x", count: 31)
             await expectProblem(.invalid) { try await blog.site.setSite(site, byOperator: "operator") }
         }
     }
 
-    @Test("the last backup is remembered, and what an admin left out")
+    @Test("the last backup and the setup steps that an admin skipped are remembered")
     func backup() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog

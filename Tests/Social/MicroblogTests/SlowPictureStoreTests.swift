@@ -82,7 +82,7 @@ struct SlowPictureStoreTests {
         #expect(try await files.blobs == [BlobID(of: [1]), BlobID(of: [2])])
     }
 
-    @Test("If the store is out of order, people read that, and are not told to try again at once")
+    @Test("If the store is out of order, the error says so, and does not suggest an immediate retry")
     func outOfOrder() async throws {
         let blobs = SlowBlobs(failure: BlobFailure(.outOfOrder, "s3.example answers 403"))
         blobs.answer()

@@ -6,7 +6,7 @@ import TupleSpace
 @Suite("Spellings of one name")
 struct SpellingTests {
     @Test(
-        "are those that differ in capitals, ways to write a letter, and what nobody sees",
+        "have the same key if they differ only in case, Unicode form or invisible characters",
         arguments: [
             ["tea", "Tea", "TEA", "ＴＥＡ", "te\u{ad}a", "tea\u{200b}", "\u{1D42D}ea"],
             ["caf\u{e9}", "cafe\u{301}", "CAF\u{c9}"],
@@ -26,11 +26,11 @@ struct SpellingTests {
     }
 
     @Test(
-        "are not those of other names",
+        "do not share a key with other names",
         arguments: [("cafe", "caf\u{e9}"), ("tea", "teas"), ("花", "華"), ("\u{200b}", "")])
     func different(names: (String, String)) { #expect(Spelling.key(names.0) != Spelling.key(names.1)) }
 
-    @Test("A topic that is closed is closed under each of them")
+    @Test("A private topic is private under each of its spellings")
     func closed() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -56,7 +56,7 @@ struct SpellingTests {
         }
     }
 
-    @Test("Whoever follows a topic under one of them can leave it under another")
+    @Test("A topic that is followed under one spelling can be unfollowed under another")
     func followed() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -67,7 +67,7 @@ struct SpellingTests {
         }
     }
 
-    @Test("Somebody is found by a name as phones write it, and called by one that shows something")
+    @Test("People are found by any spelling of their name, and an invisible display name counts as empty")
     func people() async throws {
         #expect(
             ["\u{130}lker", " \u{FF20}ILKER ", "ilker\u{200b}"].map(AccountName.init).allSatisfy { $0.key == "ilker" })

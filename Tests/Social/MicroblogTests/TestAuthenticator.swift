@@ -20,6 +20,25 @@ struct TestAuthenticator {
     /// The user is present and verified.
     var flags: UInt8 = 5
     var counter: UInt8 = 0
+    /// Whether a registration has its key only in the authenticator data, as with some password managers.
+    var hidesPublicKey = false
+
+    /// The model, the credential's id and its COSE key.
+    private func credential() throws -> [UInt8] {
+        let id = Secret.bytes(of: id) ?? []
+        var bytes = [UInt8](repeating: 0, count: 17) + [UInt8(id.count)] + id
+        if let rsaKey {
+            let numbers = try rsaKey.publicKey.getKeyPrimitives()
+            bytes += [0xa4, 1, 3, 3, 0x39, 1, 0, 0x20, 0x59, 1, 0]
+            bytes += numbers.modulus.suffix(256)
+            return bytes + [0x21, 0x43, 1, 0, 1]
+        }
+        let point = Array(key.publicKey.rawRepresentation)
+        bytes += [0xa5, 1, 2, 3, 0x26, 0x20, 1, 0x21, 0x58, 32]
+        bytes += point[..<32]
+        bytes += [0x22, 0x58, 32]
+        return bytes + point[32...]
+    }
 
     func respond(to challenge: String, _ ceremony: PasskeyResponse.Ceremony = .authentication) throws -> PasskeyResponse
     {
@@ -27,7 +46,11 @@ struct TestAuthenticator {
             "type": .string(type ?? ceremony.rawValue), "origin": .string(origin), "challenge": .string(challenge),
             "crossOrigin": .bool(isInFrame),
         ]
-        let data = Array(SHA256.hash(data: Array(host.utf8))) + [flags, 0, 0, 0, counter]
+        var data = Array(SHA256.hash(data: Array(host.utf8))) + [flags, 0, 0, 0, counter]
+        if hidesPublicKey, ceremony == .registration {
+            data[32] |= 0x40
+            data += try credential()
+        }
         let signed = data + Array(SHA256.hash(data: client.bytes))
         let signature =
             try rsaKey?.signature(for: signed, padding: .insecurePKCS1v1_5).rawRepresentation
@@ -36,7 +59,8 @@ struct TestAuthenticator {
         let response: JSON = [
             "id": .string(id), "clientData": encoded(client.bytes), "authenticatorData": encoded(data),
             "signature": encoded(signature), "user": encoded(String(account.rawValue).utf8),
-            "publicKey": encoded(rsaKey?.publicKey.derRepresentation ?? key.publicKey.derRepresentation),
+            "publicKey": hidesPublicKey
+                ? "" : encoded(rsaKey?.publicKey.derRepresentation ?? key.publicKey.derRepresentation),
         ]
         return try PasskeyResponse(
             response.text, to: ceremony, at: RelyingParty(host: "club.example", origins: ["https://club.example"]))

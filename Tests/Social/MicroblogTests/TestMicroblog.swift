@@ -2,6 +2,7 @@ import InputFiles
 @testable import Microblog
 import Testing
 @testable import TupleSpace
+@_exported import Waiting
 
 /// A microblog in this process's memory, with the policies and the state machine of the real one.
 struct TestMicroblog {
@@ -79,18 +80,8 @@ extension PictureService {
 
 extension TimelineService {
     func search(_ text: String, limit: Int, offset: Int = 0, for reader: AccountName?) async throws -> [Status] {
-        try await search(PostQuery(text), limit: limit, offset: offset, for: reader).statuses
+        try await search(PostQuery(text), limit: limit, offset: offset, for: reader.map(Reader.member)).statuses
     }
-}
-
-/// Asks again and again until something that happens in another task holds; fails the test after a minute.
-func eventually(_ what: String, _ condition: () async throws -> Bool) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while ContinuousClock.now < deadline {
-        if try await condition() { return }
-        try await Task.sleep(for: .milliseconds(2))
-    }
-    Issue.record("never came true: \(what)")
 }
 
 /// Expects that something is refused with this kind of error.

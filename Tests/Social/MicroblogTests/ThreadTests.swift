@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("Threads, of which a page shows a part")
+@Suite("Pages of long threads")
 struct ThreadTests {
     /// Posts that reply to each other, the first by bob and the others by carol.
     private func chain(of count: Int, _ test: TestMicroblog) async throws -> [TupleID] {
@@ -18,10 +18,11 @@ struct ThreadTests {
     private func thread(
         _ blog: Microblog, _ id: TupleID, since former: TupleID? = nil, for reader: AccountName? = nil
     ) async throws -> PostThread {
-        try await blog.timelines.thread(around: id, before: nil, since: former, upTo: (5, 25), for: reader)
+        try await blog.timelines.thread(
+            around: id, before: nil, since: former, upTo: (5, 25), for: reader.map(Reader.member))
     }
 
-    @Test("every post of a long one opens with the posts around it, and leads to those before and after them")
+    @Test("a post's page shows the posts around it, and links to the earlier and later ones")
     func parts() async throws {
         try await TestMicroblog.use { test in
             let (blog, ids) = (test.microblog, try await chain(of: 60, test))
@@ -35,7 +36,7 @@ struct ThreadTests {
         }
     }
 
-    @Test("replies that do not fit on a page are not new; later ones by others are, anywhere in the thread")
+    @Test("only later replies by others count as new, anywhere in the thread, and not those cut from the page")
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, ids) = (test.microblog, try await chain(of: 60, test))
@@ -43,7 +44,8 @@ struct ThreadTests {
             let page = try await thread(blog, ids[0])
             #expect(page.below.count < 59)
             func new(below post: TupleID, _ reader: AccountName? = nil) async throws -> Int {
-                try await blog.timelines.countAnswers(to: post, newerThan: page.newest.rawValue, for: reader)
+                try await blog.timelines.countAnswers(
+                    to: post, newerThan: page.newest.rawValue, for: reader.map(Reader.member))
             }
             #expect(try await new(below: ids[0]) == 0)
             try await blog.relationships.relate("mallory", .mute, true, as: try await test.signIn("carol"))
@@ -68,7 +70,7 @@ struct ThreadTests {
         }
     }
 
-    @Test("a filter keeps what it hides out of the news")
+    @Test("replies that a filter hides do not count as new")
     func filteredNews() async throws {
         try await TestMicroblog.use { test in
             let (blog, ids) = (test.microblog, try await chain(of: 3, test))

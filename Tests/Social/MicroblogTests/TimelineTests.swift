@@ -6,7 +6,7 @@ import TupleSpace
 struct TimelineTests {
     private func messages(_ list: StatusList) -> [String] { list.statuses.map(\.original.post.message) }
 
-    @Test("home has whom one follows, the topics one follows and oneself, but no half conversations")
+    @Test("home shows followed people and topics and the user's own posts, but no replies to strangers")
     func home() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog
@@ -45,7 +45,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("home is full of the newest posts, whoever of many people wrote them, for as long as one follows them")
+    @Test("home pages have the newest posts of all followed people, and reflect unfollows and blocks")
     func fullHome() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -80,7 +80,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("a boost of a deleted post leaves no gap, and whoever follows more than one can costs no more")
+    @Test("a boost of a deleted post leaves no gap, and followed topics beyond the maximum are ignored")
     func bounds() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -105,7 +105,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("pages go on where the last one ended, in both directions")
+    @Test("pages continue where the previous one ended, in both directions")
     func pages() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -124,7 +124,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("marks count once, however often they are made")
+    @Test("repeating a like, boost or bookmark counts only once")
     func marks() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -150,7 +150,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("a topic that is only a word of the post goes with the word, and one that was chosen stays")
+    @Test("a topic taken from a hashtag changes when the hashtag is edited, and an explicit topic stays")
     func editedTopic() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -163,7 +163,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("a reply to a boost replies to the post, and nobody is notified of anything before their account")
+    @Test("a reply to a boost replies to the post, and mentions from before an account existed do not notify it")
     func answeredBoost() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -186,7 +186,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("a changed post keeps its place in time, and what it said before")
+    @Test("an edited post keeps its id and its earlier versions, and is listed under its new hashtags")
     func editing() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -207,7 +207,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("who blocks somebody is followed by them no more, and not again")
+    @Test("a block ends the blocked user's follow, and prevents a new one")
     func blocking() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -221,7 +221,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("deep threads, and rings that somebody makes of them, end")
+    @Test("deep threads are returned in order, and a cycle of replies does not cause a loop")
     func threads() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -244,7 +244,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("words are found in every post that has them all, as far as one may read it")
+    @Test("search finds posts that contain all the words, in many scripts and spellings")
     func search() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

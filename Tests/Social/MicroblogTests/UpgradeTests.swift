@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Microblog
 
-@Suite("Beside servers of the first releases")
+@Suite("With servers of the first releases in the cluster")
 struct UpgradeTests {
     @Test("Preferences that older servers do not know survive a change there")
     func preferences() async throws {

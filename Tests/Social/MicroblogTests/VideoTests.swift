@@ -79,7 +79,7 @@ struct VideoTests {
         }
     }
 
-    @Test("a server that stops in order gives its attempt back")
+    @Test("a graceful shutdown does not use up a conversion attempt")
     func restart() async throws {
         try await withUpload { _, pictures, _, draft in
             let id = draft.details.images[0].id

@@ -25,7 +25,8 @@ struct VisibilityTests {
         }
 
         func kinds(_ selection: PostSelection, for reader: AccountName?) async throws -> Set<Visibility> {
-            let statuses = try await blog.timelines.statuses(selection, StatusPage(), for: reader).statuses
+            let statuses = try await blog.timelines.statuses(selection, StatusPage(), for: reader.map(Reader.member))
+                .statuses
             return kinds(of: statuses.map(\.original.id))
         }
 
@@ -56,7 +57,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("a reply takes its topic from what everybody may read, and from nothing else")
+    @Test("a reply inherits its parent's topic only if everybody may read the parent")
     func topicsOfAnswers() async throws {
         try await Scene.use { scene in
             let carol = try await scene.test.signIn("carol")
@@ -73,13 +74,13 @@ struct VisibilityTests {
         }
     }
 
-    @Test("each post by itself, on its author's page and by its thread: who may read it")
+    @Test("a post's visibility decides who sees it by id, on its author's page and in timelines")
     func reading() async throws {
         try await Scene.use { scene in
             let blog = scene.blog
             for (reader, sees) in Self.readers {
                 for (visibility, id) in scene.posts {
-                    let status = try? await blog.timelines.status(id, for: reader)
+                    let status = try? await blog.timelines.status(id, for: reader.map(Reader.member))
                     #expect((status != nil) == sees.contains(visibility), "\(reader ?? "nobody"): \(visibility)")
                     if let status { #expect(status.original.post.visibility == visibility) }
                 }
@@ -97,7 +98,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("posts of a private topic count for nobody, and again once it is open")
+    @Test("posts in a private topic are left out of post counts until the topic is public again")
     func privateTopics() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -124,7 +125,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("no tuple that others can read has what is not for them")
+    @Test("raw tuples reveal only public posts, and users cannot write to the space of limited posts")
     func tuples() async throws {
         try await Scene.use { scene in
             for reader in [nil, "mallory", "alice", "carol"] as [AccountName?] {
@@ -144,7 +145,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("tuples of the first version that had such posts are read as they were meant")
+    @Test("limited posts in their first tuple format are still read correctly")
     func format() async throws {
         try await TestMicroblog.use { test in
             func entry(_ key: String, _ value: Value) -> Value.MapEntry { .init(key: key, value: value) }
@@ -195,7 +196,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("moderators see and delete what somebody reports who may read it, and nothing else that is not for them")
+    @Test("a report includes a direct post only if the reporter may read it, and a moderator can then delete it")
     func reporting() async throws {
         try await Scene.use { scene in
             let blog = scene.blog
@@ -230,7 +231,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("in a topic where only some may post nobody else does by a warning, and an import goes on without it")
+    @Test("a content warning does not bypass a restricted topic, and an import skips posts in such a topic")
     func restricted() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -256,7 +257,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("a change keeps who may read it, and a warning takes the words from every other client")
+    @Test("an edit keeps the visibility, and adding a content warning hides the text from raw tuple clients")
     func changing() async throws {
         try await Scene.use { scene in
             let (blog, bob) = (scene.blog, try await scene.test.signIn("bob"))
@@ -289,7 +290,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("who blocks somebody, or is blocked, sees nothing of them anywhere; who mutes, on no list")
+    @Test("a block hides both users from each other, and a mute hides posts only in timelines and threads")
     func blocking() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -301,16 +302,23 @@ struct VisibilityTests {
             func sees(_ reader: AccountName, _ author: AccountName) async throws -> [String] {
                 var places: [String] = []
                 let lists: [(String, [Status])] = [
-                    ("posts", try await blog.timelines.statuses(.everything, StatusPage(), for: reader).statuses),
-                    ("thread", try await blog.timelines.context(of: question, for: reader).descendants),
-                    ("boosts", try await blog.timelines.statuses(.by("carol"), StatusPage(), for: reader).statuses),
+                    (
+                        "posts",
+                        try await blog.timelines.statuses(.everything, StatusPage(), for: .member(reader)).statuses
+                    ),
+                    ("thread", try await blog.timelines.context(of: question, for: .member(reader)).descendants),
+                    (
+                        "boosts",
+                        try await blog.timelines.statuses(.by("carol"), StatusPage(), for: .member(reader)).statuses
+                    ),
                 ]
                 for (name, list) in lists where list.contains(where: { $0.original.account.name == author }) {
                     places.append(name)
                 }
-                let likes = blog.timelines.accounts(who: .favourite, question, StatusPage(), for: reader).accounts
+                let likes = blog.timelines.accounts(who: .favourite, question, StatusPage(), for: .member(reader))
+                    .accounts
                 if likes.contains(where: { $0.name == author }) { places.append("likes") }
-                if !blog.timelines.accounts(like: author.text, limit: 5, for: reader).isEmpty {
+                if !blog.timelines.accounts(like: author.text, limit: 5, for: .member(reader)).isEmpty {
                     places.append("people")
                 }
                 return places

@@ -4,7 +4,7 @@ import Testing
 @testable import Pictures
 
 /// Every accepted picture must decode to all its pixels. Without libvips, only the sizes are compared.
-@Suite("Pictures that are damaged, or of which a part is missing")
+@Suite("Damaged and truncated pictures")
 struct DamagedPictureTests {
     private static let shown: [Sample] = [.photo, .progressive, .printed, .web, .transparent, .moving]
 
@@ -25,7 +25,7 @@ struct DamagedPictureTests {
         }
     }
 
-    @Test("each byte that is missing is noticed, unless only the mark at the end is", arguments: shown)
+    @Test("a truncated file is refused, unless it lacks only its end marker or a GIF's later frames", arguments: shown)
     func cutShort(sample: Sample) throws {
         let file = try sample.bytes
         let whole = try PictureFile(file)
@@ -53,7 +53,7 @@ struct DamagedPictureTests {
 
     /// A WebP tells only its decoder of such damage.
     @Test(
-        "what is accepted without a library has all its pixels",
+        "a damaged picture that is accepted without libvips can still be decoded, unless it is a GIF",
         arguments: [Sample.photo, .progressive, .printed, .transparent, .moving])
     func damagedWithoutLibrary(sample: Sample) throws {
         let file = try sample.bytes
@@ -73,7 +73,7 @@ struct DamagedPictureTests {
 
     /// The decoders of HEIC and AVIF only get files that were cut: they may crash, for which `PictureProcessor` has processes.
     @Test(
-        "what libvips makes of damaged files is whole", .enabled(if: VipsImage.isPresent),
+        "any output that libvips produces from a damaged file can be decoded", .enabled(if: VipsImage.isPresent),
         arguments: Sample.allCases.filter { $0 != .large })
     func damagedWithLibrary(sample: Sample) throws {
         let file = try sample.bytes
@@ -98,7 +98,7 @@ struct DamagedPictureTests {
         }
     }
 
-    @Test("a photo has to have all its blocks, and not only a mark at its end")
+    @Test("a JPEG with missing blocks is refused, even if it has its end marker")
     func lostInside() throws {
         let file = try Sample.photo.bytes
         // A card that was damaged, or a transfer that lost a piece.

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("The compressed data of a JPEG")
 struct JPEGTests {
-    @Test("A webcam's picture without codes is read with the usual ones")
+    @Test("A webcam's JPEG without Huffman tables is read with the default tables")
     func usualCodes() throws {
         let whole = try Sample.photo.bytes
         var file = whole
@@ -16,7 +16,7 @@ struct JPEGTests {
         #expect(throws: PictureError.damaged) { try PictureFile(file.dropLast(10) + [0xff, 0xd9]) }
     }
 
-    @Test("Words of each length are read, up to the next marker")
+    @Test("Huffman codes of every length are read, up to the next marker")
     func words() throws {
         // The words are 0, 10, 110 and so on.
         let code = try #require(JPEGBits.Code([Int](repeating: 1, count: 16), Array(1...16)))

@@ -5,7 +5,7 @@ import Zlib
 
 @Suite("Pictures that are read without a library")
 struct PictureFileTests {
-    @Test("images are what their bytes say, within bounds")
+    @Test("the format and size are read from the bytes, and invalid or oversized files are refused")
     func images() throws {
         let gif = Array("GIF89a".utf8) + [2, 0, 3, 0, 0, 0, 0, 0x2c, 0, 0, 0, 0, 2, 0, 3, 0, 0, 2, 2, 0x44, 1, 0, 0x3b]
         #expect(try PictureFile(gif).format == .gif && PictureFile(gif).width == 2 && PictureFile(gif).height == 3)
@@ -22,7 +22,7 @@ struct PictureFileTests {
         }
     }
 
-    @Test("a camera's notes of where a picture was taken go, and which side is up stays")
+    @Test("a JPEG loses its Exif location, and keeps its orientation")
     func metadata() throws {
         // Little-endian, two entries: orientation 6, and an offset to where it was taken.
         let place = Array("52.5200N".utf8)
@@ -63,7 +63,7 @@ struct PictureFileTests {
         #expect(try PictureFile(png(1_000, 1_000, many)).width == 1_000)
     }
 
-    @Test("nor do PNG and WebP tell it, nor what a phone hangs behind a picture")
+    @Test("PNG and WebP files lose their location, and data appended to a picture is removed")
     func otherMetadata() throws {
         let place = Array("52.5200N".utf8)
         func png(_ before: [UInt8], _ after: [UInt8] = []) -> [UInt8] {
@@ -109,19 +109,19 @@ struct PictureFileTests {
         #expect(try PictureFile(jpeg + [0xff, 0xd8] + place).bytes == jpeg)
     }
 
-    @Test("an animation says nothing but its pictures")
+    @Test("a GIF loses its comments and metadata, and keeps its loop setting")
     func cleaned() throws {
-        func gif(_ more: [UInt8], behind: [UInt8] = []) -> [UInt8] {
+        func gif(_ more: [UInt8], after: [UInt8] = []) -> [UInt8] {
             let head = Array("GIF89a".utf8) + [1, 0, 1, 0, 0x80, 0, 0, 0, 0, 0, 255, 255, 255]
-            return head + more + [0x2c, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0, 0x3b] + behind
+            return head + more + [0x2c, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0, 0x3b] + after
         }
         let played = [0x21, 0xff, 11] + Array("NETSCAPE2.0".utf8) + [3, 1, 0, 0, 0]
         let comment: [UInt8] = [0x21, 0xfe, 3] + Array("bob".utf8) + [0]
         let place = [0x21, 0xff, 11] + Array("XMP DataXMP".utf8) + [2, 1, 2, 0]
-        #expect(try PictureFile(gif(comment + played + place, behind: [1, 2])).bytes == gif(played))
+        #expect(try PictureFile(gif(comment + played + place, after: [1, 2])).bytes == gif(played))
     }
 
-    @Test("a phone's pictures are refused by the names of their formats")
+    @Test("HEIC and AVIF files are refused with an error that names the format")
     func phone() throws {
         #expect(throws: PictureError.unsupported(.heic)) { try PictureFile(Sample.phone.bytes) }
         #expect(throws: PictureError.unsupported(.avif)) { try PictureFile(Sample.webSticker.bytes) }
@@ -131,7 +131,7 @@ struct PictureFileTests {
     }
 
     @Test(
-        "videos and sounds are called what they are",
+        "video and audio files are refused with an error that says what they are",
         arguments: [
             [0, 0, 0, 32] + Array("ftypisom".utf8), [0, 0, 0, 20] + Array("ftypqt  ".utf8),
             [0, 0, 0, 28] + Array("ftypM4A ".utf8), [0, 0, 0, 8] + Array("wide".utf8), [0x1a, 0x45, 0xdf, 0xa3],

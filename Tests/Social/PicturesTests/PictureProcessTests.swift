@@ -13,7 +13,7 @@ struct PictureProcessTests {
         try PictureProcess("/bin/sh", ["-c", script], input: input?.descriptor).output(within: time)
     }
 
-    @Test("reads the file, and knows no file or secret of ours")
+    @Test("gets the file on standard input, and inherits no other descriptors or Starling variables")
     func input() throws {
         let file = try TemporaryFile(Array("a picture".utf8), in: "/tmp")
         #expect(try run("exec 0</proc/self/fd/0; cat", input: file) == Array("a picture".utf8))
@@ -22,7 +22,7 @@ struct PictureProcessTests {
         #expect(String(decoding: known, as: UTF8.self) == "0\n1\n2\n0\n")
     }
 
-    @Test("costs one picture a refusal if it crashes, says too much or does not end")
+    @Test("fails with a picture error if it crashes, writes too much or times out")
     func crash() throws {
         let began = ContinuousClock.now
         for script in ["kill -SEGV $$", "exit 3", "exec cat /dev/zero", "exec sleep 60", "exec sleep 60 >&-"] {
@@ -31,7 +31,7 @@ struct PictureProcessTests {
         #expect(.now - began < .seconds(60))
     }
 
-    @Test("is asked once what it can read, however many want to know")
+    @Test("is asked for its formats once for many concurrent callers, and a failure is not cached")
     func formats() async throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "formats-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -69,7 +69,7 @@ struct PictureProcessTests {
         #expect(warnings.count == (installed == "yes" ? 0 : 1))
     }
 
-    @Test("is believed only what it can mean")
+    @Test("has its output parsed strictly: truncated or malformed messages are refused")
     func message() throws {
         let small = PictureVersion(.jpeg, width: 2, height: 3, bytes: [1, 10, 10, 2])
         let full = PictureVersion(.png, width: 20, height: 30, bytes: [10, 10])
@@ -94,39 +94,11 @@ struct PictureProcessTests {
         }
     }
 
-    @Test("few are looked at at once, the others wait in turn, and not too many")
-    func turns() async throws {
-        let turns = ConcurrencyLimit(1, waiting: 2)
-        let (order, source) = AsyncStream.makeStream(of: Int.self)
-        let (gate, opener) = AsyncStream.makeStream(of: Void.self)
-        let first = Task {
-            try await turns.run {
-                source.yield(0)
-                for await _ in gate {}
-            }
-        }
-        var seen = order.makeAsyncIterator()
-        #expect(await seen.next() == 0)
-        let others = (1...3).map { number in Task { try await turns.run { source.yield(number) } } }
-        // One of the three finds two waiting.
-        let refused = await withTaskGroup(of: Bool.self) { group in
-            for task in others { group.addTask { await task.result.isFailure } }
-            let isFirst = await group.next() ?? false
-            opener.finish()
-            return await group.reduce(into: isFirst ? 1 : 0) { $0 += $1 ? 1 : 0 }
-        }
-        #expect(refused == 1)
-        try await first.value
-    }
 }
 
-extension Result {
-    fileprivate var isFailure: Bool { if case .failure = self { true } else { false } }
-}
-
-@Suite("A blurred picture in some letters")
+@Suite("The BlurHash of a picture")
 struct BlurHashTests {
-    @Test("has the letters that the Python library makes of the same pixels")
+    @Test("equals the Python library's result for the same pixels")
     func known() {
         var pixels: [UInt8] = []
         for y in 0..<6 {

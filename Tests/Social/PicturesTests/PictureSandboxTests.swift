@@ -29,21 +29,21 @@ struct PictureSandboxTests {
         return ((try? said.get()).map { String(decoding: $0, as: UTF8.self) } ?? "refused", log.withLock { $0 })
     }
 
-    @Test("holds a process by seccomp and Landlock, which then still ends in order")
+    @Test("confines a process with seccomp and Landlock, and lets it exit normally")
     func held() { #expect(attempt("nothing") == ("seccomp landlock done", "")) }
 
     @Test("lets threads work, and give their memory back")
     func work() { #expect(attempt("work") == ("done", "")) }
 
     @Test(
-        "is as strong as the service lets it be, and no picture is lost where that forbids it",
+        "still applies seccomp if the service's own filter forbids Landlock",
         arguments: ["kill", "refuse"])
     func inService(filter: String) {
         #expect(attempt("nothing", service: filter) == ("seccomp done", ""))
         #expect(attempt("open", service: filter).logged.hasSuffix("made the forbidden system call openat"))
     }
 
-    @Test("changes nothing of what becomes of a picture", arguments: Sample.allCases)
+    @Test("gives the same results as processing without it", arguments: Sample.allCases)
     func sameResult(sample: Sample) async throws {
         let (sandboxed, plain) = (
             PictureProcessor(.program(built("picture-trial"))), PictureProcessor(.thisProcess(withVips: true))
@@ -65,14 +65,14 @@ struct PictureSandboxTests {
         }
     }
 
-    @Test("where there is neither seccomp nor Landlock a process can open no file all the same")
+    @Test("prevents opening files even without seccomp and Landlock")
     func neither() {
         #expect(attempt("nothing", service: "none") == ("done", ""))
         #expect(attempt("open", service: "none") == ("not opened, done", ""))
     }
 
     @Test(
-        "ends whoever tries what no decoder needs, and the log names the system call",
+        "kills a process that makes a forbidden system call, and logs the call's name",
         arguments: [
             ("open", "openat"), ("create", "openat"), ("start", "execve"), ("memory", "mmap"),
         ])
@@ -81,13 +81,13 @@ struct PictureSandboxTests {
         #expect(said == "refused" && logged.hasSuffix("made the forbidden system call \(call)"), "\(logged)")
     }
 
-    @Test("lets nobody read what the server knows, or send it signals")
+    @Test("prevents reading the server's environment and sending it signals")
     func server() {
         #expect(attempt("environment", getpid()).logged.hasSuffix("system call openat"))
         #expect(attempt("signal", getpid()).logged.hasSuffix("system call kill"))
     }
 
-    @Test("reaches no other program of this machine")
+    @Test("prevents connections to other programs on this machine")
     func connection() throws {
         let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(listener) }
@@ -107,7 +107,7 @@ struct PictureSandboxTests {
         #expect(poll(&waiting, 1, 0) == 0, "somebody connected")
     }
 
-    @Test("is named to operators where the system does not offer it")
+    @Test("warns operators if the system does not offer seccomp")
     func warning() {
         #expect(PictureSandbox([.calls, .files]).warning == nil && PictureSandbox.calls.warning == nil)
         #expect(PictureSandbox.files.warning?.contains("Landlock still keeps it") == true)

@@ -11,7 +11,7 @@ struct PictureWorkTests {
         try PictureWork.run(sample.bytes, request)
     }
 
-    @Test("a photo is turned upright, and tells neither where nor with what it was taken")
+    @Test("a photo is rotated upright, and loses its Exif data")
     func photo() throws {
         let file = try Sample.photo.bytes
         #expect(file.firstRange(of: Array("Nokia".utf8)) != nil)
@@ -21,7 +21,7 @@ struct PictureWorkTests {
         #expect(try VipsImageSize(full.bytes) == VipsImageSize(width: 32, height: 48, orientation: 1))
     }
 
-    @Test("a photo that would hardly become smaller stays as it is: each time something is lost")
+    @Test("a photo that would hardly shrink is not re-encoded, because that loses quality")
     func again() throws {
         let made = try make(.photo).full.bytes
         let better = try made.withUnsafeBytes { try VipsImage($0).encoded(".jpg[Q=86,strip,optimize_coding]") }
@@ -57,9 +57,11 @@ struct PictureWorkTests {
     @Test("a preview keeps what is transparent, and is lighter and smaller than the picture")
     func preview() throws {
         // Waves, of which one pixel in a corner is missing.
-        let file = WrittenPicture.png(width: 600, height: 400) { column, row in
-            let waves = [column * row / 300, column * 3 / 7, row * 5 / 9].map { UInt8($0 % 256) }
-            return waves + [column + row == 0 ? 0 : 255]
+        let file = WrittenPicture.png(width: 600, height: 400) { (column: Int, row: Int) -> [UInt8] in
+            let red: Int = column * row / 300
+            let waves: [Int] = [red, column * 3 / 7, row * 5 / 9]
+            let opacity: UInt8 = column + row == 0 ? 0 : 255
+            return waves.map { UInt8($0 % 256) } + [opacity]
         }
         let made = try PictureWork.run(file, PictureRequest(.post))
         let small = try #require(made.small)
@@ -71,7 +73,7 @@ struct PictureWorkTests {
         #expect(drawn.small.map { $0.bytes.count < drawing.count } ?? true)
     }
 
-    @Test("a large picture gets a version for a screen and one for lists, in its own form")
+    @Test("a large picture gets a screen-sized version and a thumbnail, with the same aspect ratio")
     func sizes() throws {
         let made = try make(.large)
         let (full, small) = (made.full, try #require(made.small))
@@ -83,14 +85,14 @@ struct PictureWorkTests {
         #expect(try make(.photo).small == nil)
     }
 
-    @Test("what has no losses stays as it is, and keeps what is transparent in each size")
+    @Test("a small lossless picture stays unchanged, and keeps its transparency as an avatar")
     func transparent() throws {
         let made = try make(.transparent)
         #expect(try made.full.bytes == Sample.transparent.bytes && made.small == nil)
         #expect(try !isOpaque(make(.transparent, PictureRequest(.avatar)).full))
     }
 
-    @Test("an animation goes on moving, and stands still in lists")
+    @Test("an animation stays animated, and gets a still thumbnail")
     func animation() throws {
         let made = try make(.moving)
         let file = try Sample.moving.bytes
@@ -109,7 +111,7 @@ struct PictureWorkTests {
         #expect(icon.format == .png && icon.width == icon.height && icon.width <= 400)
     }
 
-    @Test("profiles get a square, and a header three times as wide as high")
+    @Test("an avatar is cropped to a square, and a header to a ratio of 3:1")
     func portraits() throws {
         let (avatar, header) = (
             try make(.large, PictureRequest(.avatar)).full, try make(.large, PictureRequest(.header)).full
@@ -137,20 +139,20 @@ struct PictureWorkTests {
         }
     }
 
-    @Test("what is kept in a tuple is made small enough for one")
+    @Test("a picture is shrunk to fit the requested byte limit")
     func limit() throws {
-        let most = 2_000
-        let full = try make(.large, PictureRequest(.post, byteLimit: most)).full
-        #expect(full.bytes.count <= most && full.width > 100)
+        let maximum = 2_000
+        let full = try make(.large, PictureRequest(.post, byteLimit: maximum)).full
+        #expect(full.bytes.count <= maximum && full.width > 100)
     }
 
-    @Test("a picture that is kept already only gets a small one")
+    @Test("a picture that is already stored only gets a thumbnail")
     func kept() throws {
         let made = try make(.large, PictureRequest(.post, keepsFile: true))
         #expect(made.full.bytes.isEmpty && made.full.width == 6_000 && made.small != nil)
     }
 
-    @Test("a file of which the end is missing is refused, unless that is no part of the picture")
+    @Test("a truncated file is refused, unless the missing bytes are not image data")
     func cutShort() throws {
         let (photo, drawing) = (try Sample.photo.bytes, try Sample.transparent.bytes)
         let webp = try photo.withUnsafeBytes { try VipsImage($0).encoded(".webp") }
@@ -168,7 +170,7 @@ struct PictureWorkTests {
         }
     }
 
-    @Test("what is none, is cut short or has too many pixels is refused with a sentence")
+    @Test("non-pictures, truncated files and pictures with too many pixels are refused with an explanation")
     func refused() throws {
         for bytes in [
             [], Array("<svg xmlns='http://www.w3.org/2000/svg'/>".utf8), Array(try Sample.large.bytes.prefix(40)),
@@ -177,7 +179,8 @@ struct PictureWorkTests {
         }
         // The same with another head, which has its own checksum: nothing more is read of it.
         let head: [UInt8] = [0, 0, 78, 32, 0, 0, 39, 16, 1, 0, 0, 0, 0, 209, 95, 117, 15]
-        let bomb = try Array(Sample.large.bytes.prefix(16)) + head + Sample.large.bytes.dropFirst(33)
+        var bomb: [UInt8] = try Sample.large.bytes
+        bomb.replaceSubrange(16..<33, with: head)
         let problem = #expect(throws: PictureError.self) { try PictureWork.run(bomb, PictureRequest(.post)) }
         #expect(problem?.description.contains("this one has 20000 by 10000") == true)
     }

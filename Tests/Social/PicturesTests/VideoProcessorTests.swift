@@ -23,7 +23,7 @@ struct VideoProcessorTests {
     private static let withMessage = "-bsf:v h264_metadata=sei_user_data=086f3693-b7b3-4f2c-9653-21492feee5b8+at48.8584"
 
     @Test(
-        "a phone's video is upright, has its colours and a poster, and hides its place",
+        "a phone's video is upright, keeps its colours, gets a poster, and loses its location",
         arguments: [(withMessage, true), (hdr, false)])
     func phone(options: String, isPlayable: Bool) async throws {
         let sent = try SampleVideo.fromPhone(SampleVideo.bytes("\(SampleVideo.clip) \(options)"))
@@ -49,7 +49,10 @@ struct VideoProcessorTests {
             (SampleVideo.clip + " -color_trc smpte2084", "ts", "video/mp4"),
             (SampleVideo.clip + " -map 1 -map 0 -r 1 -c:v png -metadata title=secret", "mp3", "audio/mpeg"),
             (SampleVideo.sound + " -metadata title=secret", "opus", "audio/mp4"),
-            (SampleVideo.sound, "aac", "audio/mp4"),
+            (SampleVideo.sound, "aac", "audio/mp4"), (SampleVideo.sound + " -rf64 always", "wav", "audio/mp4"),
+            // Parts of a longer recording.
+            (SampleVideo.clip + " -output_ts_offset 7200", "mkv", "video/mp4"),
+            (SampleVideo.clip + " -output_ts_offset 600", "mp4", "video/mp4"),
         ])
     func ordinary(arguments: String, fileExtension: String, type: String) async throws {
         let (made, _) = try await process(SampleVideo.bytes(arguments, as: fileExtension))
@@ -67,6 +70,38 @@ struct VideoProcessorTests {
         )
         try probe.read(packets: Array("packet,0.0,K_\npacket,7.0,K_\npacket,6.0,__\n".utf8))
         #expect(!probe.canBeCopied && probe.milliseconds == 7_000)
+    }
+
+    @Test("an interrupted recording is taken as far as it goes")
+    func interrupted() async throws {
+        let whole = try SampleVideo.bytes(SampleVideo.clip + " -live 1", as: "mkv")
+        #expect(try await process(whole.dropLast(40)).made.probe.milliseconds > 800)
+    }
+
+    @Test("frames are limited only for a conversion")
+    func manyFrames() async throws {
+        let piece = try SampleVideo.bytes("-f lavfi -i color=blue:32x18:r=60:d=10 -preset ultrafast")
+        let file = try TemporaryFile(SampleVideo.bytes("-stream_loop 65 -i input -c copy", input: piece), in: "/tmp")
+        let probe = try await videos.probe(file, in: "/tmp")
+        #expect(probe.isPlayable && probe.frames > VideoLimits.frames)
+        #expect(try await videos.process(file, probe, converts: false, in: "/tmp").poster != nil)
+        await #expect(throws: VideoError.tooMuchWork) {
+            try await videos.process(file, probe, converts: true, in: "/tmp")
+        }
+    }
+
+    @Test("the poster of HD video keeps its colours")
+    func posterColours() async throws {
+        let green = "-f lavfi -i color=0x20C040:96x64:d=1,format=rgb24 -vf scale=out_color_matrix=bt709,format=yuv420p"
+        let poster = try #require(try await process(SampleVideo.bytes(green + " -colorspace bt709")).made.poster)
+        let pixel = try SampleVideo.bytes("-i input -pix_fmt rgb24", as: "rgb", input: poster.bytes()).prefix(3)
+        #expect(zip(pixel, [32, 192, 64]).allSatisfy { abs(Int($0) - $1) < 7 }, "\(pixel)")
+    }
+
+    @Test(
+        "sound is known by its first bytes, also after zeros", arguments: ["RF64....WAVE", "\0\0\0\0\0\0\0\0\0\0\0\0"])
+    func beginnings(_ text: String) {
+        #expect(PictureFile.isVideoOrSound(beginning: Array(text.utf8)))
     }
 
     @Test("garbage in the middle is refused", arguments: ["mp4", "mkv"])
@@ -102,7 +137,7 @@ struct VideoProcessorTests {
         "limits are checked before anything is decoded",
         arguments: [
             ("streams.stream.0.width=2147483647", VideoError.tooManyPixels), ("streams.stream.0.width=-5", .unreadable),
-            ("streams.stream.0.nb_read_packets=36001", .tooLong), ("format.duration=\"3602\"", .tooLong),
+            ("format.duration=\"3602\"", .tooLong),
             ("format.duration=inf", .tooLong),
             ("streams.stream.0.nb_read_packets=\"N/A\"", .unreadable),
         ])

@@ -11,7 +11,7 @@ enum WrittenPicture {
         let frame: [UInt8] = [0xff, 0xc0, 0, 11, 8, 0, 2, 0, 3, 1, 1, 0x11, 0]
         let codes: [UInt8] = [0xff, 0xc4, 0, 20, 0] + code + [0xff, 0xc4, 0, 20, 0x10] + code
         let scan: [UInt8] = [0xff, 0xda, 0, 8, 1, 1, 0, 0, 63, 0, 0x3f]
-        return [0xff, 0xd8] + segments + quantization + frame + codes + scan + [0xff, 0xd9]
+        return Array([[0xff, 0xd8], segments, quantization, frame, codes, scan, [0xff, 0xd9]].joined())
     }
 
     /// A PNG.

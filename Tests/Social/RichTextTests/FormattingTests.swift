@@ -7,7 +7,7 @@ struct FormattingTests {
         HTMLRenderer(.paragraphs).html(of: text).replacing(" rel=\"nofollow noopener noreferrer\"", with: "")
     }
 
-    private func markdown(_ source: String) -> FormattedText { FormattedText(markdown: FormattedText(source)) }
+    private func markdown(_ source: String) -> FormattedText { FormattedText(markdown: source) }
 
     @Test(
         "HTML keeps its meaning, also as plain text",
@@ -31,7 +31,12 @@ struct FormattingTests {
             ("**a *b*** ~~c~~", "<p><strong>a <em>b</em></strong> <del>c</del></p>"),
             ("`*a*` \\*b <i> c_d_e 2 * 3", "<p><code>*a*</code> *b &lt;i&gt; c_d_e 2 * 3</p>"),
             ("[a](https://b.example/(c))", "<p><a href=\"https://b.example/(c)\">a</a></p>"),
-            ("# a\n> b\nc", "<p><strong>a</strong></p><blockquote><p>b</p></blockquote><p>c</p>"),
+            ("# a\n> b\n\nc", "<p><strong>a</strong></p><blockquote><p>b</p></blockquote><p>c</p>"),
+            ("“_a_” :_o_: 5~6 or 7~8", "<p>“<em>a</em>” :_o_: 5~6 or 7~8</p>"),
+            ("_https://a.example/_b_/c_ d[0](e)", "<p><em>https://a.example/_b_/c</em> d[0](e)</p>"),
+            ("[a](https://b.example/~c/_d_?e&f)", "<p><a href=\"https://b.example/~c/_d_?e&amp;f\">a</a></p>"),
+            ("2024.", "<p>2024.</p>"), ("a\n\n---\n\n[b]: c", "<p>a</p><p>---</p><p>[b]: c</p>"),
+            ("```\n  a\n\tb\n```", "<pre><code>  a\n\tb</code></pre>"),
             ("- a\n  1. b\n- c", "<ul><li>a<ol><li>b</li></ol></li><li>c</li></ul>"),
             ("```swift\n*a*\n\nb\n```", "<pre><code>*a*\n\nb</code></pre>"),
         ] as [(String, String)])
@@ -50,7 +55,7 @@ struct FormattingTests {
         }
     }
 
-    @Test("words stay beyond the limits of formatting, and a cut link leads nowhere")
+    @Test("text beyond the formatting limits is kept, and a truncated link is no longer a link")
     func limits() {
         let deep = FormattedText(html: String(repeating: "<b>", count: 5_000) + "a")
         #expect(deep.text == "a" && deep.spans.count == FormattedText.depthLimit)

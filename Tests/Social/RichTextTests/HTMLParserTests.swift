@@ -4,7 +4,7 @@ import Testing
 @Suite("Text of remote HTML")
 struct HTMLParserTests {
     @Test(
-        "is what people see",
+        "is the text that a browser would show",
         arguments: [
             ("a<!-- b > <i>c</i> -->d", "ad"), ("a<script>b</b> < c</SCRIPT >d", "ad"), ("a<style>b", "a"),
             ("a<!-- b", "a"), ("a<!-->b", "ab"), ("<h2>Title</h2>text", "Title\n\ntext"), ("a\n   b<br>\n c", "a b\nc"),
@@ -36,7 +36,7 @@ struct HTMLParserTests {
 
     /// Quadratic work would take minutes here.
     @Test(
-        "takes linear time, whatever it is",
+        "is extracted in linear time from pathological input",
         arguments: [
             "<", "<a", "<a href='", "<a \"", "<!--", "<!-->", "</", "&", "&a", "&#", "<p>", "<div><a href=x>", "</a>",
             "<a class=mention href=https://b.example>", "\u{301}<b>", "<li>", "<pre>\n", "<script", "<script></",

@@ -51,6 +51,7 @@ final class TestPeer: Sendable {
         names.compactMap { OutgoingHost("\($0)=http://127.0.0.1:\(receiver.port)") }
     }
 
+    var publicKey: String { key.publicKey }
     var requests: [Receiver.Request] { receiver.requests }
 
     var arrivals: [Arrival] {
@@ -126,11 +127,10 @@ final class TestPeer: Sendable {
 
     func send(
         _ activity: JSON, by person: String, to client: RawClient, path: String = "/inbox", sign: Bool = true,
-        date: UInt64 = MachineClock.wallMilliseconds / 1_000
+        date: UInt64 = MachineClock.wallMilliseconds / 1_000, headers more: [(name: String, value: String)] = []
     ) async throws -> RawClient.Reply {
-        let headers: [(name: String, value: String)] = [
-            ("Host", "blog.example"), ("Date", Timestamp.http(seconds: date)),
-        ]
+        let headers: [(name: String, value: String)] =
+            [("Host", "blog.example"), ("Date", Timestamp.http(seconds: date))] + more
         let request = SignedRequest("POST", path, headers: headers, body: activity.bytes)
         let signed =
             headers + (sign ? RequestSignature.headers(signing: request, with: key, id: "\(person)#main-key") : [])

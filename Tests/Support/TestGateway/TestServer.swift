@@ -8,6 +8,7 @@ import Synchronization
 import Testing
 import TupleSpace
 import ZeroMQ
+@_exported import Waiting
 
 /// A cluster of three in which nothing happens.
 struct FakeCluster: ClusterView {
@@ -105,7 +106,9 @@ func withServer(
     configuration.setupSecret = "the secret"
     configuration.microblog.passwordRounds = 4
     configured(&configuration)
-    let server = try GatewayServer(store: store, cluster: cluster, configuration: configuration, logger: logger)
+    let checked = (store as? InMemoryTupleStore).map { DeclaredRecordsStore(whole: $0) }
+    let server = try GatewayServer(
+        store: checked ?? store, cluster: cluster, configuration: configuration, logger: logger)
     let running = Task {
         defer { source.finish() }
         try await server.run { source.yield($0) }
@@ -123,16 +126,6 @@ func withServer(
 private func isWhole(_ store: any SharedTupleStore) -> Bool {
     if let store = store as? BreakableStore { return !store.isBroken.withLock { $0 } }
     return store is InMemoryTupleStore || store is BusyStore
-}
-
-/// Waits until something that happens in another task holds; fails the test after a minute.
-func eventually(_ what: String, _ condition: () async throws -> Bool) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while ContinuousClock.now < deadline {
-        if try await condition() { return }
-        try await Task.sleep(for: .milliseconds(2))
-    }
-    Issue.record("never came true: \(what)")
 }
 
 /// A store whose server can lose the majority: then its users can do nothing, but the server keeps its local data.

@@ -69,7 +69,7 @@ actor TestSocket {
         switch payload.count {
         case ...125: bytes.append(mask | UInt8(payload.count))
         case ...0xffff: bytes += [mask | 126, UInt8(payload.count >> 8), UInt8(payload.count & 255)]
-        default: bytes += [mask | 127] + (0..<8).reversed().map { UInt8(payload.count >> ($0 * 8) & 255) }
+        default: bytes += [mask | 127] + withUnsafeBytes(of: UInt64(payload.count).bigEndian) { Array($0) }
         }
         let key: [UInt8] = [1, 2, 3, 4]
         bytes += isMasked ? key + payload.enumerated().map { $1 ^ key[$0 % 4] } : payload

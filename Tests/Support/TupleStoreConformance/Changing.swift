@@ -19,7 +19,7 @@ extension TupleStoreConformance {
                 let renewed = try await store.renew(id, in: space, lease: lease).isPresent
                 try suite.require(renewed, "a lease that runs was not renewed")
             }
-            try await suite.eventually("the other tuple went") {
+            try await eventually("the other tuple went") {
                 try await store.count(template(number(2)), in: space, consistency: .linearizable).count == 0
             }
             try await suite.expectCount(1, template(.any), space, store)
@@ -74,7 +74,7 @@ extension TupleStoreConformance {
             let written = try await store.write(tuple(.int(1)), to: space, key: nil)
             async let waiting = store.take(
                 template(text("ready")), from: space, timeout: .milliseconds(20_000), key: nil)
-            try await suite.eventually("the tuple was replaced and taken") {
+            try await eventually("the tuple was replaced and taken") {
                 _ = try await store.replace(written.id, in: space, with: tuple(.string("ready")))
                 return try await store.count(template(.any), in: space, consistency: .linearizable).count == 0
             }

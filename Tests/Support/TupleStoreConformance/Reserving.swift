@@ -25,7 +25,7 @@ extension TupleStoreConformance {
                 template(.any), from: space, timeout: .none, consistency: .linearizable
             ).tuple
             try suite.require(oldest?.id, equals: first.stored.id, "the oldest tuple")
-            try await suite.eventually("the second returned") {
+            try await eventually("the second returned") {
                 try await store.count(template(.any), in: space, consistency: .linearizable).count == 3
             }
             let late = try await store.complete(second.reservation).isPresent

@@ -31,7 +31,7 @@ extension TupleStoreConformance {
             try suite.require(held?.stored.tuple, equals: tuple(.int(1)), "the held tuple")
             try await suite.expectCount(2, template(.any), space, store)
             await held?.release()
-            try await suite.eventually("the released tuple was back") {
+            try await eventually("the released tuple was back") {
                 try await store.count(template(.any), in: space, consistency: .linearizable).count == 3
             }
             let again = try await suite.takeForGood(template(.any), space, store)

@@ -1,4 +1,5 @@
 import TupleSpace
+@_exported import Waiting
 
 /// The checks that every `TupleStore` must pass. A test target calls them with a function that creates a store.
 ///
@@ -67,16 +68,6 @@ public struct TupleStoreConformance: Sendable {
         let held = try await store.take(template, from: space, timeout: timeout, key: nil)
         await held?.acknowledge()
         return held?.stored
-    }
-
-    /// Asks again and again until it is so: for what happens a moment later elsewhere.
-    func eventually(_ sentence: String, _ condition: () async throws -> Bool) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while ContinuousClock.now < deadline {
-            if try await condition() { return }
-            try await Task.sleep(for: .milliseconds(5))
-        }
-        throw Violation(description: "it never came about that " + sentence)
     }
 
     /// At least so many events.

@@ -73,7 +73,7 @@ import Testing
                 .count == 1)
     }
 
-    @Test("A reserved tuple is nobody else's until it is released, to its place, and gone once it is completed")
+    @Test("A reserved tuple is hidden, keeps its order when it is released, and is gone once it is completed")
     func reserved() {
         let written = [
             operation(.write, 0, 1, value: 1, id: 11), operation(.write, 1, 2, value: 2, id: 12),
@@ -95,7 +95,7 @@ import Testing
         #expect(!areGood(lost, operation(.release, 7, 8, found: 0, target: 20), operation(.read, 9, 10, found: 1)))
     }
 
-    @Test("A tuple is exchanged, replaced and taken by its id as one") func changed() {
+    @Test("Exchange, replace, take by id and take-all are each checked as one atomic operation") func changed() {
         let written = operation(.write, 0, 1, value: 1, id: 11)
         let exchanged = operation(.exchange, 2, 3, value: 2, found: 1)
         #expect(violations(written, exchanged, operation(.count, 4, 5, found: 1)).isEmpty)
@@ -108,7 +108,7 @@ import Testing
         #expect(violations(written, operation(.takeAll, 2, 3, found: 0, all: [])).count == 1)
     }
 
-    @Test("Spaces are judged apart, and each by its own") func spaces() {
+    @Test("Each space is checked separately") func spaces() {
         let verdict = Verdict(
             [
                 operation(.write, 0, 1, value: 1, space: "a"), operation(.read, 2, 3, found: 1, space: "a"),

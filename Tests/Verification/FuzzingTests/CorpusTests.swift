@@ -22,7 +22,7 @@ struct CorpusTests {
         try input.withUnsafeBytes { try target.check($0) { $0 } }
     }
 
-    @Test("show nothing wrong, and are not all refused", arguments: FuzzTarget.all.map(\.name))
+    @Test("cause no finding, and are not all refused", arguments: FuzzTarget.all.map(\.name))
     func replay(_ name: String) throws {
         let target = try #require(FuzzTarget.all.first { $0.name == name })
         let kept = try Self.kept(target)
@@ -39,7 +39,7 @@ struct CorpusTests {
     }
 
     @Test(
-        "show nothing wrong when they are damaged, either: a moment of what `script/fuzz` does",
+        "cause no finding after random mutations, as in a short run of `script/fuzz`",
         arguments: FuzzTarget.all.map(\.name))
     func damaged(_ name: String) throws {
         let target = try #require(FuzzTarget.all.first { $0.name == name })
@@ -60,7 +60,7 @@ struct CorpusTests {
         }
     }
 
-    @Test("show what is wrong when the code is", arguments: FuzzTarget.all.map(\.name))
+    @Test("cause a finding when the code's output is corrupted", arguments: FuzzTarget.all.map(\.name))
     func tampered(_ name: String) throws {
         let target = try #require(FuzzTarget.all.first { $0.name == name })
         // One bit of what the code under test makes is another: at least one input must show it.

@@ -16,7 +16,7 @@ struct ScenarioTests {
         (.divergence, ["difference", "taken-twice", "lost"]),
     ]
 
-    @Test("Every failure that is told of happens", arguments: failures.indices)
+    @Test("Every described failure occurs in the earlier design", arguments: failures.indices)
     func failureHappens(_ number: Int) {
         let (scenario, kinds) = Self.failures[number]
         let story = scenario.playEarlier()
@@ -51,7 +51,7 @@ struct ScenarioTests {
         #expect(story.problems.isEmpty, "\(scenario.name): \(story.problems)")
     }
 
-    @Test("A storm needs repeated multicasts, and not takes that hang") func stormAlone() {
+    @Test("The replication storm is caused by repeated multicasts, not by hanging takes") func stormAlone() {
         let story = Scenario.replicationStorm.play(.multicastReplicas(repairs: [.patientTakes]))
         #expect(story.problems.contains { $0.kind == "endless" })
         let silent = Scenario.replicationStorm.play(.multicastReplicas(repairs: [.silentListeners]))
@@ -98,11 +98,11 @@ struct ObservationTests {
         return observation
     }
 
-    @Test("Equal copies are none") func equal() {
+    @Test("Equal copies are not a problem") func equal() {
         #expect(holdings(["one"], ["one"]).problems.isEmpty)
     }
 
-    @Test("Copies that differ in content, order or fingerprint are one") func different() {
+    @Test("Copies that differ in content, order or fingerprint are reported as a difference") func different() {
         #expect(holdings(["one"], []).problems.map(\.kind) == ["difference"])
         #expect(holdings(["one", "two"], ["two", "one"]).problems.map(\.kind) == ["difference"])
         #expect(holdings(["one"], ["one"], 2).problems.map(\.kind) == ["difference"])

@@ -29,7 +29,7 @@ struct BusyMachineTests {
         return cluster.elections - before
     }
 
-    @Test("On a busy machine the first needless elections make others rare")
+    @Test("On a busy machine, the defences keep needless elections rare")
     func rare() {
         let (now, without) = (elections([]), elections([.pauseIsSilence, .needlessElectionsForgotten]))
         #expect(now <= 3 && without >= max(4, 3 * now), "\(now) elections, and \(without) without the defences")

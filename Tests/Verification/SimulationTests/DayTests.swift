@@ -9,7 +9,7 @@ struct DayTests {
     private static let distances = [0.1, 20, 150, 300]
 
     @Test(
-        "Nobody is elected without need, and a leader's death is over within the bound",
+        "There are no needless elections, and a dead leader is replaced within the time limit",
         arguments: distances)
     func quiet(_ linkMilliseconds: Double) {
         let result = Simulator.day(linkMilliseconds: linkMilliseconds, hours: 0.02)
@@ -18,7 +18,7 @@ struct DayTests {
         #expect(result.events > 2_000)
     }
 
-    @Test("A day in which something is violated does not hold")
+    @Test("A simulated day fails if an invariant is violated")
     func canFail() {
         #expect(!Simulator.day(linkMilliseconds: 20, hours: 0.01, mutations: .commitWithoutMajority).holds)
     }
@@ -31,7 +31,7 @@ struct DayTests {
         }
     }
 
-    @Test("A network that becomes slow, and fast again, is followed")
+    @Test("The election timeout adapts when the network becomes slow, and then fast again")
     func changingNetwork() {
         let cluster = Simulator.quietCluster(0.1)
         #expect(cluster.awaitLeader() != nil)

@@ -80,7 +80,7 @@ struct LinearizabilityTests {
         .init(input: input, began: began, ended: began + 1, output: output)
     }
 
-    @Test("Takes and replaces by the ids that writes were answered with, and a tuple in another's place keeps its age")
+    @Test("Takes and replaces use the ids that writes returned, and a replaced tuple keeps its age")
     func ids() {
         let writes = (1...2 as ClosedRange<Int64>).map { number in
             begin(.write(Self.tuple(number)), .written(TupleID(UInt64(number))), 2 * UInt64(number))
@@ -120,7 +120,7 @@ struct LinearizabilityTests {
         #expect(verdict([begin(input, .noMatch, 0)]) == .linearizable)
     }
 
-    @Test("A reserved tuple is nobody's until it is released, to its place, or completed")
+    @Test("A reserved tuple is hidden until it is released or completed, and keeps its order when it is released")
     func reserved() {
         let writes = [write(1, 0, 1), write(2, 2, 3)]
         let reserve = begin(.reserve(Self.any), .reserved(ReservationID(7), Self.tuple(1)), 4)
@@ -140,7 +140,7 @@ struct LinearizabilityTests {
         #expect(verdict(writes + [lost, take(2, 6, 7), take(nil, 8, 9)]) == .linearizable)
     }
 
-    @Test("Refuses order against age: the oldest match comes first")
+    @Test("Refuses a take that skips the oldest match")
     func oldestFirst() {
         #expect(verdict([write(1, 0, 1), write(2, 2, 3), take(2, 4, 5)]) == .notLinearizable)
     }

@@ -51,7 +51,7 @@ struct MutationTests {
         }
     }
 
-    @Test("A failing seed shrinks to what it needs, and tells of it in readable lines")
+    @Test("A failing seed shrinks to a few faults, and is reported in readable lines")
     func shrinks() throws {
         let mutation = try #require(KnownMutation.named("voteTwice")?.first)
         let options = mutation.huntOptions()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Simulation
 
-@Suite("Chance")
+@Suite("Seeded randomness")
 struct RandomnessTests {
     @Test("A seed gives the same numbers again, and another seed others")
     func repeats() {
@@ -23,7 +23,7 @@ struct RandomnessTests {
         #expect(random.below(0 as UInt64) == 0)
     }
 
-    @Test("Events come by time, and in the order of planning at the same time")
+    @Test("Events are ordered by time, and simultaneous ones in the order in which they were planned")
     func eventQueue() {
         var queue = EventQueue<Int>()
         var random = SeededRandom(seed: 3)

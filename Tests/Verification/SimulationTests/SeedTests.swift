@@ -48,7 +48,7 @@ struct SeedTests {
     }
 
     @Test(
-        "While the others know what a server had, nothing is lost, and it votes again when it is repaired",
+        "After disk damage or a restore from an old copy, servers are repaired and nothing is lost",
         arguments: [Faults.rot, .oldCopies])
     func repairs(_ fault: Faults) async {
         var options = Self.options(2_500)

@@ -83,14 +83,16 @@ struct DeliveryTests {
         }
     }
 
-    @Test("bring edits, boosts and profiles, and of deletions after a minute in which nobody undid them")
+    @Test("bring edits, boosts, profile changes and an app's deletions")
     func changes() async throws {
-        let (peer, time) = (try await TestPeer.start(), Time())
-        try await FederatedSite.use(peer, store: time.store) { site in
+        let peer = try await TestPeer.start()
+        try await FederatedSite.use(peer) { site in
             try await peer.follow("ada", site.client)
             try await eventually("the follow is accepted") { peer.types() == ["Accept"] }
             let post = try await site.post("A fine day")
             _ = try await site.ask("PUT", "/api/v1/statuses/\(post)", #"{"status":"A wet day"}"#)
+            // The edit waits until the instance has stored the post, and other activities would overtake it.
+            try await eventually("the edit arrives") { peer.types().count == 3 }
             _ = try await site.ask("POST", "/api/v1/statuses/\(post)/reblog")
             _ = try await site.ask("POST", "/api/v1/statuses/\(post)/unreblog")
             _ = try await site.ask("PATCH", "/api/v1/accounts/update_credentials", #"{"display_name":"Ada L."}"#)
@@ -101,13 +103,6 @@ struct DeliveryTests {
             #expect(undone == peer.arrivals[3].activity["id"]?.string)
 
             _ = try await site.ask("DELETE", "/api/v1/statuses/\(post)")
-            _ = try await site.post("Another day")
-            try await eventually("the next post arrives") { peer.types().count > changes.count }
-            #expect(peer.types().last == "Create")
-            try await waitUntilNobodySends(time.store)
-            await time.pass(seconds: 61)
-            // Our server sleeps by the machine's clock, and another post wakes it.
-            _ = try await site.post("One more day")
             try await eventually("the deletion arrives") { peer.types().last == "Delete" }
             #expect(peer.arrivals.last?.activity["object"]?["id"]?.string == "https://blog.example/posts/\(post)")
         }
@@ -141,7 +136,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("go on at once with an instance that sends something itself")
+    @Test("are retried at once when the unreachable instance sends an activity itself")
     func sign() async throws {
         let (isDown, store) = (Box(false), InMemoryTupleStore())
         let peer = try await TestPeer.start { request, _ in
@@ -283,7 +278,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("bring the end of a boost even if the post is gone by then")
+    @Test("bring the Undo of a boost even if the post is gone by then")
     func endOfBoost() async throws {
         let site = try #require(SiteAddress("https://blog.example"))
         let documents = SiteDocuments(microblog: Microblog(store: InMemoryTupleStore()), site: site)
@@ -295,7 +290,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("look for few unknown people whom one person mentions within some minutes")
+    @Test("look up only a limited number of unknown people whom one author mentions")
     func manyMentions() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

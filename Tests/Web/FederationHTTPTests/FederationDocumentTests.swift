@@ -188,7 +188,7 @@ struct FederationDocumentTests {
         }
     }
 
-    @Test("and names are not denied by a server that has just started")
+    @Test("get 503 instead of 404 from WebFinger while a server cannot read its data yet")
     func startingServer() async throws {
         let store = BreakableStore()
         store.isBroken.withLock { $0 = true }

@@ -36,7 +36,7 @@ struct FindingTests {
         #expect(count.withLock { $0 } == 3)
     }
 
-    @Test("let nobody wait long, and are there when their instance responds at last")
+    @Test("are awaited only until a timeout, and a later wait still gets the result")
     func timeout() async {
         let (gate, source) = AsyncStream.makeStream(of: Void.self)
         let task = Task {

@@ -118,7 +118,7 @@ struct InboxTests {
         }
     }
 
-    @Test("take few activities from an instance that no follow links to this one, and fetch nothing for the rest")
+    @Test("limit the activities of an instance without follows to or from this one, and fetch nothing for the excess")
     func strangers() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer, hosts: ["b.example", "c.example"]) { site in

@@ -151,7 +151,7 @@ struct NothingLostTests {
         }
     }
 
-    @Test("a followers-only post goes to the mentioned actor alone, and its author learns of a refusal")
+    @Test("a followers-only post goes to the followers and the mentioned actor, and its author learns of a refusal")
     func refusedMessage() async throws {
         let peer = try await TestPeer.start { request, _ in request.method == "POST" ? .init(403) : nil }
         try await FederatedSite.use(peer) { site in
@@ -161,7 +161,8 @@ struct NothingLostTests {
                 try await site.ask("GET", "/api/v1/notifications").elements.first?["type"]?.string == "undelivered"
             }
             let note = try #require(peer.arrivals.last?.activity["object"])
-            #expect((note["to"]?.ids ?? []) + (note["cc"]?.ids ?? []) == [TestPeer.id(of: "bea")])
+            #expect(note["to"]?.ids == ["https://blog.example/users/ada/followers"])
+            #expect(note["cc"]?.ids == [TestPeer.id(of: "bea")])
             #expect(try await site.ada.get("/notifications").body.contains("Your post has not reached b.example."))
         }
     }

@@ -36,7 +36,7 @@ struct WhoSeesBoostsTests {
         return account
     }
 
-    @Test("each reader finds a boost only where the table says so", arguments: [true, false])
+    @Test("each reader sees a boost only where the visibility table says so", arguments: [true, false])
     func visibility(isPublic: Bool) async throws {
         let table = try Self.table()
         try #require(!table.isEmpty)

@@ -45,7 +45,7 @@ struct ManualLimitTests {
         "characters of the reason for a sign-up": BlogLimits.signUpReasonLength,
         "bytes of a video or audio file": VideoLimits.bytes,
         "pixels of a frame: 4K": VideoLimits.pixels,
-        "frames of a video": VideoLimits.frames,
+        "frames of a video that must be converted": VideoLimits.frames,
         "minutes of a video": VideoLimits.videoMinutes,
         "minutes of audio": VideoLimits.audioMinutes,
         "files of one person that wait for conversion": VideoLimits.waiting,
@@ -178,7 +178,7 @@ struct ManualLimitTests {
             ? number : ["KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30][words[1]].map { number * $0 }
     }
 
-    @Test("are those of the program, and all of them")
+    @Test("match the program's limits, and none is missing")
     func limits() throws {
         let page = try String(contentsOf: Repository.url("docs/administration/limits.md"), encoding: .utf8)
         var told: [String: Int] = [:]

@@ -99,7 +99,7 @@ struct MembersOnlyTests {
         }
     }
 
-    @Test("stay so if they are scheduled, and their parent is deleted")
+    @Test("stay members-only if they are scheduled and their parent is deleted")
     func scheduled() async throws {
         try await Club.use { club in
             let parent = try await club.post(["local_only": true])

@@ -39,7 +39,7 @@ struct PrivateThingsTests {
             try #require(reply.body.firstMatch(of: #/"preview_url":"http:\/\/[^\/]+(\/media\/[^"]+)"/#)?.1, "\(reply)"))
     }
 
-    @Test("a picture of a private topic, or of none yet, is there by the address that its readers are given")
+    @Test("a picture that is unposted or in a private topic needs the URL with its key, or its owner's token")
     func pictures() async throws {
         try await withBoard { alice, app in
             let picture = try await upload(app)
@@ -78,7 +78,7 @@ struct PrivateThingsTests {
         }
     }
 
-    @Test("what came into the space of pictures and is none is a file, and no page under this name")
+    @Test("a stored attachment that is not a picture is served as a download, never as a page")
     func noPicture() async throws {
         let store = InMemoryTupleStore()
         try await withBoard(store) { _, app in
@@ -92,7 +92,7 @@ struct PrivateThingsTests {
         }
     }
 
-    @Test("a private post that goes is told to nobody who never saw it", .timeLimit(.minutes(5)))
+    @Test("the public stream does not report the deletion of a private post", .timeLimit(.minutes(5)))
     func deletions() async throws {
         try await withBoard { _, app in
             let secret = try id(try await app.ask("POST", "/api/v1/statuses", #"{"status":"x","topic":"board"}"#))
@@ -108,7 +108,7 @@ struct PrivateThingsTests {
         }
     }
 
-    @Test("admins see who waits only where they may read what comes")
+    @Test("admins see a waiting request only if they may read the tuples that it waits for")
     func waiting() async throws {
         var cluster = FakeCluster()
         cluster.waiting["own"] = ["bob", "alice"].map {
@@ -122,7 +122,7 @@ struct PrivateThingsTests {
         }
     }
 
-    @Test("reports stand together by who reports")
+    @Test("reports about one person are grouped in order of arrival, each with its reporter")
     func reports() async throws {
         try await withServer { client in
             let (alice, bob, carol) = (

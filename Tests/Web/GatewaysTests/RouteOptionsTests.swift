@@ -23,6 +23,7 @@ struct RouteOptionsTests {
         /nodeinfo/2.0 json none nothing
         livez json none nothing
         readyz json none nothing
+        writez json none nothing
         health json none nothing
         metrics json none nothing
         openapi.json json none nothing
@@ -35,6 +36,7 @@ struct RouteOptionsTests {
         /users/:user/featured json all nothing
         /users/:user/followers json all nothing
         /users/:user/following json all nothing
+        /users/:user/followers_synchronization json all nothing
         """
 
     private let routes: Routes
@@ -45,7 +47,7 @@ struct RouteOptionsTests {
         "\(options.isForPrograms ? "json" : "page") \(options.otherSites)"
     }
 
-    @Test("is how clients were always treated")
+    @Test("matches the expected options and rate limit, for every route")
     func all() {
         var expected: [Substring: Substring] = [:]
         for line in Self.declared.split(separator: "\n") {
@@ -63,7 +65,7 @@ struct RouteOptionsTests {
     }
 
     @Test(
-        "holds for addresses near them, too",
+        "also applies to unknown paths with the same prefix",
         arguments: [
             ("/v1/nothing", "json withToken"), ("/api/nothing", "json all"), ("/api/v3/statuses/1/x", "json all"),
             ("/.well-known/nothing", "json all"), ("/nodeinfo/1.0", "json none"), ("/metrics/x", "json none"),
@@ -110,7 +112,7 @@ struct RouteOptionsTests {
         }
     }
 
-    @Test("decides what somebody gets who asks for nothing that there is")
+    @Test("decides the format and the CORS headers of a 404")
     func answers() async throws {
         try await withServer { client in
             for (path, type, isShared) in [

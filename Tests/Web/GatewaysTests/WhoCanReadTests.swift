@@ -86,7 +86,7 @@ struct WhoCanReadTests {
         values.reduce(path) { $0.replacingOccurrences(of: $1.key, with: $1.value) }
     }
 
-    @Test("each kind of post is found by whom it is for, at each entry, and by nobody else")
+    @Test("each kind of post is visible at each endpoint to its audience, and to nobody else")
     func visibility() async throws {
         let table = try Self.table("not signed in")
         try await withReaders(["bob", "carol", "ann"]) { readers in
@@ -196,7 +196,7 @@ struct WhoCanReadTests {
         }
     }
 
-    @Test("whom somebody mutes or blocks, and who blocks them, is hidden where the table says so")
+    @Test("muted, blocked and blocking users are hidden where the table says so")
     func blocking() async throws {
         let table = try Self.table("somebody you mute")
         for (place, column) in ["mute", "block", "blocked by"].enumerated() {

@@ -26,7 +26,7 @@ struct BodyTests {
         }
     }
 
-    @Test("and told at once if it need not, which ends the connection", arguments: [("s/tuples", 413), ("s/no", 404)])
+    @Test("a refusal is sent before the body, and ends the connection", arguments: [("s/tuples", 413), ("s/no", 404)])
     func refuses(path: String, status: Int) async throws {
         try await withServer { client in
             let connection = try await client.connect()
@@ -37,7 +37,7 @@ struct BodyTests {
         }
     }
 
-    @Test("a client that reads nothing before it has sent everything hears that it was too much")
+    @Test("a client that sends an oversized body before it reads anything still gets the 413")
     func sendsEverything() async throws {
         try await withServer { client in
             let reply = try await client.json("/v1/spaces/s/tuples", String(repeating: "a", count: 20_000_000))
@@ -45,7 +45,7 @@ struct BodyTests {
         }
     }
 
-    @Test("what comes of a body after the response is dropped, and the connection goes on")
+    @Test("the rest of a body that arrives after the response is dropped, and the connection stays usable")
     func dropsRest() async throws {
         try await withServer { client in
             let connection = try await client.connect()
@@ -57,7 +57,7 @@ struct BodyTests {
         }
     }
 
-    @Test("it is dropped within bounds, and never the body of the next request")
+    @Test("only a limited number of bytes is dropped, and never the body of the next request")
     func bounds() {
         var state = EarlyAnswer()
         state.requestBegins(expectsContinue: false)

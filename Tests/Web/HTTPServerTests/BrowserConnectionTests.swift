@@ -98,7 +98,7 @@ struct BrowserConnectionTests {
         for count in 0...start.count { #expect(!BrowserRequest.isBrowserHello(start.prefix(count))) }
     }
 
-    @Test("a server knows a request until some seconds after its response, and a full table denies none")
+    @Test("a server remembers a request's id until shortly after the response; a full table reports none as missing")
     func arrivals() throws {
         let connections = OpenConnections(limit: 10)
         let channel = try connect(connections)

@@ -37,7 +37,7 @@ struct CompressionTests {
         }
     }
 
-    @Test("say the same in fewer bytes, but not on pages of whoever shows a cookie")
+    @Test("are less than half the size, but pages are not compressed for requests with a cookie")
     func answers() async throws {
         try await withServer { client in
             for number in 0..<20 {

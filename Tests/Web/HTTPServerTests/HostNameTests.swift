@@ -27,7 +27,7 @@ struct HostNameTests {
         }
     }
 
-    @Test("a port of this machine alone takes no name that somebody can have lead to it")
+    @Test("a loopback port accepts only loopback names, which DNS rebinding cannot use")
     func loopback() async {
         for names in [HostNames(host: "127.0.0.1"), HostNames(host: "::1")] {
             for host in [
@@ -44,7 +44,7 @@ struct HostNameTests {
         }
     }
 
-    @Test("a program may call us as it likes")
+    @Test("a client that is not a browser may use any host name")
     func programs() async {
         let names = HostNames(host: "127.0.0.1")
         for method in [HTTPRequest.Method.get, .post] {
@@ -53,7 +53,7 @@ struct HostNameTests {
         }
     }
 
-    @Test("an open port also takes the names of its network and its plan, and programs by any")
+    @Test("an open port also accepts local network names and those of its plan, and any name from programs")
     func open() async {
         let names = HostNames(host: "0.0.0.0", servers: { ["a.starling.example:7480", "10.0.0.2:7480"] })
         for host in ["raspberry.local:7480", "raspberry", "nas.lan", "192.168.1.7:7480", "A.Starling.Example"] {
@@ -67,13 +67,13 @@ struct HostNameTests {
         #expect(await isTaken(names, "queue.example", .get, [.secFetchSite: "none"]))
     }
 
-    @Test("where there are accounts a page of another name is a stranger's, and does no harm")
+    @Test("a site with accounts and no public address accepts any host name")
     func accounts() async {
         let names = HostNames(host: "127.0.0.1", hasAccounts: { true })
         #expect(await isTaken(names, "social.example"))
     }
 
-    @Test("with a public address there is that name, and those of the plan")
+    @Test("a site with a public address accepts that name, those of the plan, IP addresses and localhost")
     func publicAddress() async {
         let names = HostNames(
             publicAddress: PublicAddress("https://starling.example"), host: "0.0.0.0",
@@ -84,7 +84,7 @@ struct HostNameTests {
         for host in ["evil.example", "raspberry.local"] { #expect(await !isTaken(names, host), "\(host)") }
     }
 
-    @Test("a former public address leads pages to today's, and answers programs")
+    @Test("a former public address redirects pages to the current one, and still serves the API")
     func formerAddress() async throws {
         let old = try #require(PublicAddress("https://old.example"))
         let new = try #require(PublicAddress("https://new.example"))
@@ -118,7 +118,7 @@ struct HostNameTests {
         #expect(await !isTaken(open, "evil.example"))
     }
 
-    @Test("a page of a foreign name gets a sentence, and monitoring its response")
+    @Test("an unknown host name gets 421 with an explanation, but the liveness check still responds")
     func answers() async throws {
         try await withServer { client in
             let foreign = [

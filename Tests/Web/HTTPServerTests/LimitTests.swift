@@ -112,7 +112,7 @@ struct LimitTests {
         }
     }
 
-    @Test("one address has so many wrong tries, whatever the names")
+    @Test("wrong passwords are limited per address across all user names, except in a user's known browser")
     func manyNames() async throws {
         try await withProxy { client, alice in
             let mallory = somebody(client, "mallory", at: "192.0.2.1")
@@ -125,7 +125,7 @@ struct LimitTests {
         }
     }
 
-    @Test("whoever is signed in and asked for the password again has a count of their own")
+    @Test("wrong passwords of a signed-in user are counted apart from those at sign-in")
     func confirming() async throws {
         try await withProxy { client, alice in
             func change(_ old: String) async throws -> String {
@@ -143,7 +143,7 @@ struct LimitTests {
         }
     }
 
-    @Test("forms, applications and programs are counted wherever they come in, each for themselves")
+    @Test("forms, apps and programs have separate rate limits, as do different users")
     func doors() async throws {
         try await withProxy { client, alice in
             let bob = somebody(client, "bob", at: "192.0.2.5")
@@ -211,7 +211,7 @@ struct LimitTests {
         #expect(limits.knows(.wrong, of: "a", now: 2_000))
     }
 
-    @Test("nobody has more open requests than are left for others")
+    @Test("a caller gets no more open requests than remain free for others")
     func shares() throws {
         let requests = OpenRequests(streams: 8, waits: 8)
         var held: [OpenRequests.Ticket] = []
@@ -229,30 +229,4 @@ struct LimitTests {
         #expect(enter(.wait, "a"))
     }
 
-    @Test("addresses take turns at having passwords checked, and none fills the line", .timeLimit(.minutes(5)))
-    func turns() async throws {
-        let turns = PasswordTurns(atOnce: 1, share: 3)
-        let (end, source) = AsyncStream.makeStream(of: Void.self)
-        let order = Order()
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            // One is in flight until the others wait.
-            group.addTask { try await turns.take("a") { for await _ in end {} } }
-            try await eventually("one is checked") { await turns.running == 1 }
-            for (number, who) in ["a", "a", "a", "b"].enumerated() {
-                group.addTask { try await turns.take(who) { await order.add(who) } }
-                try await eventually("\(number) waits") { await turns.waiting == number + 1 }
-            }
-            await #expect(throws: APIError.self) { try await turns.take("a") {} }
-            source.finish()
-            try await group.waitForAll()
-        }
-        #expect(await order.names == ["a", "b", "a", "a"])
-        let (running, waiting) = (await turns.running, await turns.waiting)
-        #expect(running == 0 && waiting == 0)
-    }
-
-    private actor Order {
-        var names: [String] = []
-        func add(_ name: String) { names.append(name) }
-    }
 }

@@ -88,7 +88,7 @@ struct ListeningSocketTests {
         return try await #require(asking).value
     }
 
-    @Test("A socket of another address, or that is none, is not taken for it")
+    @Test("An inherited descriptor is refused if it is bound to another address or is not a socket")
     func otherAddresses() throws {
         let socket = try ListeningSocket(host: "127.0.0.1", port: 0)
         defer { close(socket.descriptor) }

@@ -22,7 +22,7 @@ struct OpenConnectionTests {
     private static func second(_ number: Int64) -> NIODeadline { .uptimeNanoseconds(0) + .seconds(number) }
 
     @Test(
-        "who has their share gives up an idle one for a new one, and then the one whose client is waited for the longest"
+        "an address at its limit loses an idle connection first, then the one that has waited longest for its client"
     )
     func makesRoom() throws {
         let connections = OpenConnections(limit: 100, share: 4, now: { Self.second(100) })
@@ -46,7 +46,7 @@ struct OpenConnectionTests {
         #expect(isOpen(served) && isOpen(last) && isOpen(other))
     }
 
-    @Test("who has just come may ask at any moment, and stays rather than who keeps others waiting")
+    @Test("a connection that has just opened is kept in preference to one with a slow client")
     func newcomers() throws {
         let connections = OpenConnections(limit: 100, share: 2, now: { Self.second(100) })
         let slow = try connection(of: "192.0.2.1", among: connections, .awaited(since: Self.second(90)))
@@ -55,7 +55,7 @@ struct OpenConnectionTests {
         #expect(isOpen(new) && !isOpen(slow))
     }
 
-    @Test("an address of version 6 is a network of 2^64")
+    @Test("IPv6 addresses are counted by their /64 network")
     func countsByNetwork() throws {
         let connections = OpenConnections(limit: 100, share: 1)
         let first = try connection(of: "2001:db8::1", among: connections, .idle(since: Self.second(0)))
@@ -65,7 +65,7 @@ struct OpenConnectionTests {
         #expect(!isOpen(first) && isOpen(elsewhere))
     }
 
-    @Test("before a server is full somebody's connection ends that waits for its client")
+    @Test("a server that is nearly full closes the connection that has been idle longest")
     func keepsPlaces() throws {
         let connections = OpenConnections(limit: 32, share: 16)
         let open = try (1...30).map {
@@ -103,7 +103,7 @@ struct OpenConnectionTests {
         #expect(connections.connection(of: proxied.channel) == nil)
     }
 
-    @Test("responses that nobody reads fill no more than so much memory for each address")
+    @Test("unread responses take only a limited amount of memory per address")
     func unread() throws {
         let connections = OpenConnections(limit: 100, unreadBytes: 1_000)
         let open = try (1...4).map {
@@ -118,7 +118,7 @@ struct OpenConnectionTests {
         #expect(open.map(isOpen) == [false, true, true, true])
     }
 
-    @Test("of very many still one ends for each new one")
+    @Test("the limit per address also holds with hundreds of connections")
     func crowded() throws {
         let connections = OpenConnections(limit: 10_000, share: 500)
         let open = try (0..<700).map { _ in

@@ -40,6 +40,24 @@ struct OperationsTests {
         }
     }
 
+    @Test("a server that cannot commit is still ready, and one without its files can still write")
+    func questions() async throws {
+        for (question, failing) in [(HealthCheck.Question.writes, ["/writez", "/health"]), (.ready, ["/readyz"])] {
+            var cluster = FakeCluster()
+            cluster.checks = [.init("one-check", only: question, problem: "a reason")]
+            try await withServer(cluster: cluster) { client in
+                try await eventually("the index is built") {
+                    try await client.get("/readyz?verbose").body.contains("[+]index-built ok")
+                }
+                for path in ["/readyz", "/writez", "/health"] {
+                    #expect(try await client.get(path).status == (failing.contains(path) ? 503 : 200), "\(path)")
+                }
+                let other = try await client.get(question == .ready ? "/writez?verbose" : "/readyz?verbose")
+                #expect(other.body.contains("[!]one-check: a reason"))
+            }
+        }
+    }
+
     @Test("a server that may lack what was acknowledged before its start is not ready")
     func behind() async throws {
         let store = BreakableStore()

@@ -20,7 +20,7 @@ struct PercentCodingTests {
         #expect(PercentCoding.decode("%ff") == nil && PercentCoding.pairs("q=%C3") == nil)
     }
 
-    @Test("so a search for 100% can be typed into the address")
+    @Test("a search for 100% can be typed into the URL unencoded")
     func search() async throws {
         try await withServer { client in
             try await eventually("one can search") {

@@ -45,7 +45,7 @@ struct PlainPortTests {
         }
     }
 
-    @Test("A response that one server was given is known to all; one that a stranger wrote is not")
+    @Test("All servers serve an ACME challenge that one of them was given, but none that a stranger wrote")
     func challenges() async throws {
         let store = InMemoryTupleStore()
         let path = "/.well-known/acme-challenge/"

@@ -23,7 +23,7 @@ struct PublicAddressTests {
             }, body)
     }
 
-    @Test("is in all links, feeds and responses, by whichever name somebody came")
+    @Test("is in all links, feeds and responses, whichever host name the request used")
     func links() async throws {
         try await withPublicAddress { client in
             let alice = TestBrowser(client, "alice", headers: called)
@@ -84,7 +84,7 @@ struct PublicAddressTests {
         }
     }
 
-    @Test("signs nobody out who came before there was one")
+    @Test("keeps the sessions valid that began before it was set")
     func formerCookies() async throws {
         let store = InMemoryTupleStore()
         var former = ""
@@ -106,7 +106,7 @@ struct PublicAddressTests {
         }
     }
 
-    @Test("after a move leads on from the former one, where apps go on")
+    @Test("redirects pages from the former address after a move, and apps keep working there")
     func moving() async throws {
         let store = InMemoryTupleStore()
         let (space, any) = (BlogSpaces.settings, Template([.literal(.string("public-address")), .any]))

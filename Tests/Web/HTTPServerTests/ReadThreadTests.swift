@@ -67,7 +67,7 @@ struct ReadThreadTests {
         }
     }
 
-    @Test("so many requests of one address wait, and others still get in")
+    @Test("only a limited number of one address's requests may wait, and other addresses are still admitted")
     func limit() async throws {
         let threads = ReadThreads(threads: 1, waiting: 2)
         let gate = Gate()

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("What is refused is in the log")
 struct RefusalTests {
-    @Test("with who and from where, once, without a secret, and not without end")
+    @Test("once each, with user and address, without secrets, and up to a limit per address")
     func lines() async throws {
         let lines = LogLines()
         let proxies = try TrustedProxies("127.0.0.1")

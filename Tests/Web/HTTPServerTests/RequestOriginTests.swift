@@ -25,7 +25,7 @@ struct RequestOriginTests {
         #expect(MemoryLayout<IPAddress>.alignment == 8)
     }
 
-    @Test("networks hold what begins like them")
+    @Test("a CIDR range contains the addresses with its prefix, and malformed ranges are refused")
     func ranges() throws {
         for (text, inside, outside) in [
             ("10.0.0.0/8", "10.255.0.1", "11.0.0.1"), ("192.0.2.7", "192.0.2.7", "192.0.2.8"),
@@ -51,7 +51,7 @@ struct RequestOriginTests {
         }
     }
 
-    @Test("browsers are told to come by TLS alone where they heed it: under a name")
+    @Test("HSTS is sent only with TLS and for a domain name, not for localhost or IP addresses")
     func demandsTLS() {
         for (host, demands) in [
             ("starling.example:7480", true), ("localhost:7480", false), ("a.localhost", false), ("192.0.2.7", false),
@@ -63,7 +63,7 @@ struct RequestOriginTests {
         }
     }
 
-    @Test("only proxies that are trusted say who asks, and only what stands before the last of them is believed")
+    @Test("only trusted proxies may name the client, and addresses that the client added itself are ignored")
     func proxies() throws {
         let proxies = try TrustedProxies("127.0.0.1, ::1,10.0.0.0/8")
         func client(_ fields: HTTPFields, from peer: String = "127.0.0.1") throws -> String? {
@@ -87,7 +87,7 @@ struct RequestOriginTests {
         }
     }
 
-    @Test("our address is the public one, whoever calls; without it the one by which we are called")
+    @Test("the base URL is the public address if there is one, and otherwise the request's host")
     func origins() throws {
         let proxy = try address("127.0.0.1")
         let secure: HTTPFields = [.forwardedProtocol: "https"]

@@ -31,7 +31,7 @@ struct SentReplyTests {
         #expect(sent.removeAll() == ["large"] && sent.isEmpty)
     }
 
-    @Test("a connection that was reset has nothing on its way, and yet not everything has arrived")
+    @Test("a reset connection does not count as fully delivered, although it has no bytes in flight")
     func reset() {
         func counts(state: UInt64, packets: UInt64 = 0, unsent: UInt64 = 0) -> TCPCounts {
             var info = TCPCounts.Info(repeating: 0)

@@ -78,7 +78,7 @@ struct SlowClientTests {
         #expect(errors.seen.isEmpty)
     }
 
-    @Test("many slow forms of one address keep nobody there from a response")
+    @Test("many slow form uploads from one address do not block its other requests")
     func slowForms() async throws {
         try await withServer(configured: { $0.connections = 16 }) { client in
             var slow: [RawConnection] = []

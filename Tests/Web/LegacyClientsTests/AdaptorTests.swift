@@ -57,7 +57,7 @@ struct AdaptorTests {
         }
     }
 
-    @Test("takes nothing from web pages, nor by a name that somebody had lead here")
+    @Test("refuses calls from web pages and with an unknown host name")
     func pages() async throws {
         let store = InMemoryTupleStore()
         try await withAdaptor(store: store) { client in
@@ -74,7 +74,7 @@ struct AdaptorTests {
         }
     }
 
-    @Test("gives a taken tuple back when the client hangs up before its response, and takes the waiter away")
+    @Test("cancels a waiting take when the client hangs up, so that no tuple is lost")
     func hangUp() async throws {
         let store = InMemoryTupleStore()
         try await withAdaptor(store: store) { client in
@@ -89,7 +89,7 @@ struct AdaptorTests {
         }
     }
 
-    @Test("refuses what is no call with a sentence, and takes nothing by it")
+    @Test("refuses requests that are not XML-RPC calls with a fitting status and a reason")
     func noCalls() async throws {
         try await withAdaptor { client in
             let call = Self.call("_rdp", Self.tuple)

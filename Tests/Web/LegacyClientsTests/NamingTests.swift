@@ -29,7 +29,7 @@ struct NamingTests {
             == Tuple([.string(name), "adapter", .string("http://here:\(port)")])
     }
 
-    @Test("An adaptor is found by name while it runs, by whoever waits for it too, and not afterwards")
+    @Test("An adaptor is found by name only while it runs, also by a read that was already waiting")
     func registered() async throws {
         let waiting = Task { try await names.read(adaptor(of: "alice"), timeout: .forever) }
         try await eventually("somebody waits") { await store.waiterCount > 0 }
@@ -44,7 +44,7 @@ struct NamingTests {
         #expect(try await names.read(adaptor(of: "alice"), timeout: .none) == nil)
     }
 
-    @Test("A registration goes with its lease, comes back while the adaptor lives, and gives way to its next run")
+    @Test("An expired registration returns while its adaptor runs, and a later run replaces it")
     func leases() async throws {
         let first = Task { await registration(renewal: .milliseconds(5)).run() }
         try await eventually("it is there") { try await isRegistered("alice", at: 8011) }
@@ -62,7 +62,7 @@ struct NamingTests {
         }
     }
 
-    @Test("There is one address for all to write to, whatever the clients do to the map of users")
+    @Test("The map of users always names one shared address, whatever clients take or write")
     func users() async throws {
         let template = Template([.literal("users"), .any])
         let map = Value.map([.init(key: "everyone", value: "http://here:8002")])
@@ -73,7 +73,7 @@ struct NamingTests {
         #expect(try await names.readAll(template) == [Tuple(["users", map])])
     }
 
-    @Test("What a client registers by itself it may take away, and nobody else's")
+    @Test("A client can remove its own registration, but not an adaptor's")
     func ownRegistrations() async throws {
         let running = Task { await registration().run() }
         defer { running.cancel() }

@@ -14,7 +14,7 @@ struct NotifierTests {
 
     /// Runs a notifier until the body is done.
     private func withNotifier(
-        of name: String = "alice", filters: [Template] = NotifierConfiguration.usualFilters,
+        of name: String = "alice", filters: [Template] = NotifierConfiguration.defaultFilters,
         to receiver: DatagramReceiver, onNotice: @escaping @Sendable (String) -> Void = { _ in },
         _ body: () async throws -> Void
     ) async throws {
@@ -47,7 +47,7 @@ struct NotifierTests {
         }
     }
 
-    @Test("What not everybody may read is told nobody")
+    @Test("Posts in a private topic cause no notification")
     func closed() async throws {
         let blog = Microblog(store: store)
         _ = try await blog.accounts.setUp(name: "alice", password: "a horse on the battery")
@@ -62,7 +62,7 @@ struct NotifierTests {
         }
     }
 
-    @Test("Each operation of the user is told once, in order, as compact JSON; what others do is not")
+    @Test("Each operation of the user is sent once, in order, as compact JSON; those of other users are not sent")
     func told() async throws {
         let receiver = try await DatagramReceiver()
         try await withNotifier(to: receiver) {
@@ -83,7 +83,7 @@ struct NotifierTests {
         await receiver.close()
     }
 
-    @Test("What nobody in particular did belongs to the user in its first field, the end of a lease too")
+    @Test("Anonymous writes and lease expiries are attributed to the user in the tuple's first field")
     func anonymous() async throws {
         let receiver = try await DatagramReceiver()
         try await withNotifier(to: receiver) {
@@ -95,7 +95,7 @@ struct NotifierTests {
         await receiver.close()
     }
 
-    @Test("An adaptor that was away tells of what happened meanwhile, and of nothing twice")
+    @Test("A restarted adaptor sends the events that it missed, and none twice")
     func away() async throws {
         let receiver = try await DatagramReceiver()
         try await withNotifier(to: receiver) {
@@ -130,7 +130,7 @@ struct NotifierTests {
         await receiver.close()
     }
 
-    @Test("What no filter wants, or no datagram takes, is not told; the latter with a notice")
+    @Test("Events that match no filter are skipped, and those too large for a datagram are skipped with a notice")
     func filters() async throws {
         let receiver = try await DatagramReceiver()
         let notices = Mutex<[String]>([])

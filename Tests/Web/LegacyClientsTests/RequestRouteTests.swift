@@ -26,7 +26,7 @@ struct RequestRouteTests {
         }
     }
 
-    @Test("posts plain text under a plain topic, however they are given")
+    @Test("strips @ from the user and # from the topic, and normalizes line ends")
     func plain() async throws {
         try await withServer { client in
             let post = ##"{"type":"put","payload":{"user":"@alice","topic":"#tea","content":"one\r\ntwo"}}"##
@@ -38,7 +38,7 @@ struct RequestRouteTests {
     }
 
     @Test(
-        "says fail, and never with a member message, when nothing was done",
+        "responds to a failed request with the code fail and an error, and without a message field",
         arguments: [
             ("GET", #"{"type":"get","payload":{"pattern":["nobody",null,null]}}"#, "no tuple matches"),
             ("GET", #"{"type":"put","payload":{}}"#, "the body is"),
@@ -56,7 +56,7 @@ struct RequestRouteTests {
         }
     }
 
-    @Test("says fail without a leader, and nothing at all where the outcome is unknown")
+    @Test("responds with fail without a leader, and sends no response if the outcome is unknown")
     func unavailable() async throws {
         try await withServer(store: FailingStore(code: .noLeader)) { client in
             let reply = try await client.request("PUT", "/request", body: Self.put("x"))

@@ -13,7 +13,7 @@ struct XMLRPCTests {
     }
 
     @Test(
-        "reads what the types may look like",
+        "reads every supported type in its valid spellings, and writes it back",
         arguments: [
             ("<value>plain &lt;text&gt;</value>", .string("plain <text>")), ("<value/>", .string("")),
             ("<value><string> s </string></value>", .string(" s ")),
@@ -40,13 +40,13 @@ struct XMLRPCTests {
     }
 
     @Test(
-        "refuses what is none, and says why",
+        "refuses invalid values, and says why",
         arguments: [
             ("<value><int>9223372036854775808</int></value>", "9223372036854775808 is beyond 64 bits"),
             ("<value><int>1.5</int></value>", "\"1.5\" is no int"),
             ("<value><double>nan</double></value>", "nan is not finite"),
             ("<value><double>1e999</double></value>", "1e999 is not finite"),
-            ("<value><boolean>yes</boolean></value>", "\"yes\" is no boolean"),
+            ("<value><boolean>yes</boolean></value>", "\"yes\" is not a boolean"),
             (
                 "<value><dateTime.iso8601>19980717T14:08:55</dateTime.iso8601></value>",
                 "type dateTime.iso8601 are not supported"
@@ -86,9 +86,11 @@ struct XMLRPCTests {
         #expect(problem?.description.contains("Code=") == false)
     }
 
-    @Test("refuses bytes that are not UTF-8, and UTF-16 that says nothing of itself")
+    @Test("refuses invalid UTF-8, and UTF-16 without a byte order mark")
     func encodings() {
-        for bytes in [Array("<a>".utf8) + [0xFF] + Array("</a>".utf8), "<a/>".utf16.flatMap { [UInt8($0 & 255), 0] }] {
+        let damaged: [UInt8] = Array("<a>".utf8) + [0xFF] + Array("</a>".utf8)
+        let utf16: [UInt8] = "<a/>".utf8.flatMap { [$0, 0] }
+        for bytes in [damaged, utf16] {
             let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(bytes) }
             #expect(problem?.description == "the document is not UTF-8")
         }

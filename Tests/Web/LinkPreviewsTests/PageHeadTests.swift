@@ -29,7 +29,24 @@ struct PageHeadTests {
         #expect(card.link == "https://short.example/1" && card.page == "https://news.example/a/b")
     }
 
-    @Test("a page speaks only for its own site, and not for its first page")
+    @Test("every encoding of browsers is decoded, by its label or its byte-order mark")
+    func labels() throws {
+        let titles: [(String, [UInt8], String)] = [
+            ("IBM866", [0x8F, 0xE0], "Пр"), ("iso_8859-13", [0xC0], "Ą"), ("x-mac-roman", [0x8E], "é"),
+            ("ISO-8859-16", [0xAA], "Ș"),
+            ("iso-2022-jp", [0x1B, 0x24, 0x42, 0x3C, 0x22, 0x1B, 0x28, 0x42], "滋"),
+            ("ks_c_5601-1987", [0x8C, 0x63], "똠"),
+            ("gbk", [0xD6, 0xD0, 0xFF, 0x41], "中\u{FFFD}A"),
+        ]
+        for (label, bytes, title) in titles {
+            #expect(
+                try card(Array("<meta charset=\(label)><title>".utf8) + bytes + Array("</title>".utf8)).title == title,
+                "\(label)")
+        }
+        #expect(try card([0xFF, 0xFE] + "<title>Café</title>".utf16.flatMap { [UInt8($0), 0] }).title == "Café")
+    }
+
+    @Test("a canonical link is ignored if it is invalid, or names another site or the home page")
     func canonical() throws {
         for address in ["https://other.example/x", "/", "javascript:alert(1)", "https://"] {
             let page = "<title>x</title><link rel=canonical href=\"\(address)\">"
@@ -65,7 +82,7 @@ struct PageHeadTests {
         }
     }
 
-    @Test("any bytes are read in a short time", arguments: 0..<21)
+    @Test("Reading any bytes takes no quadratic time", arguments: 0..<21)
     func randomBytes(seed: Int) throws {
         var chance = SplitMix(seed: UInt64(seed))
         let parts: [[UInt8]] = [
@@ -79,9 +96,12 @@ struct PageHeadTests {
                 chance.next() % 4 == 0
                 ? [UInt8(truncatingIfNeeded: chance.next())] : parts.randomElement(using: &chance) ?? []
         }
+        let began = ContinuousClock.now
         _ = try card(page)
         // Each part could make a reader go over the rest again and again.
         let part = parts[seed % parts.count]
         _ = try card(Array(repeatElement(part, count: 200_000 / part.count).joined()))
+        // A quadratic reader would need minutes.
+        #expect(ContinuousClock.now - began < .seconds(20))
     }
 }

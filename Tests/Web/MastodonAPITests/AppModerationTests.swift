@@ -105,7 +105,7 @@ struct AppModerationTests {
         }
     }
 
-    @Test("figures are there as far as they are known, and lists of what other instances have are empty")
+    @Test("only known measures are returned, and the list of IP blocks is empty and takes no entries")
     func site() async throws {
         try await withApplications { hers, _ in
             #expect(try await hers.ask("GET", "/api/v1/admin/ip_blocks").body == "[]\n")

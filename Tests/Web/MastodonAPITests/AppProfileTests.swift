@@ -37,7 +37,7 @@ struct AppProfileTests {
         }
     }
 
-    @Test("an answer has only its author's words, and names its topic apart from them")
+    @Test("a reply's content has only its author's text, and its inherited topic is no hashtag")
     func topics() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -48,7 +48,7 @@ struct AppProfileTests {
             let answer = try await app.ask(
                 "POST", "/api/v1/statuses", #"{"status":"thanks!","in_reply_to_id":"\#(try id(post))"}"#)
             #expect(answer.body.contains(#""content":"<p>thanks!</p>""#), "\(answer)")
-            #expect(answer.body.contains(#""tags":[{"name":"bread""#), "\(answer)")
+            #expect(answer.body.contains(#""tags":[]"#) && answer.body.contains(#""topic":"bread""#), "\(answer)")
         }
     }
 

@@ -24,7 +24,7 @@ struct AppSignInTests {
         "/oauth/authorize?response_type=code&client_id=\(id)&redirect_uri=app%3A%2F%2Fcallback&state=s%20t\(more)"
     }
 
-    @Test("who has a second account signs in with that one, and the app hears who says no")
+    @Test("a user can switch accounts while authorizing an app, and Cancel sends the app access_denied")
     func anotherAccount() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -52,7 +52,7 @@ struct AppSignInTests {
         }
     }
 
-    @Test("an application by itself is nobody, and is told so")
+    @Test("an app's own token reads public data, and is refused where a user is required")
     func ownToken() async throws {
         try await withServer { client in
             try await TestBrowser(client, "alice").setUp()
@@ -106,7 +106,7 @@ struct AppSignInTests {
         }
     }
 
-    @Test("an app that may only know who somebody is knows that, and no more")
+    @Test("an app with only the profile scope reads the user's identity, and no home timeline")
     func profile() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

@@ -2,9 +2,9 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("Who we are, for programs that know only a name")
+@Suite("Discovery of the site and its users")
 struct DiscoveryTests {
-    @Test("clients that look for the kind of site find that they can speak as to Mastodon")
+    @Test("NodeInfo names Starling as the software and Mastodon as its upstream")
     func nodeInfo() async throws {
         try await withServer { client in
             let links = try await client.get("/.well-known/nodeinfo").body
@@ -44,7 +44,7 @@ struct DiscoveryTests {
         }
     }
 
-    @Test("what is the same for everybody is told whatever token somebody still shows")
+    @Test("public instance endpoints respond even to a request with an expired token")
     func anyToken() async throws {
         try await withServer { client in
             try await TestBrowser(client, "alice").setUp()

@@ -39,7 +39,7 @@ struct MastodonAnswersTests {
         }
     }
 
-    @Test("a post of a few words names the app that made it, and counts in this week")
+    @Test("a plain post names the app that made it, and counts in this week's activity")
     func made() async throws {
         try await withApplication(named: "Tusky") { app in
             let made = try await app.ask("POST", "/api/v1/statuses", #"{"status":"hello","spoiler_text":" "}"#)
@@ -91,7 +91,7 @@ struct MastodonAnswersTests {
         }
     }
 
-    @Test("who posts for some only is not made to boost for everybody")
+    @Test("a user who posts for followers by default can boost only by asking for public visibility")
     func boosts() async throws {
         try await withApplication { app in
             let path = "/api/v1/statuses/\(try await post(app))/reblog"
@@ -104,7 +104,7 @@ struct MastodonAnswersTests {
     }
 
     @Test(
-        "an app that knows no filters that cover pictures is told that they warn", arguments: ["IceCubesApp", "an app"])
+        "an app that does not support blur filters gets them as warn filters", arguments: ["IceCubesApp", "an app"])
     func filters(name: String) async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))

@@ -61,7 +61,7 @@ struct MastodonChangesTests {
         }
     }
 
-    @Test("every reader sees a post with their own marks, as it is now, and as long as they may")
+    @Test("each reader sees the current version of a post with their own likes, until the author blocks them")
     func readers() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -94,7 +94,7 @@ struct MastodonChangesTests {
         }
     }
 
-    @Test("a changed post keeps its language, and a boost for some is refused")
+    @Test("an edited post keeps its language, and a private boost is refused")
     func languagesAndBoosts() async throws {
         try await withApplication { app in
             let posted = try await app.ask("POST", "/api/v1/statuses", #"{"status":"hallo","language":"de"}"#)

@@ -32,7 +32,7 @@ struct NotificationAPITests {
 
     private func list(_ json: JSON?) -> [JSON] { if case .array(let elements)? = json { elements } else { [] } }
 
-    @Test("who likes a post within a day is one group, with everything that clients insist on")
+    @Test("the likes of one post form one group, with all fields that clients require")
     func groups() async throws {
         try await withPeople { alice, others in
             let post = try #require(text(try await json(alice, "/api/v1/statuses", "POST", #"{"status":"hi"}"#)["id"]))
@@ -150,7 +150,7 @@ struct NotificationAPITests {
         }
     }
 
-    @Test("strangers are kept back where somebody wants that, and both versions of the settings say so")
+    @Test("a policy can filter notifications from strangers, and both API versions show it")
     func policy() async throws {
         try await withPeople { alice, others in
             let path = "/api/v2/notifications/policy"

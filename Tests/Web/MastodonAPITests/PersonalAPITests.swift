@@ -78,7 +78,7 @@ struct PersonalAPITests {
         }
     }
 
-    @Test("an app that may read nothing but somebody's bookmarks, likes or lists gets what stands there")
+    @Test("an app with only the scope for bookmarks, likes or lists gets the private posts in them")
     func narrowScopes() async throws {
         try await withPeople { alice, _ in
             let post = try await alice.post("hello", #","visibility":"private""#)
@@ -96,7 +96,7 @@ struct PersonalAPITests {
         }
     }
 
-    @Test("filters are made and changed by clients of all ages, and say what they fit")
+    @Test("filters are created and changed through both API versions, and posts name the keywords that match")
     func filters() async throws {
         try await withPeople { alice, bob in
             let post = try await alice.post("a pot of tea")
@@ -144,7 +144,7 @@ struct PersonalAPITests {
         let former = try await bob.ask(
             "POST", "v1/filters", #"{"phrase":"tea","context":["home"],"irreversible":true,"expires_in":3600}"#)
         let id = try PersonalAPITests.first(in: former)
-        #expect(former.contains(#""phrase":"tea","context":["home"],"whole_word":false,"expires_at":"2"#))
+        #expect(former.contains(#""phrase":"tea","context":["home"],"whole_word":true,"expires_at":"2"#))
         #expect(try await !bob.ask("GET", "v1/timelines/home").contains(post))
         #expect(try await bob.ask("GET", "v2/filters").contains(#""title":"tea""#))
         try await bob.ask("PUT", "v1/filters/\(id)", #"{"phrase":"tea","context":["home"],"expires_in":0}"#)
@@ -153,7 +153,7 @@ struct PersonalAPITests {
         #expect(try await bob.ask("GET", "v2/filters") == "[]\n")
     }
 
-    @Test("how one follows and mutes is kept, and told")
+    @Test("options of follows and mutes, notes and endorsements are stored and reported")
     func followOptions() async throws {
         try await withPeople { alice, bob in
             let path = "v1/accounts/\(alice.id)"
@@ -206,7 +206,7 @@ struct PersonalAPITests {
         }
     }
 
-    @Test("preferences are kept and used where a post says nothing, and what there is not is refused")
+    @Test("preferences are stored and serve as defaults for posts, and unsupported ones are refused")
     func preferences() async throws {
         try await withPeople { alice, _ in
             let path = "v1/accounts/update_credentials"

@@ -65,7 +65,7 @@ struct PostingTests {
         }
     }
 
-    @Test("what a post cannot have is refused with a sentence")
+    @Test("invalid polls, invalid times and translation requests are refused with a reason")
     func refusals() async throws {
         try await withPeople { people in
             for (fields, words) in [
@@ -83,7 +83,7 @@ struct PostingTests {
         }
     }
 
-    @Test("a scheduled post is kept, moved and cancelled, and one for the next minutes is posted")
+    @Test("a scheduled post is stored, rescheduled and cancelled, and one whose time has passed is posted at once")
     func later() async throws {
         try await withPeople { people in
             // Asked twice it is the same.
@@ -94,7 +94,7 @@ struct PostingTests {
                     "POST", "/api/v1/statuses", "{\"status\":\"later\",\"scheduled_at\":\"\(time)\"}",
                     headers: ["Idempotency-Key": "\(seconds)"])
             }
-            #expect(try await post(in: 200).body.contains(#""content":"<p>later</p>""#))
+            #expect(try await post(in: -5).body.contains(#""content":"<p>later</p>""#))
             let kept = try await post(in: 3_600)
             #expect(kept.body.contains(#""params":{"text":"later""#) && !kept.body.contains("content"), "\(kept)")
             let id = try id(kept)
@@ -133,7 +133,7 @@ struct PostingTests {
         }
     }
 
-    @Test("a post of pictures alone has no words, before and after a change")
+    @Test("a post with only pictures has empty text, before and after an edit")
     func picturesAlone() async throws {
         try await withPeople { people in
             let form = """

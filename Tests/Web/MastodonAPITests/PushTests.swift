@@ -69,7 +69,7 @@ struct PushTests {
             #expect(
                 made.status == 200 && made.body.contains(#""endpoint":"https://push.example/abc","standard":true"#),
                 "\(made)")
-            #expect(made.body.contains(#""mention":true,"status":false,"reblog":false,"follow":true"#), "\(made)")
+            #expect(made.body.contains(#""mention":true,"favourite":false,"reblog":false,"follow":true"#), "\(made)")
             let id = try #require(made.body.firstMatch(of: #/"id":(\d+),/#)?.1)
             #expect(Int32(id) != nil)
             let key = try #require(made.body.firstMatch(of: #/"server_key":"([\w=-]{88})"/#)?.1)
@@ -80,7 +80,7 @@ struct PushTests {
             let changed = try await alice.ask(
                 "PUT", Self.path, "data[alerts][reblog]=1&data[policy]=follower",
                 type: "application/x-www-form-urlencoded")
-            #expect(changed.body.contains(#""mention":false,"status":false,"reblog":true"#), "\(changed)")
+            #expect(changed.body.contains(#""mention":false,"favourite":false,"reblog":true"#), "\(changed)")
             #expect(try await alice.ask("GET", Self.path).body == changed.body)
             #expect(changed.body.contains(#""policy":"follower""#))
             #expect(try await alice.ask("DELETE", Self.path).body == "{}\n")
@@ -106,7 +106,7 @@ struct PushTests {
         }
     }
 
-    @Test("only the device reads a notification, which says whose it is", arguments: [true, false])
+    @Test("a notification is encrypted for the device, and contains the app's access token", arguments: [true, false])
     func delivery(isStandard: Bool) async throws {
         let (receiver, device) = (try await Receiver.start(), PushDevice())
         try await withPhones(receiver) { alice, bob in
@@ -169,7 +169,7 @@ struct PushTests {
         }
     }
 
-    @Test("what somebody did not want to hear is not pushed later, when they let strangers in")
+    @Test("a dropped notification is not pushed later, after the user starts to accept strangers")
     func unwanted() async throws {
         let (receiver, device, store) = (try await Receiver.start(), PushDevice(), InMemoryTupleStore())
         let token = Mutex("")
@@ -207,7 +207,7 @@ struct PushTests {
         }
     }
 
-    @Test("a service that is busy gets it again, and one that knows the device no more nothing else")
+    @Test("a push is retried after 503, and the subscription ends after 410")
     func answers() async throws {
         let receiver = try await Receiver.start { _, number in .init(number < 2 ? 503 : number == 2 ? 201 : 410) }
         try await withPhones(receiver) { alice, bob in
@@ -241,7 +241,7 @@ struct PushTests {
         }
     }
 
-    @Test("what a service wants later is sent then, though all servers were restarted meanwhile")
+    @Test("a push is retried after the service's Retry-After, even if all servers were restarted meanwhile")
     func restartOfAll() async throws {
         let time = Mutex<UInt64>(1_772_625_600_000)
         let store = InMemoryTupleStore(clock: ClusterClock { time.withLock { $0 } })
@@ -320,7 +320,7 @@ struct PushTests {
         }
     }
 
-    @Test("what the servers that heard of it did not send is pushed by the next one, once")
+    @Test("a notification that no server has sent is pushed once by the next server that starts")
     func restart() async throws {
         let (receiver, device, store) = (try await Receiver.start(), PushDevice(), InMemoryTupleStore())
         try await withPhones(receiver, store: store) { alice, _ in _ = try await subscribe(alice, device) }

@@ -71,7 +71,7 @@ struct QuoteAPITests {
         }
     }
 
-    @Test("An app says who may quote a post, and what is usual")
+    @Test("An app sets who may quote a post, and the default for new posts")
     func policies() async throws {
         try await withPeople { alice, bob in
             let post = try await alice.post("mine", #","quote_approval_policy":"followers""#)
@@ -98,7 +98,11 @@ struct QuoteAPITests {
             #expect(text(try await alice.ask("GET", "preferences")["posting:default:quote_policy"]) == "nobody")
             let usual = try await alice.ask("GET", "statuses/\(try await alice.post("usual"))")["quote_approval"]
             #expect(text(usual?["current_user"]) == "automatic")
-            if case .array(let automatic)? = usual?["automatic"] { #expect(automatic.isEmpty) }
+            guard case .array(let automatic)? = usual?["automatic"] else {
+                Issue.record("quote_approval.automatic is not a list")
+                return
+            }
+            #expect(automatic.isEmpty)
         }
     }
 

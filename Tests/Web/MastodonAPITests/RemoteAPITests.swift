@@ -90,7 +90,7 @@ struct RemoteAPITests {
         }
     }
 
-    @Test("a post by somebody whom one follows has the time, the address and the words that it has there")
+    @Test("a followed account's post keeps its original time, URL and text")
     func posts() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

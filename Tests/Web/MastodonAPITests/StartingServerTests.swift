@@ -21,7 +21,7 @@ struct StartingServerTests {
         }
     }
 
-    @Test("nobody's lists, filters and places are gone, and no server is without a key for push services")
+    @Test("responds with the stored lists, filters, markers and accounts, never with empty ones")
     func nothingIsGone() async throws {
         let store = InMemoryTupleStore()
         try await withServer(store: store) { client in

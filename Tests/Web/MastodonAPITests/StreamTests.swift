@@ -88,7 +88,7 @@ struct StreamTests {
     }
 
     @Test(
-        "whom an author blocks is told of none of their posts, nor that one went, though a tuple of theirs says that they follow"
+        "a blocked user gets no events about the author's posts, even with a follow tuple of their own"
     )
     func blocked() async throws {
         let store = InMemoryTupleStore()
@@ -116,7 +116,7 @@ struct StreamTests {
         }
     }
 
-    @Test("a warning that is added is a change, however the news of it come")
+    @Test("adding a content warning is streamed as an edit, never as a deletion")
     func warned() async throws {
         try await withPeople { people in
             let socket = try await follow(people.alice, "public")
@@ -131,7 +131,7 @@ struct StreamTests {
         }
     }
 
-    @Test("home hears of posts, changes, and of what goes")
+    @Test("the home stream reports new posts, edits and deletions")
     func home() async throws {
         try await withPeople { people in
             try await people.relate(people.alice, "follow", "bob")
@@ -168,7 +168,7 @@ struct StreamTests {
         }
     }
 
-    @Test("only who could see a private post is told that it went")
+    @Test("the deletion of a direct post is streamed only to users who could see it")
     func privateDeletions() async throws {
         try await withPeople { people in
             let (named, stranger) = (

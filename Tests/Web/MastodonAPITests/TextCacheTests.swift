@@ -4,7 +4,7 @@ import TupleSpace
 @testable import MastodonAPI
 @testable import Microblog
 
-@Suite("Texts that are kept for the next who ask")
+@Suite("Cached texts")
 struct TextCacheTests {
     /// Counts how often something is made anew.
     private final class Maker {
@@ -22,7 +22,7 @@ struct TextCacheTests {
         }
     }
 
-    @Test("serve only for what they were made of")
+    @Test("are reused only for the same source and origin")
     func sources() {
         let maker = Maker(bytes: 100_000)
         for _ in 0..<3 {
@@ -36,7 +36,7 @@ struct TextCacheTests {
         #expect(maker.made == 5)
     }
 
-    @Test("take no more memory than they may, and those go first that nobody asks for")
+    @Test("stay within their memory limit, and unused ones are evicted first")
     func bound() {
         let maker = Maker(bytes: 10_000)
         for id in 0..<1_000 {
@@ -48,7 +48,7 @@ struct TextCacheTests {
         #expect(maker.made == 1_002)
     }
 
-    @Test("of accounts serve only until the index changes, and never for a former profile")
+    @Test("of accounts are reused only until the index changes, and never for a former profile")
     func accounts() {
         let texts = AccountTexts()
         func text(_ name: String, _ revision: UInt64, _ new: String) -> String {

@@ -3,7 +3,7 @@ import Testing
 @testable import TestGateway
 
 /// Servers cache the text of a post for the next request. Nobody must notice.
-@Suite("A timeline that was asked for before")
+@Suite("A cached timeline")
 struct TimelineCacheTests {
     private static let timeline = "/api/v1/timelines/public"
 
@@ -72,7 +72,7 @@ struct TimelineCacheTests {
         }
     }
 
-    @Test("tells nobody what another did with a post")
+    @Test("shows no reader the likes, bookmarks or boosts of another reader as their own")
     func marks() async throws {
         try await withPeople { alice, apps, post in
             for (path, mark) in [("favourite", "favourited"), ("bookmark", "bookmarked"), ("reblog", "reblogged")] {
@@ -88,7 +88,7 @@ struct TimelineCacheTests {
         }
     }
 
-    @Test("hides a post from whom it is not for any more")
+    @Test("hides a post from a reader who has lost access to it")
     func rights() async throws {
         try await withPeople { alice, apps, _ in
             let bob = try await Self.account("bob", apps.alice)
@@ -154,7 +154,7 @@ struct TimelineCacheTests {
         }
     }
 
-    @Test("names this server as whoever asks calls it")
+    @Test("has URLs with the host name of each request")
     func origins() async throws {
         try await withPeople { alice, apps, _ in
             for host in ["localhost", "127.0.0.1:\(alice.client.port)", "localhost:\(alice.client.port)"] {

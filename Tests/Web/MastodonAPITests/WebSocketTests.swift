@@ -56,7 +56,7 @@ struct WebSocketTests {
             // Each costs as much as one on a connection of its own.
             #expect(try await app.client.get("/metrics").body.contains("starling_http_streams 2\n"))
             _ = try await app.ask("POST", "/api/v1/statuses", #"{"status":"one #tea"}"#)
-            let labels = try await [#require(socket.text(with: "one")), #require(socket.text(with: "one"))]
+            let labels = try [#require(await socket.text(with: "one")), #require(await socket.text(with: "one"))]
                 .map { String($0.prefix { $0 != "]" }) }
             #expect(Set(labels) == [#"{"stream":["public:local""#, #"{"stream":["hashtag","tea""#])
             try await socket.say(#"{"type":"unsubscribe","stream":"public:local"}"#)
@@ -178,7 +178,7 @@ struct WebSocketTests {
         }
     }
 
-    @Test("has one of the places of open streams, and gives it back")
+    @Test("counts as an open stream until it closes")
     func places() async throws {
         try await withAlice { app in
             let socket = try await open(app, "?stream=user")

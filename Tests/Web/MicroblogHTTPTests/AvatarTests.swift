@@ -52,7 +52,7 @@ struct AvatarTests {
         }
     }
 
-    @Test("are files that phones know, small, the same each time, and others for others")
+    @Test("are small PNG files, always the same for one name and different for another")
     func avatar() throws {
         let file = Avatar.png(for: "alice")
         #expect(file == Avatar.png(for: "alice") && file != Avatar.png(for: "alicf") && file.count < 8_000)
@@ -64,7 +64,7 @@ struct AvatarTests {
         #expect(Set(picture.pixels).count > 8)
     }
 
-    @Test("there is one for each first letter of a name, and for what is none")
+    @Test("show the first letter or digit of a name, and no letter for other characters")
     func letters() throws {
         for name in "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_" {
             #expect(try Decoded(Avatar.png(for: "\(name)")).pixels.contains(15), "\(name)")

@@ -46,7 +46,7 @@ struct OtherSitesTests {
         }
     }
 
-    @Test("Without a token that is somebody's they read nothing, also where everybody may do everything")
+    @Test("Without a valid token they can read no response, even where anonymous access is allowed")
     func strangers() async throws {
         try await withAlice { client, _ in
             for path in ["/v1/cluster", "/v1/spaces"] {
@@ -90,7 +90,7 @@ struct OtherSitesTests {
         try await body(admission, context)
     }
 
-    @Test("Whoever makes tokens up is counted with each of them")
+    @Test("An invalid token counts against the rate limit of the sender's network")
     func madeUp() async throws {
         try await withContext(.get, "/v1/spaces", .program, [.authorization: "Bearer x"]) { admission, context in
             await #expect(throws: Failure.self) { _ = try await admission.admit(context) }

@@ -20,7 +20,7 @@ struct PagePathTests {
         #expect(PagePath.topic("v1.atom") == "/topics/v1.atom" && PagePath.person("ann.rss") == nil)
     }
 
-    @Test("lead back to what they are of, in every way in which they were ever written")
+    @Test("resolve to their person, post or topic, in current and former spellings")
     func targets() {
         let origin = RequestOrigin(called: "here.example", isSecure: true)
         let cases: [(String, PagePath.Target?)] = [
@@ -53,7 +53,7 @@ struct PagePathTests {
         }
     }
 
-    @Test("routes take what stands behind an @")
+    @Test("routes capture the user name after an @")
     func routes() throws {
         var routes = Routes()
         routes.on(.get, "/@:user") { _ in .text("") }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The style of pages")
 struct PageStyleTests {
-    @Test("loses what only its readers need")
+    @Test("is minified: comments and needless white space are removed")
     func packed() {
         let style = """
             /* Ink, on paper. */
@@ -19,7 +19,7 @@ struct PageStyleTests {
         #expect(PageStyle.packed(style) == packed)
     }
 
-    @Test("hides nothing by what comes last, which browsers know only at the end of a page")
+    @Test("does not use :not(:last-child), which browsers cannot decide while a page is loading")
     func loading() {
         // An import writes its progress to the page for a minute.
         #expect(PageStyle.settings.contains(".import > .progress:has(~ *){display:none}"))

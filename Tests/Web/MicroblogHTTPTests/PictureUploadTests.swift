@@ -36,7 +36,7 @@ struct PictureUploadTests {
         #expect(longest <= size + 10)
     }
 
-    @Test("blanks behind a boundary are not gathered without end")
+    @Test("endless blanks after a multipart boundary are refused")
     func blanks() throws {
         var reader = MultipartReader(boundary: "xyz")
         try reader.add(Array("--xyz ".utf8)) { _ in }
@@ -104,7 +104,7 @@ struct PictureUploadTests {
         }
     }
 
-    @Test("without libvips a photo is kept as it is, and what cannot be shown is refused with a sentence")
+    @Test("without libvips a JPEG is accepted without a blurhash, and unusable files are refused with a reason")
     func plain() async throws {
         try await withApplication(Self.plainProcessor) { app in
             let photo = try await send(samplePicture("photo.jpg"), app)
@@ -133,7 +133,7 @@ struct PictureUploadTests {
         }
     }
 
-    @Test("nothing of a picture is read before it is known by whom it is, or if it is much too large")
+    @Test("an upload with an invalid token or far too many bytes is refused before its body is read")
     func early() async throws {
         try await withApplication(Self.plainProcessor) { app in
             for (token, length, status) in [("none", 1_000, 401), (app.token, 128 << 20, 413)] {

@@ -315,7 +315,7 @@ struct APITests {
         }
     }
 
-    @Test("a position that is gone is not handed on")
+    @Test("a 410 for a position that is gone does not return that position to the client")
     func positionGone() async throws {
         try await withServer(store: FailingStore(code: .positionGone)) { client in
             let gone = try await client.json(
@@ -326,7 +326,7 @@ struct APITests {
     }
 
     @Test(
-        "the store's refusals have a status, and the code and sentence they came with",
+        "each failure of the store gets its HTTP status, and keeps its code and message",
         arguments: [
             (Failure.Code.noLeader, 503), (.busy, 503), (.diskFull, 503), (.outcomeUnknown, 504), (.tupleTooLarge, 413),
             (.templateTooBroad, 400), (.notAllowed, 403), (.unknownToken, 401), (.positionGone, 410),
@@ -359,7 +359,7 @@ struct APITests {
         }
     }
 
-    @Test("tells of the cluster")
+    @Test("reports the cluster's status")
     func cluster() async throws {
         var cluster = FakeCluster()
         cluster.events = [.init(millisecondsSince1970: 1_700_000_000_000, text: "b leads in term 3")]

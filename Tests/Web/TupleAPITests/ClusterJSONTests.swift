@@ -17,7 +17,7 @@ struct ClusterJSONTests {
         #expect(try JSONText.status(JSONText.text(of: status)) == status)
     }
 
-    @Test("may say less, as earlier releases do, but has to say whose it is and where the servers are")
+    @Test("may lack fields, as in earlier releases, but needs the cluster's id and the members' addresses")
     func incomplete() throws {
         let status = try JSONText.status(#"{"cluster_id":"00000000000000ff","server":"a","events":[{"time":"soon"}]}"#)
         #expect(status == ClusterStatus(id: ClusterID(255), server: "a"))

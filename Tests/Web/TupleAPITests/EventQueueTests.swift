@@ -19,7 +19,7 @@ struct EventQueueTests {
         func finish(_ trailers: HTTPFields?) async throws {}
     }
 
-    @Test("A heartbeat that waits behind events does not take the client back")
+    @Test("A heartbeat queued after events does not move the client's position back")
     func heartbeatBehindEvents() async throws {
         let queue = EventQueue(startingAt: Position(index: 5, ordinal: 0))
         let event = Event(

@@ -22,7 +22,7 @@ struct EventTests {
         return connection
     }
 
-    @Test("tells of writes and takes that match, each with its position as id")
+    @Test("reports matching writes and takes, each with its position as id")
     func events() async throws {
         try await withServer(store: store) { client in
             let connection = try await open(client, "?template=%5B%7B%22type%22:%22string%22%7D%5D")
@@ -40,7 +40,7 @@ struct EventTests {
         }
     }
 
-    @Test("goes on behind a position without gap or repeat, by query or by Last-Event-ID, which counts more")
+    @Test("resumes after a position without gap or repeat, and Last-Event-ID takes precedence over the query")
     func resume() async throws {
         var positions: [Position] = []
         for number in 0..<4 { positions.append(try await write(.int(Int64(number))).position) }

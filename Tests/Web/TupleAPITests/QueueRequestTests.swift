@@ -12,7 +12,7 @@ struct QueueRequestTests {
         try await store.count(Template([.any]), in: "s", consistency: .linearizable).count
     }
 
-    @Test("holds what a guard finds, and brings it back later")
+    @Test("holds the tuple that a guard finds, and releases it with a delay")
     func holds() async throws {
         _ = try await store.write(Tuple([.string("job")]), to: "s", key: nil)
         try await withServer(store: store) { client in
@@ -33,7 +33,7 @@ struct QueueRequestTests {
         }
     }
 
-    @Test("writes for later, and adds")
+    @Test("writes tuples with a delay, and adds a number to a bound value")
     func later() async throws {
         try await withServer(store: store) { client in
             let write =
@@ -56,7 +56,7 @@ struct QueueRequestTests {
     }
 
     @Test(
-        "refuses what cannot be meant, with the place",
+        "refuses invalid delays and sums, and names the field",
         arguments: [
             (#""write":{"space":"s","tuple":[1],"delay":-1}"#, "write.delay"),
             (#""write":{"space":"s","tuple":[1],"delay":99999999}"#, "hidden for at most 31622400 seconds"),

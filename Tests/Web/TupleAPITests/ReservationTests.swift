@@ -77,7 +77,7 @@ struct ReservationTests {
     }
 
     @Test(
-        "refuses what names no reservation, or says no time",
+        "refuses invalid or unknown reservation ids, and a missing or invalid duration",
         arguments: [
             ("x/complete", "", 400, "a reservation's id is a decimal number, not 'x'"),
             ("-1/release", "", 400, "a decimal number"), ("007/release", "", 400, "a decimal number"),

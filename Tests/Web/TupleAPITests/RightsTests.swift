@@ -55,7 +55,7 @@ struct RightsTests {
         }
     }
 
-    @Test("Admins set, show and remove policies; what is wrong with one is said, with the place")
+    @Test("Admins set, show and remove policies, and an invalid one is refused with the path of the mistake")
     func policies() async throws {
         try await token("root's", of: "root", "admin")
         try await withServer(store: store) { client in

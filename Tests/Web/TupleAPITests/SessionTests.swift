@@ -21,7 +21,7 @@ struct SessionTests {
         _ = try await store.acting(as: .operator).setToken(TokenRecord(digest: digest, user: user))
     }
 
-    @Test("is that of who opened it, whoever comes to know its number")
+    @Test("can be used only by the user who opened it, even if others know its id")
     func owner() async throws {
         for user in ["ada", "bob"] { try await know(user) }
         try await withServer(store: store) { client in
@@ -72,7 +72,7 @@ struct SessionTests {
         }
     }
 
-    @Test("another request under a number that was used is refused, when its response would be of another kind")
+    @Test("a different kind of request under a used sequence number is refused")
     func otherRequest() async throws {
         try await write(1)
         try await withServer(store: store) { client in
@@ -88,7 +88,7 @@ struct SessionTests {
         }
     }
 
-    @Test("opened again under its key it is the same session, and under another key or with other words another one")
+    @Test("is the same when reopened with the same idempotency key, and new with another key, body or user")
     func opensOnce() async throws {
         try await withServer(store: store) { client in
             let body = #"{"timeout":30,"failure":[{"space":"deaths","tuple":["dead",1]}]}"#
@@ -134,7 +134,7 @@ struct SessionTests {
         }
     }
 
-    @Test("ends: what it holds returns, and who waits in it gets nothing more")
+    @Test("releases its held tuples when it ends, and its waiting takes get 410")
     func ends() async throws {
         try await write(1)
         try await withServer(store: store) { client in
@@ -208,7 +208,7 @@ struct SessionTests {
         }
     }
 
-    @Test("keep-alives keep it; one that ends by itself has not died; and what it leaves can be changed")
+    @Test("stays open with keep-alives, writes no failure tuples if closed, and can replace its failure tuples")
     func keepsAlive() async throws {
         try await withServer(store: store) { client in
             let session = try await SessionClient(
@@ -230,7 +230,7 @@ struct SessionTests {
         }
     }
 
-    @Test("no more responses than the window holds are kept, and acknowledging frees a place")
+    @Test("refuses requests while its window of responses is full, until one is acknowledged")
     func window() async throws {
         try await withServer(store: store) { client in
             let session = try await SessionClient(client)
@@ -269,7 +269,7 @@ struct SessionTests {
     // MARK: - Words
 
     @Test(
-        "refuses headers that say nothing, or too much, naming header, value and limit",
+        "refuses missing, invalid or conflicting headers, and names header, value and limit",
         arguments: [
             (["Starling-Session": "x", "Starling-Sequence": "1"], "Starling-Session is a decimal number", "not 'x'"),
             (["Starling-Session": "0", "Starling-Sequence": "1"], "from 1 to 18446744073709551615", "not '0'"),
@@ -299,7 +299,7 @@ struct SessionTests {
         }
     }
 
-    @Test("what changes nothing belongs to no session", arguments: ["read", "read-all", "count"])
+    @Test("refuses reads, counts and event streams, which need no session", arguments: ["read", "read-all", "count"])
     func refusesReads(route: String) async throws {
         try await withServer(store: store) { client in
             let session = try await SessionClient(client)
@@ -311,7 +311,7 @@ struct SessionTests {
     }
 
     @Test(
-        "refuses bodies that say nothing, or too much",
+        "refuses invalid bodies and session ids, and says why",
         arguments: [
             ("POST", "", #"{"timeout":0.5}"#, "'timeout' is 1 to 3600 seconds"),
             ("POST", "", #"{"timeout":3601}"#, "1 to 3600"), ("POST", "", #"{"timeout":null}"#, "not null"),
@@ -340,7 +340,7 @@ struct SessionTests {
         }
     }
 
-    @Test("refuses what stands in the wrong place")
+    @Test("refuses an invalid release or cancel, and session headers at endpoints that take none")
     func refusesPlaces() async throws {
         try await withServer(store: store) { client in
             let session = try await SessionClient(client)

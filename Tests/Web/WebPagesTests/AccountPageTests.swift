@@ -35,7 +35,7 @@ struct AccountPageTests {
         }
     }
 
-    @Test("a browser is one person at a time, and keeps nothing when they sign out")
+    @Test("signing in ends the browser's previous session, and signing out clears its cache")
     func oneAtATime() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -99,11 +99,11 @@ struct AccountPageTests {
             try await TestBrowser(client, "alice").setUp()
             let reply = try await TestBrowser(client, "alice").send(
                 "/login", [("name", "alice"), ("password", TestBrowser.password), ("back", back)])
-            #expect(reply.status == 303 && reply.headers["location"] == "/")
+            #expect(reply.status == 303 && reply.headers["location"] == "/home")
         }
     }
 
-    @Test("an application's token is no cookie: it may do less than its owner")
+    @Test("an app's token does not work as a session cookie")
     func tokenAsCookie() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -116,7 +116,7 @@ struct AccountPageTests {
         }
     }
 
-    @Test("whoever deletes their account is told so, and is nobody from then on")
+    @Test("deleting an account is confirmed, and its pages then look like those of an unknown user")
     func deletedAccount() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -138,7 +138,7 @@ struct AccountPageTests {
         }
     }
 
-    @Test("guessing passwords ends soon, from wherever")
+    @Test("repeated wrong passwords get 429 by the sixth attempt")
     func guessing() async throws {
         try await withServer { client in
             try await TestBrowser(client, "alice").setUp()

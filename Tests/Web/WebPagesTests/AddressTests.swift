@@ -19,7 +19,7 @@ struct AddressTests {
         }
     }
 
-    @Test("people are led from former addresses and other spellings to the page's own, and programs are answered there")
+    @Test("browsers are redirected from former URLs and other spellings to the canonical one, and programs are not")
     func former() async throws {
         try await withPost { client, id in
             for (path, own) in [
@@ -51,7 +51,7 @@ struct AddressTests {
         }
     }
 
-    @Test("what feed readers guess is a feed or not there, and is sent once", arguments: FeedKind.allCases)
+    @Test("a feed suffix gives the feed, 304 if unchanged, or 404 for an unknown user", arguments: FeedKind.allCases)
     func feeds(kind: FeedKind) async throws {
         try await withPost { client, id in
             for path in ["/@alice", "/users/alice", "/tags/tea"] {

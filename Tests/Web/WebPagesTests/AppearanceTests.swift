@@ -29,7 +29,7 @@ struct AppearanceTests {
             let (path, post) = ("/admin/appearance", try await club.bob.post("hello"))
             #expect(try await send(club.bob, path, ("accent", "#7a2e8e")).status == 403)
             #expect(try await send(club.alice, path, ("accent", "red}*{display:none")).status == 422)
-            #expect(try await send(club.alice, path, ("accent", "#7a2e8e")).body.contains("Next step:"))
+            #expect(try await send(club.alice, path, ("accent", "#7a2e8e")).body.contains("Save and continue:"))
             for page in ["/", "/", "/about", "/login", "/@bob/\(post)/embed"] {
                 let reply = try await club.visitor.get(page)
                 let style = try #require(
@@ -39,6 +39,9 @@ struct AppearanceTests {
                 #expect(!reply.body.contains("stylesheet"))
             }
             #expect(try await club.visitor.get("/manifest.webmanifest").body.contains("#7a2e8e"))
+            #expect(
+                try await send(club.alice, path, ("accent", "#7a2e8e"), ("next", "/admin/access")).body.contains(
+                    "action=\"/admin/access\""))
             try await send(club.alice, path, ("accent", "#7a2e8e"), ("remove-accent", "yes"))
             #expect(try await !club.visitor.get("/").body.contains("#7a2e8e"))
         }
@@ -73,7 +76,7 @@ struct AppearanceTests {
             var visited = ["/admin"]
             while visited.count < 20, let path = visited.last,
                 let next = try await club.alice.page(path).firstMatch(
-                    of: #/class="guide".*?class="button[^"]*" href="([^"]+)"/#)
+                    of: #/class="guide".*?class="button[^"]*" (?:href|form="step" name="next" value)="([^"]+)"/#)
             { visited.append(String(next.1)) }
             #expect(
                 visited == [

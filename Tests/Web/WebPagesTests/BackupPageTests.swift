@@ -10,6 +10,8 @@ import TupleSpace
 
 /// One backup with a picture, in memory.
 private final class OneBackup: SiteBackups {
+    let serverName = "a"
+    func setAwaitsRestore(_ awaits: Bool) {}
     static let name = "starling-2026-12-25-030000.snapshot"
     private let restored = Mutex<[String]>([])
     private let restarts = Mutex(0)
@@ -36,6 +38,20 @@ private final class OneBackup: SiteBackups {
 
 @Suite("Backups on the page")
 struct BackupPageTests {
+    @Test("An empty site with backups serves only the setup pages, until there is a first account")
+    func awaitsChoice() async throws {
+        try await withServer(configured: { $0.microblog.backups = OneBackup() }) { client in
+            for path in ["/", "/api/v1/accounts/verify_credentials", "/users/alice", "/v1/spaces", "/nothing/here"] {
+                let reply = try await client.get(path)
+                #expect(reply.status == 503 && reply.headers["retry-after"] == "60", "\(path)")
+            }
+            #expect(try await client.request("POST", "/inbox").status == 503)
+            #expect(try await client.get("/setup").body.contains("This server has found backups."))
+            try await TestBrowser(client, "alice").setUp()
+            #expect(try await client.get("/api/v1/accounts/verify_credentials").status == 401)
+        }
+    }
+
     @Test("An admin makes a backup, plans others, and downloads one with the password")
     func admin() async throws {
         try await withServer(configured: { $0.microblog.backups = OneBackup() }) { client in
@@ -147,6 +163,11 @@ struct BackupPageTests {
         try await withServer(store: store, configured: { $0.microblog.restored = restored }) { client in
             let cookie = try #require(alice.withLock { $0 }).replacing("starling-\(new)", with: "starling-\(former)")
             #expect(try await client.get("/account", headers: ["Cookie": cookie]).status == 200)
+            // There is no latest state, so the site waits for its admin.
+            #expect(try await client.get("/@alice.atom").status == 503)
+            let browser = TestBrowser(client, "alice")
+            _ = try await browser.send("/login", [("name", "alice"), ("password", TestBrowser.password)])
+            _ = try await browser.send("/admin/backups/reopen", [("token", try await browser.token())])
             #expect(try await ids(client) == before.map { $0.replacing(new, with: former)[...] })
             try await eventually("the activity log tells of the restore") {
                 try await client.get("/admin/log", headers: ["Cookie": cookie]).body.contains(

@@ -3,7 +3,7 @@ import Testing
 @testable import TestGateway
 
 /// Pages are cached for some seconds for visitors who are not signed in. Each of these tests asks again at once.
-@Suite("Pages that are kept")
+@Suite("Cached pages")
 struct CachedPageTests {
     @Test("show what was written, edited, deleted or closed a moment ago")
     func changes() async throws {
@@ -32,7 +32,7 @@ struct CachedPageTests {
         }
     }
 
-    @Test("are at their own address only, however long one is")
+    @Test("are never served for another URL, however long their own is")
     func addresses() async throws {
         try await withServer { client in
             _ = try await client.form("/posts", [("user", "ann"), ("topic", "tea"), ("message", "Earl Grey")])

@@ -128,7 +128,7 @@ struct ClusterPageTests {
     }
 
     @Test(
-        "says in a word whether the cluster can agree, and what to do",
+        "summarizes whether the cluster has a quorum, and says what to do",
         arguments: [
             (
                 "b", [true, true, true], "Healthy",
@@ -167,7 +167,7 @@ struct ClusterPageTests {
         }
     }
 
-    @Test("says of an error for how many servers it waits: who only learns does not count")
+    @Test("says in an error how many servers are needed, and does not count learners")
     func tooFew() async {
         let status = await FakeCluster(leader: nil, reachable: [true, false, true], hasLearner: true).snapshot()
         let error = APIError(.serviceUnavailable, "no-leader", "nobody leads")
@@ -191,7 +191,7 @@ struct ClusterPageTests {
         }
     }
 
-    @Test("draws what the last seconds brought, with gaps where nothing was proposed")
+    @Test("charts the last seconds, with gaps where nothing was proposed")
     func trends() async throws {
         var cluster = FakeCluster()
         cluster.recentSeconds = [(0, nil), (10, 0.5), (20, 1.5), (0, nil)].map {

@@ -34,7 +34,7 @@ struct ContentWarningTests {
         return places > 0
     }
 
-    @Test("what stands behind a warning opens on request on pages, and is nowhere else")
+    @Test("text under a content warning is collapsed on pages, and absent from feeds and the report form")
     func warning() async throws {
         try await withPeople { alice, app, bob in
             let id = try await post(
@@ -56,7 +56,7 @@ struct ContentWarningTests {
         }
     }
 
-    @Test("a sensitive picture opens on request, and the words with it stand open")
+    @Test("a sensitive picture is hidden until requested, and the post's text stays visible")
     func picture() async throws {
         try await withPeople { alice, app, bob in
             let form = """

@@ -68,7 +68,7 @@ struct DemoPageTests {
             #expect(page.status == 200)
         }
         try await withServer(store: store) { client in
-            let page = try await client.get("/home")
+            let page = try await client.get("/notifications")
             #expect(page.headers["location"]?.hasPrefix("/login") == true)
             #expect(try await client.form("/demo/sample", []).status == 404)
         }

@@ -14,7 +14,7 @@ struct FeedPictureTests {
         return try #require(sent.body.firstMatch(of: #/"id":"(\d+)"/#)?.1, "\(sent)")
     }
 
-    @Test("stand below the words with their descriptions, unless they are sensitive", arguments: ["atom", "rss"])
+    @Test("are included with their descriptions, unless they are sensitive", arguments: ["atom", "rss"])
     func pictures(kind: String) async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

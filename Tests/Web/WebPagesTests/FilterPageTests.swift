@@ -65,7 +65,7 @@ struct FilterPageTests {
         }
     }
 
-    @Test("need a word and a place, and what was typed stays")
+    @Test("need a keyword and a context, and a refused form keeps its input")
     func problems() async throws {
         try await withPost("hello") { alice, bob, _ in
             let token = ("token", try await alice.token())

@@ -23,7 +23,7 @@ struct FindingPeopleTests {
         #expect(try await browser.send("/posts", form).status == 303)
     }
 
-    @Test("whoever follows few finds people to follow at home, until they know some")
+    @Test("the home page suggests people to follow until the user follows a few")
     func home() async throws {
         try await withPeople(["alice", "bob", "carol", "dave", "erin"]) { people in
             let alice = people[0]
@@ -79,7 +79,7 @@ struct FindingPeopleTests {
         }
     }
 
-    @Test("whoever begins to write a name gets those that there are, their friends first")
+    @Test("completion suggests existing names and topics, with followed people first")
     func names() async throws {
         try await withPeople(["alice", "bo", "bob", "bobby"]) { people in
             let (alice, bo, bob) = (people[0], people[1], people[2])

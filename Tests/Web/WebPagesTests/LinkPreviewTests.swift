@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("Links that somebody passes on")
+@Suite("Previews of shared links")
 struct LinkPreviewTests {
     private func said(_ name: String, on page: String) -> String? {
         for sign in ["property", "name"] {
@@ -12,7 +12,7 @@ struct LinkPreviewTests {
         return nil
     }
 
-    @Test("show whose they are and how they begin, and nothing that a warning hides")
+    @Test("show the author and the start of the post, and nothing that a content warning hides")
     func previews() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -34,7 +34,7 @@ struct LinkPreviewTests {
         }
     }
 
-    @Test("search engines leave out whom they are asked to")
+    @Test("a user who opts out of search engines gets noindex on their profile")
     func robots() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

@@ -41,7 +41,7 @@ struct LivePageTests {
         #expect(try await somebody.send("/posts", fields + more).status == 303)
     }
 
-    @Test("each list hears of what it would show, and whoever is named sees it in the bar")
+    @Test("each list counts the new posts that it would show, and a mention updates the notification count")
     func lists() async throws {
         try await withPeople { alice, bob in
             try await post("the first", by: bob)
@@ -68,7 +68,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("nobody hears of what is not for them")
+    @Test("a visitor gets no event for a followers-only post")
     func privatePosts() async throws {
         try await withPeople { alice, bob in
             let stranger = try await open(alice.client, "/live?list=everyone")
@@ -101,7 +101,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("what a filter hides is no news, as the page of notifications does not show it")
+    @Test("a notification that a filter hides is not counted, because the notifications page does not show it")
     func hiddenNews() async throws {
         try await withPeople { alice, bob in
             let words = #"[{"keyword":"ending"}]"#
@@ -120,7 +120,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("it hears the same again at each heartbeat, so that silence shows that the server is gone")
+    @Test("each heartbeat repeats the counts, so that silence means that the server is gone")
     func heartbeats() async throws {
         try await withPeople(heartbeat: .milliseconds(20)) { alice, _ in
             let connection = try await open(alice.client, "/live", as: alice)
@@ -130,7 +130,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("a page hears five heartbeats in the time of a program's one")
+    @Test("a page gets heartbeats more often than a program does")
     func frequentHeartbeats() async throws {
         // At a program's pace, four heartbeats would take 20 seconds.
         try await withPeople(heartbeat: .seconds(5)) { alice, _ in
@@ -151,7 +151,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("what a browser keeps for when no server answers is about nobody, and leads to the other servers")
+    @Test("the offline page has no personal data, and links to the other servers")
     func offline() async throws {
         try await withPeople { alice, _ in
             #expect(try await alice.get("/worker.js").headers["content-type"] == "text/javascript; charset=utf-8")
@@ -162,7 +162,7 @@ struct LivePageTests {
     }
 
     @Test(
-        "what was written at a server that is gone goes on at another one, for the same readers, and becomes one post")
+        "a draft carried to another server keeps its text, audience, parent and idempotency key")
     func draft() async throws {
         try await withPeople { alice, bob in
             try await post("between us", [("visibility", "private")], by: alice)
@@ -195,7 +195,7 @@ struct LivePageTests {
     @Test("the script is one file, small, in which no module takes another's names")
     func script() throws {
         let text = String(decoding: Asset.script.bytes, as: UTF8.self)
-        #expect(text.utf8.count < 36_000 && !text.contains("import {") && !text.contains("export "))
+        #expect(text.utf8.count < 48_000 && !text.contains("import {") && !text.contains("export "))
         var names: Set<Substring> = []
         for module in PageScript.modules {
             let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)

@@ -2,9 +2,9 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("Where things stand on a page")
+@Suite("The layout of pages")
 struct LookTests {
-    @Test("of what a reader can do about somebody, the menu has what is seldom wanted, and the page what is so")
+    @Test("Mute and Block are in a profile's menu, while Follow and Unmute are buttons on the page")
     func relations() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -28,7 +28,7 @@ struct LookTests {
         }
     }
 
-    @Test("in a conversation a reply names its parent's author only if its place does not, and no topic twice")
+    @Test("in a thread, a reply names its parent's author only if its position does not, and repeats no topic")
     func answers() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

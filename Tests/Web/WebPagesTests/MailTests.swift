@@ -32,6 +32,46 @@ struct MailTests {
         }
     }
 
+    @Test("A confirmed address signs in")
+    func signingIn() async throws {
+        try await MailingSite.use { site in
+            let fields = [("name", "Bob@example.org"), password]
+            #expect(try await site.visitor.send("/login", fields).status != 303)
+            try await site.addAddress(of: site.bob)
+            #expect(try await site.visitor.send("/login", fields).headers["location"] == "/home")
+        }
+    }
+
+    @Test("Missed mentions are mailed once to those who ask, and one request stops that")
+    func missedMentions() async throws {
+        try await MailingSite.use { site in
+            let missed = MissedMails(database: site.queue.database)
+            try await site.addAddress(of: site.bob)
+            try await site.send("/posts", [("message", "@bob a secret")], as: site.ada)
+            let reader = Microblog(store: site.queue.database.store)
+            let running = Task { await reader.run() }
+            defer { running.cancel() }
+            try await eventually("the mention is known") {
+                reader.index.read { !$0.unread(of: .member("bob"), only: .init()).isEmpty }
+            }
+            try await reader.mail.missed.announce(olderThan: .max)
+            #expect(try await site.mails().isEmpty)
+            try await site.send("/account/email/options", [("missed", "yes")], as: site.bob)
+            try await reader.mail.missed.announce(olderThan: 0)
+            #expect(try await site.mails().isEmpty)
+            for _ in 0..<2 { try await reader.mail.missed.announce(olderThan: .max) }
+            let mails = try await site.mails()
+            #expect(mails.count == 1 && !mails[0].contains("secret"))
+            let path = String(
+                try #require(mails.first?.firstMatch(of: #/List-Unsubscribe: <https://blog.example([^>]*)>/#)).1)
+            #expect(try await site.visitor.get(path).status == 200)
+            await #expect(throws: BlogError.self) { try await missed.stop(for: "bob", code: "wrong") }
+            #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == true)
+            #expect(try await site.visitor.send(path, [("List-Unsubscribe", "One-Click")]).status == 200)
+            #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == false)
+        }
+    }
+
     @Test("A password link works once, has the configured address, and reveals no account")
     func reset() async throws {
         try await MailingSite.use { site in

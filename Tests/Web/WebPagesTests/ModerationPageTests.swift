@@ -25,7 +25,7 @@ struct ModerationPageTests {
         return String(try #require(page.firstMatch(of: #/id="post-(\d+)"/#)?.1))
     }
 
-    @Test("a form leads to a page that says once what came of it, so that loading it anew does nothing again")
+    @Test("a form redirects to a page that shows its result once, so that reloading repeats nothing")
     func notices() async throws {
         try await withPeople { alice, bob, _ in
             let token = try await alice.token()
@@ -72,7 +72,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("the profile of whoever is suspended is empty and says so, and moderators clear one without that")
+    @Test("a suspended user's profile is empty and says so, and moderators can clear a profile without a suspension")
     func profiles() async throws {
         try await withPeople { alice, bob, carol in
             let profile = [("display_name", "Cheap pills"), ("note", "at pills.example")]
@@ -113,9 +113,14 @@ struct ModerationPageTests {
     func passwordLink() async throws {
         try await withPeople { alice, bob, carol in
             func link() async throws -> String {
-                let page = try await alice.send("/admin/people/bob/password", [("token", try await alice.token())]).body
+                let form = [("token", try await alice.token()), ("password", TestBrowser.password)]
+                let page = try await alice.send("/admin/people/bob/password", form).body
                 let code = page.firstMatch(of: #/new-password\?code=([\w-]+)/#)?.1
                 return String(try #require(code, "\(page)"))
+            }
+            for password in [[], [("password", "not her password")]] {
+                let form = [("token", try await alice.token())] + password
+                #expect(try await !alice.send("/admin/people/bob/password", form).body.contains("new-password?code"))
             }
             let (first, code) = (try await link(), try await link())
             #expect(try await carol.get("/new-password?code=\(first)").body.contains("This link has already been used"))
@@ -139,11 +144,14 @@ struct ModerationPageTests {
         try await withPeople { alice, bob, carol in
             let token = ("token", try await alice.token())
             func link(by admin: TestBrowser) async throws -> String {
-                let form = [("token", try await admin.token())]
+                let form = [("token", try await admin.token()), ("password", TestBrowser.password)]
                 let page = try await admin.send("/admin/people/carol/password", form).body
                 return String(try #require(page.firstMatch(of: #/\/new-password\?code=[\w-]+/#)?.0, "\(page)"))
             }
-            _ = try await alice.send("/admin/users/bob", [("role", "admin"), token])
+            #expect(try await alice.send("/admin/users/bob", [("role", "admin"), token]).status == 422)
+            #expect(try await bob.get("/admin/backups").status == 403)
+            _ = try await alice.send(
+                "/admin/users/bob", [("role", "admin"), ("password", TestBrowser.password), token])
             let first = try await link(by: bob)
             #expect(try await alice.get(first).body.contains("For your account @carol"))
             _ = try await alice.send("/admin/users/bob", [("role", "user"), token])
@@ -186,7 +194,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("moderators are told of a report until it is resolved, and see what was before")
+    @Test("moderators are notified of a report until it is resolved, and see the number of earlier reports")
     func reports() async throws {
         try await withPeople { alice, bob, carol in
             func report(_ comment: String) async throws {
@@ -240,7 +248,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("who suspends somebody from a report has resolved it, and a report still says what a moderator deleted")
+    @Test("suspending a user from a report resolves it, and a report still shows the post that a moderator deleted")
     func decidedReport() async throws {
         try await withPeople { alice, bob, carol in
             let id = try await post("You pumpkin", by: bob)
@@ -308,7 +316,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("who is a moderator finds nothing of reports about themselves, nor of resolved ones")
+    @Test("a moderator sees no reports about themselves, whether open or resolved")
     func reportsAboutModerators() async throws {
         try await withPeople { alice, bob, carol in
             _ = try await alice.send("/admin/users/bob", [("role", "moderator"), ("token", try await alice.token())])

@@ -26,7 +26,7 @@ struct OwnDataTests {
             ], body: body)
     }
 
-    @Test("goes along in a file, and comes back once")
+    @Test("is exported to a file, and importing that file twice adds each post once")
     func once() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -59,7 +59,7 @@ struct OwnDataTests {
         }
     }
 
-    @Test("what was left out is listed, with its reason; a file that is none says what to choose")
+    @Test("skipped items are listed with the reason, and an unreadable file gets advice on what to choose")
     func leftOut() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

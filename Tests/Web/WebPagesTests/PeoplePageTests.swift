@@ -40,7 +40,7 @@ struct PeoplePageTests {
         try await somebody.send(path, [("set", value), ("back", back), ("token", try await somebody.token())])
     }
 
-    @Test("buttons say what is so, do it once, and lead back to the post")
+    @Test("Like, Boost and Bookmark show their state, count once if pressed twice, and lead back to the post")
     func marks() async throws {
         try await withPeople { alice, bob, id in
             for (name, label) in [("favourite", "Like"), ("boost", "Boost"), ("bookmark", "Bookmark")] {
@@ -130,7 +130,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("a picture needs no words, and whoever posts for some only sees their post")
+    @Test("a post with a picture needs no text, and the author of a followers-only post is led to it")
     func withoutWords() async throws {
         try await withPeople { _, bob, _ in
             let picture = try await postForm([("message", "")], files: [("picture1", Self.dot)], by: bob)
@@ -142,7 +142,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("who goes on in a conversation of a few finds the others named, so that they read it")
+    @Test("the reply form of a direct conversation already mentions the other people")
     func directAnswers() async throws {
         try await withPeople { _, bob, _ in
             let text = [("message", "@alice are you free tonight?"), ("visibility", "direct")]
@@ -152,7 +152,7 @@ struct PeoplePageTests {
     }
 
     @Test(
-        "a vote for nothing leads back to the poll, and who signs up reads the rules and whether the invitation is good"
+        "an empty vote leads back to the poll, and sign-up shows the rules and whether the invitation is valid"
     )
     func smallMistakes() async throws {
         try await withPeople { alice, _, id in
@@ -191,12 +191,12 @@ struct PeoplePageTests {
     @Test("what was typed into a form of an earlier session is not lost")
     func earlierSession() async throws {
         try await withPeople { alice, bob, id in
-            let token = try await bob.token()
             for (path, field) in [("edit", "message"), ("report", "comment")] {
                 let form = [(field, "typed <b>"), ("category", "spam")]
                 let old = try await bob.send("/posts/\(id)/\(path)", form + [("token", "old")])
                 #expect(old.status == 403 && old.body.contains("\ntyped &lt;b&gt;</textarea>"), "\(old)")
-                #expect(old.body.contains("name=\"token\" value=\"\(token)\""))
+                let token = try #require(old.body.matches(of: #/name="token" value="([^"]+)"/#).last).1
+                #expect(try await bob.send("/account/steps/picture/skip", [("token", String(token))]).status < 400)
                 #expect(old.body.contains("name=\"category\" value=\"spam\""))
                 let stranger = try await TestBrowser(bob.client, "x").send("/posts/\(id)/\(path)", form)
                 #expect(stranger.status == 403 && stranger.body.contains("You are signed out."))
@@ -304,7 +304,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("whom one follows stands on one's own page, and whoever is muted does not")
+    @Test("the home timeline shows followed people and topics, but no muted people")
     func following() async throws {
         try await withPeople { alice, bob, id in
             #expect(try await alice.get("/home").body.contains("Follow people and topics"))
@@ -399,7 +399,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("bookmarks have a page, which goes on behind what is gone")
+    @Test("the bookmarks page skips deleted posts, and still reaches the oldest bookmark")
     func bookmarks() async throws {
         try await withPeople { alice, bob, _ in
             #expect(try await alice.get("/home").body.contains("href=\"/bookmarks\""))

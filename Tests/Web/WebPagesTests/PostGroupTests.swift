@@ -6,12 +6,12 @@ import TupleSpace
 @testable import TestGateway
 @testable import WebPages
 
-@Suite("Posts beneath each other")
+@Suite("Grouping of posts in lists")
 struct PostGroupTests {
     private func status(_ id: UInt64, answers parent: UInt64? = nil, boostedBy booster: AccountName? = nil) -> Status {
         var post = PostContent(topic: "tea", message: "\(id)")
         let author = Account(id: TupleID(1), name: "ann")
-        post.parent = parent.map { .init(post: TupleID($0), account: author) }
+        post.parent = parent.map { .init(post: TupleID($0), account: author, addressee: author.id) }
         let status = Status(id: TupleID(id), account: author, content: .post(post))
         guard let booster else { return status }
         let account = Account(id: TupleID(2), name: booster)
@@ -22,7 +22,7 @@ struct PostGroupTests {
         groups.groups.map { $0.map(\.status.original.id.rawValue) }
     }
 
-    @Test("a reply is shown below its parent, at the place of the newest of them")
+    @Test("a reply is shown below its parent, at the position of the newer of the two")
     func answers() {
         let groups = PostGroups([
             status(9, answers: 5), status(8), status(7, answers: 5), status(5, answers: 2), status(1),
@@ -31,14 +31,14 @@ struct PostGroupTests {
         #expect(Set(groups.missingParents) == [TupleID(2), TupleID(5)])
     }
 
-    @Test("a post that several boosted stands there once, with their names")
+    @Test("a post that several people boosted is shown once, with their names")
     func boosts() {
         let groups = PostGroups([status(5, boostedBy: "bob"), status(7), status(5, boostedBy: "eve"), status(5)])
         #expect(ids(groups) == [[5], [7]])
         #expect(groups.groups[0][0].boosters.map(\.name) == ["bob", "eve"])
     }
 
-    @Test("whoever mutes an author goes on at the next post by somebody else")
+    @Test("after muting an author, the reader continues at the next post by somebody else")
     func next() {
         let authors: [AccountName] = ["ann", "ann", "ann", "bob", "bob", "ann"]
         let groups = PostGroups(
@@ -78,7 +78,7 @@ struct PostGroupTests {
         }
     }
 
-    @Test("a conversation is read from what began it, each reply with its own replies")
+    @Test("a thread starts at its first post, and each reply is followed by its own replies")
     func tree() {
         let tree = ReplyTree(
             [

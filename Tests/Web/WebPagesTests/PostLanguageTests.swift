@@ -15,7 +15,7 @@ struct PostLanguageTests {
         }
     }
 
-    @Test("is that of the page, of the preferences or of the form, and stands on the text wherever it is read")
+    @Test("comes from the page, the preferences or the form, and is marked on the text in pages and feeds")
     func languages() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice", headers: ["Accept-Language": "de"])

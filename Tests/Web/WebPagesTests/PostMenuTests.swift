@@ -89,7 +89,7 @@ struct PostMenuTests {
         }
     }
 
-    @Test("what is muted or blocked stands in lists, and is taken back there")
+    @Test("muted and blocked people and muted conversations are listed, and can be unmuted or unblocked there")
     func lists() async throws {
         try await withPosts { alice, bob, posts in
             for (name, kind, list) in [("bob", "mute", "muted"), ("carol", "block", "blocked")] {

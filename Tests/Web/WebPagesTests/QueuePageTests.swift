@@ -31,8 +31,9 @@ struct QueuePageTests {
             #expect(try await !press("8/delete").contains("dog.png"))
             #expect(try await !press("\(cat)/delete").contains("cat.png"))
             #expect(try await press("resume").contains("Workers take jobs as they come."))
-            let jobs = try await program.readAll(Template([.any, .any]), from: "photos jobs", page: Page(limit: 10))
-            #expect(jobs.tuples.map(\.tuple) == [Tuple(["job", "fox.png"])])
+            let jobs = try await program.readAll(
+                Template([.any, .any, .any, .any]), from: "photos jobs", page: Page(limit: 10))
+            #expect(jobs.tuples.map { $0.tuple.fields[1] } == ["fox.png"])
             #expect(try await alice.send("\(path)/7/retry", form).status == 422)
         }
     }

@@ -177,7 +177,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("an instance that somebody blocks is in a list, which ends that")
+    @Test("an instance that a user blocks appears in a list, where it can be unblocked")
     func blockedServer() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

@@ -55,7 +55,7 @@ struct RenderingTests {
         )
     }
 
-    @Test("a link that is only a picture has a name for whoever hears the page")
+    @Test("a link that is only a picture has a name for screen readers")
     func namedLinks() {
         for name in Resource.templates {
             let text = String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self)
@@ -74,7 +74,7 @@ struct RenderingTests {
         #expect(Resource.draft(of: "missing.css", in: "/\(folder)") == nil)
     }
 
-    @Test("text is escaped, and control characters are shown as what they are not")
+    @Test("text is escaped, and control characters become the replacement character")
     func escaping() {
         #expect(MessageHTML.escape("<&>\"'\u{0}\t\n") == "&lt;&amp;&gt;&quot;&#39;\u{fffd}\t\n")
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import WebPages
 
 /// Careless use of pages: pressing twice, reloading, coming back after a long time.
-@Suite("Hasty people lose nothing, and do nothing twice")
+@Suite("Repeated, late and refused forms lose nothing, and do nothing twice")
 struct ResubmittedFormTests {
     private func withPeople(_ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void) async throws {
         try await withServer { client in
@@ -54,7 +54,7 @@ struct ResubmittedFormTests {
         }
     }
 
-    @Test("a button pressed after the session has ended leads back to its page, and typed words stay")
+    @Test("a button pressed after the session has ended leads back to its page, and typed text is kept")
     func endedSessions() async throws {
         try await withPeople { alice, bob in
             let (id, token) = (try await post("hello", by: alice), ("token", try await bob.token()))
@@ -108,7 +108,7 @@ struct ResubmittedFormTests {
         }
     }
 
-    @Test("a message goes to whoever is named in any way, and says what became of it")
+    @Test("a message reaches a recipient given by full handle, and marking it read or unread is confirmed")
     func messages() async throws {
         try await withPeople { alice, bob in
             let token = ("token", try await alice.token())

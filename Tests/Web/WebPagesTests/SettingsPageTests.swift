@@ -38,7 +38,7 @@ struct SettingsPageTests {
             "POST", "/account/profile", headers: headers, body: body + "--xyz--\r\n")
     }
 
-    @Test("a profile has pictures, a bio and fields; what a form does not have stays")
+    @Test("a profile has pictures, a bio and fields, and values that a form omits stay unchanged")
     func profile() async throws {
         try await withPeople { _, bob in
             let texts = [
@@ -76,7 +76,7 @@ struct SettingsPageTests {
         }
     }
 
-    @Test("a lost phone is signed out, or all that is not at hand")
+    @Test("a user signs out one device, or all other devices")
     func devices() async throws {
         try await withPeople { alice, bob in
             let agent = "Mozilla/5.0 (Android 15; Mobile; rv:140.0) Gecko/140.0 Firefox/140.0"
@@ -105,7 +105,7 @@ struct SettingsPageTests {
     }
 
     @Test(
-        "browsers are called as people call them",
+        "a User-Agent header becomes a familiar name, such as Safari on iPhone",
         arguments: [
             (
                 "Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605 Version/18.0 Mobile/15E Safari/604",

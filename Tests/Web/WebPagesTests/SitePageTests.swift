@@ -51,7 +51,7 @@ struct SitePageTests {
         }
     }
 
-    @Test("the manifest is asked about by its tag, and pages name it")
+    @Test("pages link to the manifest, which is revalidated by its ETag")
     func manifest() async throws {
         try await withServer { client in
             #expect(try await client.get("/").body.contains(#"<link rel="manifest" href="/manifest.webmanifest">"#))
@@ -105,9 +105,9 @@ struct SitePageTests {
             #expect(page.contains("&lt;choir&gt;") && page.contains("0 of 2 signed up"))
             let entered = [("name", "bob"), ("password", TestBrowser.password), ("invitation", code)]
             #expect(try await bob.send("/signup", entered).status == 303)
-            // It is there again, whenever they look.
+            // The code is not stored, so it was shown only once.
             let later = try await alice.get("/admin/invitations").body
-            #expect(later.contains(code) && later.contains("1 of 2 signed up"))
+            #expect(!later.contains(code) && later.contains("1 of 2 signed up"))
             #expect(try await bob.get("/admin/invitations").status == 403)
             let revoke = try #require(later.firstMatch(of: #/\/admin\/invitations\/\d+\/take-back/#)?.0)
             let revoked = try await alice.send(String(revoke), [token]).body
@@ -146,7 +146,7 @@ struct SitePageTests {
         }
     }
 
-    @Test("contacts lead where they can, and nowhere else")
+    @Test("a contact becomes a link only if it is a mail address, a user name or a web address")
     func contacts() {
         for (text, url) in [
             ("ann@elm.example", "mailto:ann@elm.example"), ("@ann", "/@ann"),

@@ -35,10 +35,17 @@ struct SpamPageTests {
             #expect(try await alice.send("/admin/spam/delete", posts + [token]).body.contains("Posts to delete: 2"))
             let deleted = try await alice.send("/admin/spam/delete", posts + [("confirmed", "yes"), token]).body
             #expect(deleted.contains("Posts deleted: 2") && deleted.contains("Accounts found: 1"))
-            let suspended = try await alice.send(
-                "/admin/spam/suspend", ["alice", "bob", "carol"].map { ("name", $0) } + [token]
-            ).body
+            let names = ["alice", "bob", "carol"].map { ("name", $0) } + [token]
+            let question = try await alice.send("/admin/spam/suspend", names).body
+            #expect(question.contains("Accounts to suspend: 3. Members of this site among them: 3."))
+            let suspended = try await alice.send("/admin/spam/suspend", names + [("confirmed", "yes")]).body
             #expect(suspended.contains("Accounts suspended: 2") && suspended.contains("Unchanged: 1"))
+            let undone = try #require(
+                suspended.firstMatch(of: #/action="/admin/spam/restore">.*?name="names" value="([^"]*)"/#)
+            ).1
+            #expect(
+                try await alice.send("/admin/spam/restore", [("names", String(undone)), token]).body.contains(
+                    "Suspensions lifted: 2"))
         }
     }
 

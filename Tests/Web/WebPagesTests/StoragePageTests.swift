@@ -27,7 +27,7 @@ struct StoragePageTests {
         return try await app.ask("POST", "/api/v2/media", form, type: "multipart/form-data; boundary=xyz")
     }
 
-    @Test("admins see who keeps most, and delete somebody's pictures")
+    @Test("admins see who uses the most storage, and delete a user's pictures")
     func usage() async throws {
         try await withPeople(room: 5 << 20) { alice, bob, app in
             #expect(try await alice.get("/admin/storage").body.contains("Nobody has any pictures yet."))

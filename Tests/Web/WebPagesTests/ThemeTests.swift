@@ -7,7 +7,8 @@ import Testing
 struct ThemeTests {
     /// The colours of each `:root` rule: first the light ones, then the dark ones.
     private func palettes(_ style: String) -> [[Substring: Int]] {
-        style.components(separatedBy: ":root{").dropFirst().map { rule in
+        style.split(separator: #/:root(?::not\(\.light\))?\{/#, omittingEmptySubsequences: false).dropFirst().map {
+            rule in
             rule.prefix { $0 != "}" }.split(separator: ";").reduce(into: [:]) { colours, line in
                 let halves = line.split(separator: ":")
                 colours[halves[0].dropFirst(2)] = Int(halves[1].dropFirst(), radix: 16)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("Topics that are for some, on the page")
+@Suite("Restricted topics on the page")
 struct TopicRightsTests {
     /// Alice, an admin, and bob.
     private func withPeople(_ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void) async throws {
@@ -44,7 +44,7 @@ struct TopicRightsTests {
         }
     }
 
-    @Test("a topic is opened by its button, whoever was named before")
+    @Test("choosing Everybody opens a topic, even if the form still has the earlier names")
     func opening() async throws {
         try await withPeople { alice, _ in
             let names = (posters: "alice", readers: "alice bob")

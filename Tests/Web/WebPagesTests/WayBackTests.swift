@@ -81,7 +81,7 @@ struct WayBackTests {
         }
     }
 
-    @Test("whoever deletes a post finds a line in its place, which brings it back with its likes")
+    @Test("a deleted post leaves a placeholder, from which its author restores it with its likes")
     func deleting() async throws {
         try await withPeople { alice, bob in
             let posts = [
@@ -102,7 +102,7 @@ struct WayBackTests {
         }
     }
 
-    @Test("on the page of the deleted post itself, they go on at its parent, or at home")
+    @Test("deleting a post on its own page leads to its parent, or to the home page")
     func ownPage() async throws {
         try await withPeople { alice, bob in
             let question = try await post("who bakes?", by: alice)

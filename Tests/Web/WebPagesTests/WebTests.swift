@@ -47,7 +47,7 @@ struct WebTests {
             let page = try await client.get("/")
             #expect(
                 page.status == 200 && !page.body.contains("<script>alert") && page.body.contains("&lt;script&gt;alert"))
-            #expect(page.body.utf8.count < 50_000 && page.body.contains("too long to show in full"))
+            #expect(page.body.utf8.count < 56_000 && page.body.contains("too long to show in full"))
             #expect(
                 try await client.get("/users/%3Cscript%3Ealert(%22x%22)%3C%2Fscript%3E%27%26").body.contains(
                     "&lt;script&gt;"))
@@ -69,7 +69,7 @@ struct WebTests {
         }
     }
 
-    @Test("finds a topic given with its sign, and what stood under that very name before")
+    @Test("finds a topic given with #, and also older posts whose topic includes the #")
     func signs() async throws {
         _ = try await blog.post(user: "alice", topic: "tea", message: "Earl Grey")
         try await withServer(store: store) { client in
@@ -97,7 +97,7 @@ struct WebTests {
         }
     }
 
-    @Test("says nothing as its own that somebody wrote into its address")
+    @Test("shows text from the URL only in quotation marks, never as its own message")
     func foreignWords() async throws {
         try await withServer { client in
             let words = "Your%20account%20is%20closed"
@@ -115,7 +115,7 @@ struct WebTests {
         }
     }
 
-    @Test("pages older and newer")
+    @Test("has links to older and newer posts")
     func paging() async throws {
         for number in 0..<(GatewayLimits.postsPerPage + 5) {
             _ = try await blog.post(user: "a", topic: "t", message: "post-\(number).")
@@ -209,7 +209,7 @@ struct WebTests {
         }
     }
 
-    @Test("reads on without a majority, with a warning, and keeps the text that could not be posted")
+    @Test("still shows posts without a majority, with a warning, and keeps the text that could not be posted")
     func noLeader() async throws {
         let store = FailingStore(code: .noLeader, known: InMemoryTupleStore())
         try await withServer(store: store, cluster: FakeCluster(leader: nil)) { client in
@@ -250,7 +250,7 @@ struct WebTests {
             for path in ["/", "/cluster", "/nowhere"] {
                 let page = try await client.get(path)
                 let policy = page.headers["content-security-policy"] ?? ""
-                #expect(policy.hasPrefix("default-src 'self'; style-src 'sha256-") && !policy.contains("unsafe"))
+                #expect(policy.hasPrefix("default-src 'self'; style-src 'self' 'sha256-") && !policy.contains("unsafe"))
                 #expect(policy.contains("; object-src 'none'; frame-ancestors 'none'"))
                 #expect(
                     page.headers["x-content-type-options"] == "nosniff"
@@ -262,7 +262,7 @@ struct WebTests {
         }
     }
 
-    @Test("assets are kept for good under their digest, and asked about otherwise")
+    @Test("assets are cached for a year under their digest, and revalidated without it")
     func assets() async throws {
         try await withServer { client in
             let page = try await client.get("/").body

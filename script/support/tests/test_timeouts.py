@@ -31,7 +31,6 @@ class SwiftTests(unittest.TestCase):
     def test_timeouts_are_retried(self):
         for issue in (
             self.SLOW,
-            "Caught error: the cluster did not confirm in time (outcome-unknown)",
             "Caught error: [timed out] server a is not ready",
             "Issue recorded\n↳ // A comment in the source.\n↳ [timed out] it was too slow",
         ):
@@ -44,6 +43,8 @@ class SwiftTests(unittest.TestCase):
             "Issue recorded\n↳ never came true: the post arrives",
             "Time limit was exceeded: 300.000 seconds",
             "Caught error: the session has ended (session-expired)",
+            "Caught error: the cluster did not confirm in time (outcome-unknown)",
+            "Caught error: no server leads (no-leader)",
             self.DOUBLED + "\n↳ the server's log: [timed out] (no-leader)",
         ):
             self.assertFalse(is_retried(self.log(issue)), issue)
@@ -66,14 +67,14 @@ class PythonTests(unittest.TestCase):
         return output_of("test_sample.py", source, sys.executable, "-m", "unittest", "-q")
 
     def test_timeouts_are_retried(self):
-        caused = f"try: 1 / 0\n    except Exception as error: {self.LEADERLESS} from error"
-        self.assertTrue(is_retried(self.log(self.SLOW, "pass", self.LEADERLESS, caused)))
+        self.assertTrue(is_retried(self.log(self.SLOW, "pass")))
 
     def test_one_other_failure_is_final(self):
-        self.assertFalse(is_retried(self.log(self.SLOW, self.DOUBLED, self.LEADERLESS)))
+        self.assertFalse(is_retried(self.log(self.SLOW, self.DOUBLED)))
+        self.assertFalse(is_retried(self.log(self.SLOW, self.LEADERLESS)))
 
     def test_a_timeout_while_cleaning_up_hides_no_failure(self):
-        self.assertFalse(is_retried(self.log(f"try: {self.DOUBLED}\n    finally: {self.LEADERLESS}")))
+        self.assertFalse(is_retried(self.log(f"try: {self.DOUBLED}\n    finally: {self.SLOW}")))
 
 
 class NodeTests(unittest.TestCase):
@@ -86,10 +87,11 @@ class NodeTests(unittest.TestCase):
         return output_of("sample.test.mjs", f"{source}describe('all', () => {{\n{tests}}});\n", "node", "--test", "--test-reporter=spec")
 
     def test_timeouts_are_retried(self):
-        self.assertTrue(is_retried(self.log(self.SLOW, "", f"throw {self.LEADERLESS};", "assert.ok(false, '[timed out] 3100 ms');")))
+        self.assertTrue(is_retried(self.log(self.SLOW, "", "assert.ok(false, '[timed out] 3100 ms');")))
 
     def test_one_other_failure_is_final(self):
         self.assertFalse(is_retried(self.log(self.SLOW, "assert.deepEqual([1, 1], [1]);")))
+        self.assertFalse(is_retried(self.log(f"throw {self.LEADERLESS};")))
         self.assertFalse(is_retried(self.log(f"assert.equal({self.LEADERLESS}, undefined);")))
 
 
@@ -101,9 +103,10 @@ class OwnRunnerTests(unittest.TestCase):
         return "FAILED  python: each job is done once (9.0 s)\n" + "".join(f"          {line}\n" for line in lines)
 
     def test_timeouts_are_retried(self):
-        self.assertTrue(is_retried(self.SLOW + self.promise("promises.player.PlayerError: no server leads (no-leader)")))
+        self.assertTrue(is_retried(self.SLOW))
 
     def test_one_other_failure_is_final(self):
+        self.assertFalse(is_retried(self.SLOW + self.promise("promises.player.PlayerError: no server leads (no-leader)")))
         self.assertFalse(is_retried(self.SLOW + self.promise("AssertionError: unexpectedly None : a job is lost")))
         self.assertFalse(is_retried(self.SLOW + self.promise("TimeoutError")))
         self.assertFalse(is_retried("FAILED  data (9.0 s)\n          a post is gone\n          [timed out] server a was not ready\n"))

@@ -1,10 +1,12 @@
 """Adds Django's tasks to queues, and reads their results."""
 
+import hashlib
 import threading
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from django.utils import timezone
+from django.utils.module_loading import import_string
 
 from .. import plain
 from ..job_state import JobState, time_of
@@ -13,7 +15,10 @@ from .interface import BaseTaskBackend, exceptions, signals
 
 # The keys of OPTIONS: those for `connect`, and those for each job.
 CONNECTING = ("servers", "client_file", "token", "transport", "timeout", "session_timeout")
-ADDING = ("attempts", "backoff", "limit", "keep")
+ADDING = ("attempts", "backoff", "limit", "keep", "unique")
+# The options of single tasks by their dotted names, and the schedules by theirs.
+OTHERS = ("tasks", "schedules")
+SCHEDULING = ("task", "cron", "zone", "args", "kwargs")
 
 # Django creates a backend for each thread. They share one client, by the text of its options.
 _clients: dict[str, plain.Client] = {}
@@ -27,8 +32,17 @@ class StarlingBackend(BaseTaskBackend):  # type: ignore[misc]
 
     def __init__(self, alias: str, params: dict[str, Any]) -> None:
         super().__init__(alias, params)
-        if unknown := [name for name in self.options if name not in CONNECTING + ADDING]:
-            raise ImproperlyConfigured(f"TASKS[{alias!r}] has no option {unknown[0]!r}; there are {', '.join(CONNECTING + ADDING)}")
+        self.check_names("", self.options, CONNECTING + ADDING + OTHERS)
+        for name, options in self.options.get("tasks", {}).items():
+            self.check_names(f"the task {name!r} of ", options, ADDING)
+        for name, schedule in self.options.get("schedules", {}).items():
+            self.check_names(f"the schedule {name!r} of ", schedule, SCHEDULING)
+            if "task" not in schedule or "cron" not in schedule:
+                raise ImproperlyConfigured(f"the schedule {name!r} of TASKS[{alias!r}] needs 'task' and 'cron'")
+
+    def check_names(self, place: str, options: dict[str, Any], known: tuple[str, ...]) -> None:
+        if unknown := [name for name in options if name not in known]:
+            raise ImproperlyConfigured(f"{place}TASKS[{self.alias!r}] has no option {unknown[0]!r}; there are {', '.join(known)}")
 
     @property
     def client(self) -> plain.Client:
@@ -45,12 +59,31 @@ class StarlingBackend(BaseTaskBackend):  # type: ignore[misc]
         self.validate_task(task)
         call = Call.of(task, args, kwargs)
         at = timezone.make_aware(task.run_after) if task.run_after and timezone.is_naive(task.run_after) else task.run_after
-        priority = "high" if task.priority > 0 else "low" if task.priority < 0 else "normal"
-        options: dict[str, Any] = {"attempts": 1} | {name: value for name, value in self.options.items() if name in ADDING}
-        id = self.client.queue(task.queue_name).add(call.text, at=at, priority=priority, **options)
+        id = self.client.queue(task.queue_name).add(call.text, at=at, **self.job_options(call))
         result = call.result(self.alias, task.queue_name, JobState(id, "waiting", added_at=time_of(id)))
         signals.task_enqueued.send(type(self), task_result=result)
         return result
+
+    def job_options(self, call: Call) -> dict[str, Any]:
+        """Returns the options of a task's job. With `unique`, its key stands for the task and its arguments."""
+        options = {"attempts": 1} | {name: value for name, value in self.options.items() if name in ADDING}
+        options |= self.options.get("tasks", {}).get(call.task, {})
+        if options.pop("unique", False):
+            digest = hashlib.sha256(repr((call.args, sorted(call.kwargs.items()))).encode()).hexdigest()
+            options["unique"] = f"{call.task} {digest}"
+        return options | {"priority": "high" if call.priority > 0 else "low" if call.priority < 0 else "normal"}
+
+    def set_schedules(self, queue: str) -> None:
+        """Makes the queue's schedules those of OPTIONS. Schedules that other programs have set stay."""
+        jobs, names = self.client.queue(queue), set()
+        for name, schedule in self.options.get("schedules", {}).items():
+            if (task := import_string(schedule["task"])).queue_name == queue:
+                call, name = Call.of(task, schedule.get("args", []), schedule.get("kwargs", {})), f"django {self.alias} {name}"
+                jobs.schedule(name, schedule["cron"], call.text, schedule.get("zone", "UTC"), **self.job_options(call))
+                names.add(name)
+        for stored in jobs.schedules():
+            if stored.name.startswith(f"django {self.alias} ") and stored.name not in names:
+                jobs.unschedule(stored.name)
 
     def get_result(self, result_id: str) -> Any:
         """Returns the task's present state. Its id consists of the queue's name and the job's id."""

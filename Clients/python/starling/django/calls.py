@@ -22,6 +22,10 @@ class TaskFailed(Exception):
         super().__init__(f"{type(error).__module__}.{type(error).__qualname__}: {error}")
 
 
+class NotATask(ImportError):
+    """A job names something that exists, but is no task."""
+
+
 @dataclass
 class Call:
     """A task with its arguments. The result of a job repeats it, together with the task's return value."""
@@ -54,7 +58,7 @@ class Call:
         task = import_string(self.task)
         # A job can name anything, but only tasks may run.
         if not isinstance(task, base.Task):
-            raise ImportError(f"{self.task} is not a task")
+            raise NotATask(f"{self.task} is not a task")
         run_after = datetime.fromisoformat(self.run_after) if self.run_after else None
         started = local(datetime.fromisoformat(self.started) if self.started else state.started_at)
         result = base.TaskResult(

@@ -5,23 +5,26 @@ import inspect
 import os
 import socket
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from asgiref.sync import async_to_sync  # type: ignore[import-not-found]
 from django.db import close_old_connections
 
-from ..attempts import JobFailure
-from ..errors import PermanentError
+from ..attempts import JobFailure, log
+from ..errors import LeftToOthers, PermanentError, RetryLater
 from ..functions import CurrentJob
 from ..job_state import JobState, time_of
 from ..jobs import LARGEST
 from .backend import StarlingBackend
-from .calls import Call, TaskFailed
+from .calls import Call, NotATask, TaskFailed
 from .interface import base, exceptions, normalize_json, signals
 
 # Seconds between two checks of whether an async task must be cancelled.
 WATCHING = 0.1
+# A task that this worker does not know may belong to a newer version of the application. It comes again after some seconds, for a day.
+UNKNOWN = 30.0
+UPGRADE = timedelta(days=1)
 
 
 class Worker:
@@ -42,14 +45,14 @@ class Worker:
         # As around a request, so that no task gets a broken connection to the database.
         close_old_connections()
         try:
-            result = call.result(self.backend.alias, self.queue, state)
+            result = self.find(call, state)
             signals.task_started.send(type(self.backend), task_result=result)
             context = [base.TaskContext(task_result=result)] if result.task.takes_context else []
             if inspect.iscoroutinefunction(result.task.func):
                 value = async_to_sync(until_lost)(job, result.task.acall(*context, *call.args, **call.kwargs))
             else:
                 value = result.task.call(*context, *call.args, **call.kwargs)
-        except PermanentError:
+        except (PermanentError, RetryLater):
             raise
         except (Exception, SystemExit) as error:
             # Otherwise a task that calls `sys.exit` would end every worker that takes it.
@@ -65,6 +68,19 @@ class Worker:
         done = replace(state, status="done", finished_at=datetime.now(UTC))
         signals.task_finished.send_robust(type(self.backend), task_result=call.result(self.backend.alias, self.queue, done))
         return stored
+
+    def find(self, call: Call, state: JobState) -> Any:
+        """Returns Django's result for the call. Puts the job off if its task does not exist."""
+        try:
+            return call.result(self.backend.alias, self.queue, state)
+        except NotATask:
+            raise
+        except ImportError as error:
+            due = datetime.fromisoformat(call.run_after).astimezone(UTC) if call.run_after else time_of(state.id)
+            if datetime.now(UTC) - max(due, time_of(state.id)) > UPGRADE:
+                raise
+            log.warning("job %d of queue %r is left to other workers: %s", state.id, self.queue, error)
+            raise LeftToOthers(UNKNOWN) from error
 
     def failed(self, failure: JobFailure) -> None:
         """Sends Django's signal when a task has failed for good."""

@@ -15,7 +15,9 @@ struct AuthorityConnection {
     private static let attempts = 4
 
     init(to directoryURL: String, by account: AuthorityAccount, _ send: @escaping CertificateOrder.Send) {
-        (self.directoryURL, self.account, self.send) = (directoryURL, account, send)
+        self.directoryURL = directoryURL
+        self.account = account
+        self.send = send
     }
 
     /// - Parameter email: where the authority may write about problems.
@@ -42,7 +44,8 @@ struct AuthorityConnection {
             var problem = AuthorityProblem(
                 "the authority answers \(reply.status): \(refusal?.words ?? "without a reason")",
                 pause: Self.header("Retry-After", of: reply).flatMap { Int64($0) }.map { .seconds($0) })
-            (problem.refusedNames, problem.isOfNames) = (refusal?.names ?? [], refusal?.isOfNames ?? false)
+            problem.refusedNames = refusal?.names ?? []
+            problem.isOfNames = refusal?.isOfNames ?? false
             throw problem
         }
         preconditionFailure("the last attempt returns or throws")

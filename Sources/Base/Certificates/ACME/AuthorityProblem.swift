@@ -8,5 +8,8 @@ public struct AuthorityProblem: Error, Equatable, Sendable, CustomStringConverti
     /// Whether the names are the reason, and not the authority or the account.
     var isOfNames = false
 
-    public init(_ description: String, pause: Duration? = nil) { (self.description, self.pause) = (description, pause) }
+    public init(_ description: String, pause: Duration? = nil) {
+        self.description = description
+        self.pause = pause
+    }
 }

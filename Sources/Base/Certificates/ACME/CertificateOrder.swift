@@ -29,7 +29,9 @@ public struct CertificateOrder {
         send: @escaping Send, answer: @escaping Answer
     ) {
         self.authority = AuthorityConnection(to: authority, by: account, send)
-        (self.email, self.pause, self.answer) = (email, pause, answer)
+        self.email = email
+        self.pause = pause
+        self.answer = answer
     }
 
     /// Orders a certificate with a new key.

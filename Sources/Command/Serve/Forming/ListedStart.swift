@@ -17,14 +17,19 @@ struct ListedStart: Sendable {
     let probes: StartingPort
     /// The other members when this server started; empty if none answered.
     private(set) var members: [Member] = []
-    private let data: String
+    /// The address of the pages for others, if it is not the listed one.
+    let announcedHTTP: String?
+    let data: String
     private let log: ServerLog
 
     /// Returns when the data directory has a plan; nil if the settings have no list.
     static func begin(_ settings: Settings) async throws -> ListedStart? {
-        guard settings[.clusterServers] != nil else { return nil }
+        guard settings[.clusterServers] != nil else {
+            _ = try ServerAddresses.announcedHTTP(settings)
+            return nil
+        }
         var start = try ListedStart(settings)
-        let kept = try keptPlan(start.names, in: start.data)
+        let kept = try storedPlan(start.names, in: start.data)
         // The first process of a container ignores signals that have no handler.
         for number in [SIGINT, SIGTERM] { signal(number) { _ in _exit(0) } }
         let client = try start.address(.client, start.names.own.server.clientAddress, settings)
@@ -54,6 +59,7 @@ struct ListedStart: Sendable {
         names = try ServerNames(settings)
         log = try ServerLog(settings, server: names.own.server.name)
         data = UserDirectories.expanded(try settings.required(.data))
+        announcedHTTP = try ServerAddresses.announcedHTTP(settings)
         probes = StartingPort()
     }
 
@@ -62,7 +68,7 @@ struct ListedStart: Sendable {
     }
 
     /// The plan of a server that has data; nil if it is empty.
-    static func keptPlan(_ names: ServerNames, in data: String) throws(CLIError) -> ServerPlan? {
+    static func storedPlan(_ names: ServerNames, in data: String) throws(CLIError) -> ServerPlan? {
         try PlanSource.requireDisk(of: data)
         let files = PosixFileSystem()
         // A directory with a log, or with half of a restore, is not empty even if its identity is missing.
@@ -81,10 +87,10 @@ struct ListedStart: Sendable {
                 "the data in \(data) belongs to server \(plan.name), not to \(names.own.server.name): correct \(names.nameSetting), or give this server its own data directory. Nothing was changed."
             )
         }
-        guard plan.keys == names.own.keys else {
+        guard plan.keys == names.own.keys || plan.keys == names.formerKeys else {
             throw CLIError(
                 .wrongUsage,
-                "the data in \(data) was not made with the secret of \(names.secretSetting): give the original secret, or start without \(names.listSetting). Nothing was changed."
+                "the data in \(data) was not made with the secret of \(names.secretSetting): give the original secret, or start without \(names.listSetting). To change the secret, put the original into \(Setting.formerClusterSecret.environmentName). Nothing was changed."
             )
         }
         return plan
@@ -153,6 +159,7 @@ struct ListedStart: Sendable {
     func complete(_ plan: inout ServePlan) {
         plan.listed = self
         plan.announced = ServerAddresses(names.own.server)
+        if let announcedHTTP { plan.announced?.http = announcedHTTP }
         plan.mustBeMember = false
         plan.configuration.joins = plan.configuration.plan.servers.count > 1
         if plan.configuration.memberFile.isEmpty { plan.configuration.memberFile = members }

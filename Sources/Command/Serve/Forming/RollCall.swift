@@ -1,5 +1,6 @@
 import Cluster
 import ClusterStatus
+import Raft
 import StarlingClient
 import TupleSpace
 
@@ -26,10 +27,11 @@ struct RollCall: Sendable {
     /// By the servers' names.
     var answers: [String: Answer] = [:]
 
-    /// Asks all other servers at once.
-    static func take(_ names: ServerNames) async -> RollCall {
+    /// Asks servers at once.
+    /// - Parameter entries: nil for all other servers.
+    static func take(_ names: ServerNames, asking entries: [ServerNames.Entry]? = nil) async -> RollCall {
         await withTaskGroup(of: (String, Answer).self) { group in
-            for entry in names.others { group.addTask { (entry.server.name, await entry.ask()) } }
+            for entry in entries ?? names.others { group.addTask { (entry.server.name, await entry.ask()) } }
             var call = RollCall(names: names)
             for await (name, answer) in group { call.answers[name] = answer }
             return call
@@ -46,11 +48,25 @@ struct RollCall: Sendable {
     }
 
     var decision: Decision {
+        if let disagreement { return .wait(reasons: [disagreement]) }
         if let cluster { return .join(cluster) }
         let reasons = names.others.compactMap { objection(of: $0.server) }
         guard reasons.isEmpty else { return .wait(reasons: reasons) }
         return names.founder == names.own.server.name
             ? .found : .wait(reasons: ["server \(names.founder) has yet to found the cluster"])
+    }
+
+    /// An empty server must not choose between two sites.
+    private var disagreement: String? {
+        let running = names.others.compactMap { entry -> (name: String, cluster: ClusterID)? in
+            guard case .running(let status)? = answers[entry.server.name] else { return nil }
+            return (entry.server.name, status.id)
+        }
+        guard let first = running.first, let other = running.first(where: { $0.cluster != first.cluster }) else {
+            return nil
+        }
+        return
+            "server \(first.name) belongs to cluster \(first.cluster), and server \(other.name) to \(other.cluster), so they serve different sites: stop the servers of the unwanted cluster, and empty their data directories"
     }
 
     private func objection(of server: PlannedServer) -> String? {

@@ -29,23 +29,16 @@ struct SelfAdmission: Sendable {
             // Servers do not tell clients when their status changes.
             try? await Task.sleep(for: .milliseconds(300))
         }
-        if !Task.isCancelled { await checkList() }
+        if !Task.isCancelled { checkList() }
         return false
     }
 
-    /// Warns if the list does not match this server's cluster.
-    private func checkList() async {
+    /// Warns if the list lacks a member.
+    private func checkList() {
         let listed = start.names.all.map(\.server.name)
         for member in server.status.cluster.members where !listed.contains(member.name) {
             log.warn(
                 "the member \(member.name) is missing from \(start.names.listSetting), so empty servers would not ask it for the site's data: add it, or run `starling cluster remove \(member.name)`"
-            )
-        }
-        // After a restore or a recovery, servers that kept their data go on as the former cluster.
-        for case (let name, .running(let status)) in await RollCall.take(start.names).answers
-        where status.id != server.cluster {
-            log.warn(
-                "server \(name) of \(start.names.listSetting) belongs to cluster \(status.id), and this one to \(server.cluster), so they serve different sites: stop the servers of the unwanted cluster, and empty their data directories"
             )
         }
     }
@@ -61,7 +54,8 @@ struct SelfAdmission: Sendable {
         }
         guard let former = status.members.first(where: { $0.name == server.name }) else {
             var member = own.server.member(id: server.node)
-            (member.role, member.promoteWhenCaughtUp) = (.learner, true)
+            member.role = .learner
+            member.promoteWhenCaughtUp = true
             return await request(.add(member), at: status.server)
         }
         guard !former.isReachable else { return "another server \(former.name) still runs: give each its own name" }

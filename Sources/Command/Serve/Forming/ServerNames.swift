@@ -18,6 +18,8 @@ struct ServerNames: Sendable {
     /// In order of name.
     let all: [Entry]
     let own: Entry
+    /// This server's keys under the setting `former-cluster-secret`.
+    let formerKeys: CurveKeyPair?
     /// How the user has set the name, the list and the secret, for messages.
     let nameSetting: String
     let listSetting: String
@@ -36,12 +38,12 @@ struct ServerNames: Sendable {
     init(_ settings: Settings) throws(CLIError) {
         let placements = try Self.placements(settings)
         let (secret, setting) = try Self.secret(settings)
-        (listSetting, secretSetting) = (settings.place(of: .clusterServers), settings.place(of: setting))
+        listSetting = settings.place(of: .clusterServers)
+        secretSetting = settings.place(of: setting)
         nameSetting = settings.place(of: .name)
         var all: [Entry] = []
         for place in placements {
-            let key = SHA256.authenticationCode(of: Array("starling server key 1 \(place.name)".utf8), key: secret)
-            guard let keys = CurveKeyPair(secretKey: key) else {
+            guard let keys = Self.keys(of: place.name, secret) else {
                 throw CLIError(.failed, "no key can be made for server \(place.name)")
             }
             all.append(Entry(server: ServerAddresses(place).server(place.name, keys.publicKey), keys: keys))
@@ -53,7 +55,15 @@ struct ServerNames: Sendable {
                 "\(settings.origin(of: .name)): \(name) is not among the servers of \(listSetting) (\(placements.map(\.name).joined(separator: ", "))): correct the name, or add it to the list at all servers"
             )
         }
-        (self.all, self.own) = (all, own)
+        self.all = all
+        self.own = own
+        formerKeys = settings[.formerClusterSecret].flatMap {
+            Self.keys(of: name, Array($0.trimmingCharacters(in: .whitespacesAndNewlines).utf8))
+        }
+    }
+
+    private static func keys(of name: String, _ secret: [UInt8]) -> CurveKeyPair? {
+        CurveKeyPair(secretKey: SHA256.authenticationCode(of: Array("starling server key 1 \(name)".utf8), key: secret))
     }
 
     /// Reads the list, and checks that no other setting contradicts it.

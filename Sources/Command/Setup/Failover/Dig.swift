@@ -26,11 +26,11 @@ enum Dig {
     static func ask(
         _ type: String, of name: String, at server: String? = nil, overTCP: Bool = false
     ) throws(CLIError) -> [Record]? {
-        let place = server.map { ["@\($0)", "+norecurse"] } ?? []
+        let serverArguments = server.map { ["@\($0)", "+norecurse"] } ?? []
         let options = [
             "+noall", "+answer", "+authority", "+additional", "+time=1", "+tries=2", overTCP ? "+tcp" : "+notcp",
         ]
-        let result = try SystemTool(program).run(["-r"] + place + options + ["-q", "\(name).", "-t", type])
+        let result = try SystemTool(program).run(["-r"] + serverArguments + options + ["-q", "\(name).", "-t", type])
         return result.code == 0 ? records(in: result.output) : nil
     }
 

@@ -40,7 +40,7 @@ enum Failover: Equatable {
 struct FailoverFolder {
     let path: String
 
-    init(_ places: SetupPlan.Places) { path = "\(places.settings)/failover" }
+    init(_ paths: SetupPlan.Paths) { path = "\(paths.settings)/failover" }
 
     var choice: String { "\(path)/choice.json" }
     var keepalived: String { "\(path)/keepalived.conf" }
@@ -83,7 +83,8 @@ struct FailoverFolder {
     func save(_ failover: Failover, of server: String) throws {
         var stored = Choice(server: server)
         if case .floating(let address, let isForwarded) = failover {
-            (stored.floatingAddress, stored.forwarded) = (address.description, isForwarded)
+            stored.floatingAddress = address.description
+            stored.forwarded = isForwarded
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys

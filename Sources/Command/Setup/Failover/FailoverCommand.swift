@@ -15,8 +15,8 @@ struct FailoverCommand: ParsableCommand {
         subcommands: [FailoverCheckCommand.self, FailoverUpdateCommand.self])
 
     /// The plan of this machine's server that has a failover, and the host of each member.
-    static func current(_ places: SetupPlan.Places = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
-        guard let (name, failover) = try FailoverFolder(places).read() else {
+    static func current(_ paths: SetupPlan.Paths = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
+        guard let (name, failover) = try FailoverFolder(paths).read() else {
             throw CLIError(
                 .notFound,
                 "this machine has no failover: turn one on with `sudo starling setup` and --dns-failover or --floating-address"
@@ -25,8 +25,8 @@ struct FailoverCommand: ParsableCommand {
         guard geteuid() == 0 else {
             throw CLIError(.notPermitted, "only root can read the server's settings: run this command with sudo")
         }
-        let path = places.settings(of: name)
-        guard var plan = SetupPlan(name: name, settings: try ConfigFile(path: path).values, places: places) else {
+        let path = paths.settings(of: name)
+        guard var plan = SetupPlan(name: name, settings: try ConfigFile(path: path).values, paths: paths) else {
             throw CLIError(.failed, "the failover needs this machine's address as `peer` in \(path)")
         }
         plan.failover = failover
@@ -65,7 +65,7 @@ struct FailoverUpdateCommand: AsyncParsableCommand {
     func run() async throws {
         let (plan, hosts) = try await FailoverCommand.current()
         guard plan.failover == .dns else { return }
-        let (folder, servers) = (FailoverFolder(plan.places), try NameServers(plan, hosts: hosts))
+        let (folder, servers) = (FailoverFolder(plan.paths), try NameServers(plan, hosts: hosts))
         try servers.write(to: folder)
         guard try FailoverService.nameServer.reload(folder) else { return }
         let members = servers.servers.map { "\($0.name) (\($0.address))" }

@@ -10,7 +10,10 @@ struct FailoverReport {
     /// The host of each member, by its name.
     let hosts: [String: String]
 
-    init(_ plan: SetupPlan, hosts: [String: String]) { (self.plan, self.hosts) = (plan, hosts) }
+    init(_ plan: SetupPlan, hosts: [String: String]) {
+        self.plan = plan
+        self.hosts = hosts
+    }
 
     /// Prints the instructions and the result of the checks.
     /// - Returns: whether all checks pass.
@@ -30,7 +33,7 @@ struct FailoverReport {
             return ["Enter these NS and glue records in the zone above \(servers.zone), or at its registrar:"]
                 + servers.delegation.map { "  \($0)" } + [
                     "Each further machine adds two. They replace all other records of this name and the names below it.",
-                    "Copy those that you need, such as MX, to \(FailoverFolder(plan.places).zone(servers.zone)) on each machine.",
+                    "Copy those that you need, such as MX, to \(FailoverFolder(plan.paths).zone(servers.zone)) on each machine.",
                     "Open port 53, UDP and TCP, to everybody.",
                 ]
         case .floating(let address, let isForwarded)?:
@@ -72,7 +75,7 @@ struct FailoverReport {
     }
 
     private func problems(of servers: NameServers) throws(CLIError) -> [String] {
-        var problems = [try FailoverService.problem(inZonesOf: FailoverFolder(plan.places))].compactMap { $0 }
+        var problems = [try FailoverService.problem(inZonesOf: FailoverFolder(plan.paths))].compactMap { $0 }
         for server in servers.servers {
             var silent: [String] = []
             for transport in ["UDP", "TCP"] {
@@ -101,7 +104,7 @@ struct FailoverReport {
         return missing.map {
             "the NS record or the glue record for \($0.label).\(servers.zone) (\($0.address)) is missing"
         }
-            + surplus.map { "an NS record leads to \($0), which is no member: remove it" }
+            + surplus.map { "an NS record leads to \($0), which is not a member: remove it" }
     }
 
     /// - Parameter found: the addresses that this machine's resolver has for the name.

@@ -18,7 +18,8 @@ struct FailoverSetup {
 
     /// - Parameter status: the cluster's status, or nil if it does not run yet.
     init(_ plan: SetupPlan, former: Failover?, _ status: ClusterStatus?) {
-        (self.plan, self.former) = (plan, former)
+        self.plan = plan
+        self.former = former
         hosts = (status?.hosts ?? [:]).merging([plan.name: plan.address]) { $1 }
     }
 
@@ -71,7 +72,7 @@ struct FailoverSetup {
         let plan = floating.plan
         throw CLIError(
             .wrongUsage,
-            "the server listens only at \(http), and would not answer at \(floating.address): set `http: \"*:\(listener.port)\"` in \(plan.places.settings(of: plan.name))"
+            "the server listens only at \(http), and would not answer at \(floating.address): set `http: \"*:\(listener.port)\"` in \(plan.paths.settings(of: plan.name))"
         )
     }
 
@@ -108,7 +109,7 @@ struct FailoverSetup {
         guard let failover = plan.failover, failover != former else { return }
         let service = FailoverService(failover)
         Terminal.line(
-            "The service \(service.unit) will run \(service.program), with its files in \(FailoverFolder(plan.places).path)."
+            "The service \(service.unit) will run \(service.program), with its files in \(FailoverFolder(plan.paths).path)."
         )
         if !service.missingPackages.isEmpty {
             Terminal.line("apt-get will install \(service.missingPackages.joined(separator: ", ")).")
@@ -119,7 +120,7 @@ struct FailoverSetup {
 
     /// Makes the files and services match the plan. Returns when the name can lead to this machine.
     func apply() async throws {
-        let folder = FailoverFolder(plan.places)
+        let folder = FailoverFolder(plan.paths)
         let stored = try folder.failover(of: plan.name)
         if let stored, plan.failover.map({ FailoverService($0) != FailoverService(stored) }) ?? true {
             try FailoverService(stored).disable()
@@ -160,8 +161,8 @@ extension SetupPlan {
     /// Asks this machine's server for the status. If it knows no leader, it may have missed changes of the members, so the others are asked, too.
     /// - Returns: nil if the server is new, or if no server answers.
     func currentStatus() async throws -> ClusterStatus? {
-        guard let own = try places.keptPlan(of: name) else { return nil }
-        let known = (try? ClientPlan.read(from: places.clientFile)).flatMap { $0.cluster == own.cluster ? $0 : nil }
+        guard let own = try paths.storedPlan(of: name) else { return nil }
+        let known = (try? ClientPlan.read(from: paths.clientFile)).flatMap { $0.cluster == own.cluster ? $0 : nil }
         let others = (known?.servers ?? own.servers).filter { $0.name != name }
         let endpoints =
             [ServerEndpoint(localClientAddress, publicKey: own.keys.publicKey)]

@@ -29,7 +29,9 @@ struct FloatingAddress {
                 "the floating address \(address) stands for the whole network \(network): choose an unused one within it"
             )
         }
-        (self.plan, self.address, self.network) = (plan, address, network)
+        self.plan = plan
+        self.address = address
+        self.network = network
     }
 
     var isVersion6: Bool { address.bytes.count == 16 }
@@ -37,13 +39,13 @@ struct FloatingAddress {
     /// The number by which the machines recognize each other's announcements, 1 to 255.
     var routerID: UInt8 { max(1, address.bytes.last ?? 1) }
 
-    /// A machine whose server is ready outranks one whose server is only alive, and that one outranks the rest. No check disqualifies a machine,
-    /// so one of them keeps the address even if no server is ready. Among equals, the address stays where it is.
+    /// A machine whose server can write outranks one whose server is only alive, and that one outranks the rest. No check disqualifies a machine,
+    /// so one of them keeps the address even if no server can write. Among equals, the address stays where it is.
     ///
     /// All priorities are below VRRP's default of 100, so these machines never outrank a router that happens to have the same id. They announce
     /// themselves by multicast, so the file does not depend on the members.
     var configuration: String {
-        let checks = [(name: "alive", path: "/livez"), (name: "ready", path: "/readyz")].map { check in
+        let checks = [(name: "alive", path: "/livez"), (name: "ready", path: "/health")].map { check in
             let command = HealthProbe.command(
                 check.path, at: isVersion6 ? "::1" : "127.0.0.1", isVersion6: isVersion6, plan)
             return """

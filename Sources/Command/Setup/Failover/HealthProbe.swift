@@ -9,7 +9,7 @@ enum HealthProbe {
 
     /// The certificate is not verified: it is for the public name, and the first one is ordered only after this check has passed.
     /// - Parameters:
-    ///   - path: `/readyz` or `/livez`.
+    ///   - path: `/health` or `/livez`. All releases have both, so the checks also work during an upgrade.
     ///   - host: an IP address, or gdnsd's placeholder for one.
     static func command(_ path: String, at host: String, isVersion6: Bool, _ plan: SetupPlan) -> [String] {
         let authority = (isVersion6 ? "[\(host)]" : host) + ":\(plan.httpAddress.port)"

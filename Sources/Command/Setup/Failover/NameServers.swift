@@ -45,7 +45,9 @@ struct NameServers {
             }
             servers.append(Server(name: name, address: address))
         }
-        (self.plan, self.own, self.servers) = (plan, own, servers)
+        self.plan = plan
+        self.own = own
+        self.servers = servers
         zone = try Self.zone(of: plan)
     }
 
@@ -86,11 +88,11 @@ struct NameServers {
 
     // MARK: - Files
 
-    /// gdnsd answers with the servers that are ready. If none is, as under overload or without a majority, it answers with those that are
+    /// gdnsd answers with the servers that can write. If none can, as under overload or without a majority, it answers with those that are
     /// alive, because they still serve readers. If none is alive, it answers with all.
     var configuration: String {
         let addresses = Set(servers.map { "\"\($0.address)\"" }).sorted().joined(separator: ", ")
-        let tiers = [(name: "ready", path: "/readyz"), (name: "alive", path: "/livez")]
+        let tiers = [(name: "ready", path: "/health"), (name: "alive", path: "/livez")]
         let checks = tiers.map { tier in
             let command = HealthProbe.command(tier.path, at: "%%ITEM%%", isVersion6: isVersion6, plan)
             return """

@@ -69,8 +69,8 @@ final class SeenTuples: Sendable {
             // Completion inserts the value into a line, where the escaped text means the same.
             let text = json.text.harmless()
             guard text.utf8.count <= Self.valueBytes else { continue }
-            let place = Field(space: space, index: index)
-            state.withLock { _ = Self.note(text, in: &$0.values[place, default: []], limit: Self.valueLimit) }
+            let key = Field(space: space, index: index)
+            state.withLock { _ = Self.note(text, in: &$0.values[key, default: []], limit: Self.valueLimit) }
         }
     }
 

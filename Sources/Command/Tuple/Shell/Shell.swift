@@ -45,9 +45,10 @@ final class Shell {
             let line = ShellLine(text)
             guard let first = line.words.first, !first.hasPrefix("#") else { return CLIError(.done, "") }
             if let missing = line.missing { throw CLIError(.wrongUsage, "the line ends without \(missing)") }
-            try Self.requireCommand(first, line)
+            let words = ShellRoot.translating(line.words)
+            try Self.requireCommand(words[0], line)
             if let space = seen.space { for word in line.words.dropFirst() { seen.note(typed: word, in: space) } }
-            var command = try ShellRoot.parseAsRoot(line.words)
+            var command = try ShellRoot.parseAsRoot(words)
             if let command = command as? any ShellCommand { try await command.run(in: self) } else { try command.run() }
             return CLIError(.done, "")
         } catch {

@@ -9,7 +9,8 @@ struct ShellRoot: ParsableCommand {
             Commands act on the space that the prompt shows; `use SPACE` changes it. A tuple or template is a JSON array, \
             as on the command line, but needs no quotes around it. A line that ends in \\ continues in the next; # starts a \
             comment. Tab completes commands, options, spaces, values and ids. The arrow keys and Ctrl-R find earlier lines. \
-            Ctrl-C stops the running command, or cancels the line. Ctrl-D ends the shell.
+            Ctrl-C stops the running command, or cancels the line. Ctrl-D ends the shell. Linda's out, in and rd are write, \
+            take and read, and wait for a match; inp and rdp do not wait.
 
               use jobs
               write ["resize","photo-17"] --lease 60
@@ -23,6 +24,14 @@ struct ShellRoot: ParsableCommand {
         ])
 
     static let names = configuration.subcommands.map(name) + ["help"]
+
+    /// Replaces an operation of Linda by its command.
+    static func translating(_ words: [String]) -> [String] {
+        let commands = ["out": "write", "in": "take", "inp": "take", "rd": "read", "rdp": "read"]
+        guard let first = words.first, let command = commands[first] else { return words }
+        let waits = ["in", "rd"].contains(first) && !words.contains { $0.hasPrefix("--timeout") }
+        return [command] + words.dropFirst() + (waits ? ["--timeout", "forever"] : [])
+    }
 
     private static func name(_ command: any ParsableCommand.Type) -> String { command.configuration.commandName ?? "" }
 

@@ -67,8 +67,8 @@ extension BlobExchange {
             guard fetch.isUrgent, !wasUrgent else { return }
             fetchOrder.removeAll { $0 == id }
         }
-        let place = fetch.isUrgent ? fetchOrder.firstIndex { !(fetches[$0]?.isUrgent ?? false) } : nil
-        fetchOrder.insert(id, at: place ?? fetchOrder.endIndex)
+        let index = fetch.isUrgent ? fetchOrder.firstIndex { !(fetches[$0]?.isUrgent ?? false) } : nil
+        fetchOrder.insert(id, at: index ?? fetchOrder.endIndex)
     }
 
     @discardableResult
@@ -131,7 +131,8 @@ extension BlobExchange {
     /// Begins another round if the last one brought new bytes. A server that did not answer in time may still send the rest.
     private mutating func nextRound(of id: BlobID) -> NodeID? {
         guard var fetch = fetches[id], fetch.transfer.received > fetch.receivedBefore else { return nil }
-        (fetch.receivedBefore, fetch.asked) = (fetch.transfer.received, [])
+        fetch.receivedBefore = fetch.transfer.received
+        fetch.asked = []
         fetches[id] = fetch
         return nextSource(of: id, fetch)
     }
@@ -140,9 +141,10 @@ extension BlobExchange {
     private mutating func giveUp(_ id: BlobID, _ fetch: Fetch) {
         endFetch(id)
         effects.append(.discard(id))
+        let unanswered = members.others.filter { !fetch.lacking.contains($0) }
         missing.postpone(
             id, until: now.advanced(byMilliseconds: settings.missingMilliseconds),
-            isNowhere: fetch.lacking.isSuperset(of: members.others))
+            because: unanswered.isEmpty ? .nowhere : unanswered.allSatisfy(isDown) ? .outOfReach : .timeout)
         for request in fetch.requests { effects.append(.conclude(request: request, .success(false))) }
     }
 
@@ -197,7 +199,7 @@ extension BlobExchange {
         guard let fetch = endFetch(id) else { return }
         effects.append(.discard(id))
         let later = now.advanced(byMilliseconds: settings.missingMilliseconds)
-        missing.postpone(id, until: later)
+        missing.postpone(id, until: later, because: .ownDisk)
         // There is no room for the other blobs either. Each would come over the network to be thrown away.
         if failure.kind == .diskFull { missing.pause(until: later) }
         for offerer in fetch.offers.keys.sorted() {

@@ -27,6 +27,10 @@ public struct BlobExchange: Sendable {
         public var stored = 0
         /// Blobs that tuples refer to, and that are not here.
         public var missing = 0
+        /// The missing blobs without which this server does not have its share yet. Another server has them, or may have them.
+        public var owed = 0
+        /// The missing blobs that no other server has either.
+        public var lost = 0
         /// Blobs that were received from other servers since the start.
         public var fetched: UInt64 = 0
         /// The number of blobs that each server still has to get, if it has reported this lately. Blobs that no server has do not count.
@@ -80,6 +84,7 @@ public struct BlobExchange: Sendable {
     private static let tellingMilliseconds: UInt64 = 1_000
     private static let believedMilliseconds: UInt64 = 5_000
     private static let silentMilliseconds: UInt64 = 3_000
+    private static let downMilliseconds: UInt64 = 10_000
     private static let sweepMilliseconds: UInt64 = 10_000
     private static let removedPerSweep = 1_000
 
@@ -95,7 +100,11 @@ public struct BlobExchange: Sendable {
 
     public var figures: Figures {
         var figures = Figures()
-        (figures.stored, figures.missing, figures.fetched) = (stored.count, missing.count, fetched)
+        figures.stored = stored.count
+        figures.missing = missing.count
+        figures.fetched = fetched
+        figures.owed = settings.mutations.contains(.readyWithoutFiles) ? 0 : missing.owedCount
+        figures.lost = missing.lostCount
         figures.lacking = lacking.filter { now.since($0.value.toldAt) < Self.believedMilliseconds * 1_000_000 }
             .mapValues(\.count)
         figures.lacking[own] = ownLack
@@ -114,6 +123,8 @@ public struct BlobExchange: Sendable {
     }
 
     public func isStored(_ id: BlobID) -> Bool { stored.contains(id) }
+
+    func isDown(_ server: NodeID) -> Bool { now.since(heardAt[server] ?? now) >= Self.downMilliseconds * 1_000_000 }
 
     // MARK: - Inputs
 
@@ -146,6 +157,7 @@ public struct BlobExchange: Sendable {
 
     public mutating func receive(_ message: BlobMessage, from sender: NodeID) {
         silent.remove(sender)
+        if isDown(sender) { missing.serverReturned() }
         heardAt[sender] = now
         let id = message.id
         switch message.content {

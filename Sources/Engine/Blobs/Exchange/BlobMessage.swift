@@ -27,7 +27,10 @@ public struct BlobMessage: Equatable, Sendable {
     public var id: BlobID
     public var content: Content
 
-    public init(_ id: BlobID, _ content: Content) { (self.id, self.content) = (id, content) }
+    public init(_ id: BlobID, _ content: Content) {
+        self.id = id
+        self.content = content
+    }
 
     private enum Code {
         static let offer: UInt8 = 1

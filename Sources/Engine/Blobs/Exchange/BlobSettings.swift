@@ -33,4 +33,6 @@ public struct BlobMutations: OptionSet, Hashable, Sendable {
     public static let hashNotChecked = BlobMutations(rawValue: 1 << 4)
     /// A blob counts as stored before its name is durable.
     public static let nameNotSynced = BlobMutations(rawValue: 1 << 5)
+    /// A server counts as ready before it has fetched its share of the blobs.
+    public static let readyWithoutFiles = BlobMutations(rawValue: 1 << 6)
 }

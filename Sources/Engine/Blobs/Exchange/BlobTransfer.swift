@@ -50,7 +50,7 @@ struct BlobTransfer: Sendable {
     mutating func takeNext(upTo count: UInt64, at now: MonotonicTime) -> Piece? {
         // The time for an answer begins with a question.
         if inFlight == 0 { heardAt = now }
-        if let place = questions.firstIndex(where: { !$0.isInFlight }) { return askAgain(place, upTo: count) }
+        if let index = questions.firstIndex(where: { !$0.isInFlight }) { return askAgain(index, upTo: count) }
         // Ask for one piece at first, because its answer tells the size.
         guard total != nil || next == 0, next < total ?? .max else { return nil }
         let piece = Piece(offset: next, count: min(count, (total ?? .max) - next))
@@ -60,22 +60,23 @@ struct BlobTransfer: Sendable {
     }
 
     /// Asks for a piece again. It is divided if the line has become slow.
-    private mutating func askAgain(_ place: Int, upTo count: UInt64) -> Piece {
-        let piece = questions[place].piece
+    private mutating func askAgain(_ index: Int, upTo count: UInt64) -> Piece {
+        let piece = questions[index].piece
         if piece.count > count {
-            var rest = questions[place]
+            var rest = questions[index]
             rest.piece = Piece(offset: piece.offset + count, count: piece.count - count)
-            questions.insert(rest, at: place + 1)
-            questions[place].piece.count = count
+            questions.insert(rest, at: index + 1)
+            questions[index].piece.count = count
         }
-        questions[place].isInFlight = true
-        return questions[place].piece
+        questions[index].isInFlight = true
+        return questions[index].piece
     }
 
     /// Notes a piece, which may come late, and after parts of it were asked for again.
     mutating func receive(_ piece: Piece, of total: UInt64, from sender: NodeID, at now: MonotonicTime) -> Receipt {
         guard self.total ?? total == total else { return .other }
-        (heardAt, repeated) = (now, 0)
+        heardAt = now
+        repeated = 0
         // Before the size was known, bytes beyond the end may have been asked for.
         questions.removeAll { $0.piece.offset >= max(total, 1) }
         let end = piece.offset + piece.count
@@ -97,13 +98,14 @@ struct BlobTransfer: Sendable {
         guard inFlight > 0, now.since(heardAt) >= (milliseconds << UInt64(repeated)) * 1_000_000 else { return .waits }
         let count = repeated + 1
         interrupt()
-        (repeated, heardAt) = (count, now)
+        repeated = count
+        heardAt = now
         return count < Self.repeats ? .asksAgain : .isOver
     }
 
     /// No longer waits for pieces that are on their way. They are asked for again, perhaps from another server.
     mutating func interrupt() {
         repeated = 0
-        for place in questions.indices { questions[place].isInFlight = false }
+        for index in questions.indices { questions[index].isInFlight = false }
     }
 }

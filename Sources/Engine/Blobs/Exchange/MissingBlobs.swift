@@ -9,6 +9,11 @@ struct MissingBlobs: Sendable {
     private var ids: Set<BlobID> = []
     /// The missing blobs that no other server has, by their answers.
     private var nowhere: Set<BlobID> = []
+    /// The blobs that this server must get before it has its share: those that it lacked when it learned all references, and those that came before
+    /// it had them. Later blobs do not count, because each upload reaches one server a moment after the others.
+    private var owed: Set<BlobID> = []
+    /// Blobs that would be owed, but that only servers which are down may have.
+    private var outOfReach: Set<BlobID> = []
     /// Blobs to fetch next. Some of them may not be missing any more.
     private var next: Deque<BlobID> = []
     /// Blobs that no server had, in the order of the times when they are tried again.
@@ -21,6 +26,8 @@ struct MissingBlobs: Sendable {
     var count: Int { ids.count }
     /// The number of blobs that another server may have.
     var comingCount: Int { ids.count - nowhere.count }
+    var lostCount: Int { nowhere.count }
+    var owedCount: Int { owed.count }
     /// When there may be a blob to fetch; nil if none is missing.
     var nextTime: MonotonicTime? {
         guard !ids.isEmpty else { return nil }
@@ -33,22 +40,56 @@ struct MissingBlobs: Sendable {
     /// - Parameter ids: the blobs in the order in which to fetch them.
     init(_ ids: [BlobID] = []) {
         self.ids = Set(ids)
-        (next, queued) = (Deque(ids), self.ids)
+        (next, queued, owed) = (Deque(ids), self.ids, self.ids)
     }
 
     mutating func add(_ id: BlobID) {
-        if ids.insert(id).inserted, queued.insert(id).inserted { next.append(id) }
+        guard ids.insert(id).inserted else { return }
+        if !owed.isEmpty { owed.insert(id) }
+        if queued.insert(id).inserted { next.append(id) }
     }
 
     mutating func remove(_ id: BlobID) {
         ids.remove(id)
         nowhere.remove(id)
+        owed.remove(id)
+        outOfReach.remove(id)
     }
 
-    mutating func postpone(_ id: BlobID, until time: MonotonicTime, isNowhere: Bool = false) {
+    /// Why a fetch has ended without the blob.
+    enum Obstacle {
+        /// No other server has the blob.
+        case nowhere
+        /// Each other server lacks the blob, or is down.
+        case outOfReach
+        /// A server that may have the blob did not send it in time.
+        case timeout
+        case ownDisk
+    }
+
+    mutating func postpone(_ id: BlobID, until time: MonotonicTime, because obstacle: Obstacle) {
         guard ids.contains(id) else { return }
-        if isNowhere { nowhere.insert(id) } else { nowhere.remove(id) }
-        if queued.insert(id).inserted { later.append((id, time)) }
+        nowhere.remove(id)
+        switch obstacle {
+        case .nowhere:
+            nowhere.insert(id)
+            owed.remove(id)
+            outOfReach.remove(id)
+        case .outOfReach: if owed.remove(id) != nil { outOfReach.insert(id) }
+        case .timeout, .ownDisk: break
+        }
+        guard queued.insert(id).inserted else { return }
+        // The server is not ready without this blob, so it does not wait.
+        if obstacle == .timeout, owed.contains(id) { next.append(id) } else { later.append((id, time)) }
+    }
+
+    /// Owes and fetches the blobs again that were out of reach, because a server is back.
+    mutating func serverReturned() {
+        guard !outOfReach.isEmpty else { return }
+        next += later.map(\.id).filter(outOfReach.contains)
+        later.removeAll { [outOfReach] in outOfReach.contains($0.id) }
+        owed.formUnion(outOfReach)
+        outOfReach = []
     }
 
     /// Fetches nothing until the given time.

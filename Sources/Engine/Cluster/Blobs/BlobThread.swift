@@ -23,6 +23,8 @@ final class BlobThread<Files: FileSystem>: Sendable {
         case find(BlobID, Reply)
         /// Checks a blob whose content did not match its name when somebody read it.
         case check(BlobID)
+
+        var isReferenceList: Bool { if case .refer(.all) = self { true } else { false } }
     }
 
     private let queue = WorkQueue<Job>()
@@ -56,8 +58,10 @@ final class BlobThread<Files: FileSystem>: Sendable {
     @discardableResult
     func perform(_ job: Job) -> Bool {
         isClosed.withLock { isClosed in
-            if !isClosed { queue.add(job) }
-            return !isClosed
+            guard !isClosed else { return false }
+            if job.isReferenceList { meters.expectReferenceList() }
+            queue.add(job)
+            return true
         }
     }
 
@@ -104,7 +108,8 @@ final class BlobThread<Files: FileSystem>: Sendable {
                 tell(&keeper, &replies)
             }
             tell(&keeper, &replies)
-            meters.setBlobs(keeper.figures, growth: keeper.directory.growth)
+            meters.setBlobs(
+                keeper.figures, growth: keeper.directory.growth, referenceLists: jobs.count(where: \.isReferenceList))
         }
         for reply in replies.values { reply.resume(returning: .failure(.stopping)) }
     }

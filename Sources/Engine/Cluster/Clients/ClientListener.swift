@@ -36,7 +36,7 @@ final class ClientListener {
     private let credentials: ClientCredentials
     private let maximumConnections: Int
     /// The clients of one address leave one in this many places to others.
-    private static let placesForOthers = 10
+    private static let slotsForOthers = 10
     /// Connections above the maximum, for operators and for clients that are refused with a reason.
     private static let reserve = 64
     private let monitor: SocketMonitor
@@ -210,7 +210,7 @@ final class ClientListener {
                 .unsupported, "the client uses an old version of ZeroMQ's protocol: version 3 is required")
         }
         let held = connections.count(from: connection.network)
-        guard isOperator || held < maximumConnections - maximumConnections / Self.placesForOthers else {
+        guard isOperator || held < maximumConnections - maximumConnections / Self.slotsForOthers else {
             throw Failure(.busy, "\(held) clients from your address are connected, which is its share of the limit")
         }
         connections.add(connection)

@@ -8,7 +8,7 @@ final class ClientReplies {
     /// Bytes of replies that may wait until one client reads them. A client that leaves more unread is forgotten.
     static let queuedBytesPerConnection = 32 << 20
     /// Bytes of memory that a connection keeps for its next replies.
-    static let keptBytesPerConnection = 64 << 10
+    static let retainedBytesPerConnection = 64 << 10
 
     private let socket: Socket
     private var dirty: [ClientConnection] = []
@@ -59,7 +59,7 @@ final class ClientReplies {
             connection.isLost = true
             lost.append(connection)
         }
-        if connection.writer.byteCount > Self.keptBytesPerConnection {
+        if connection.writer.byteCount > Self.retainedBytesPerConnection {
             connection.writer = ClientFrameWriter()
         }
     }

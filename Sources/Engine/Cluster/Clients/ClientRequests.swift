@@ -19,12 +19,18 @@ final class ClientRequests {
     private let credentials: ClientCredentials
     private let replies: ClientReplies
     var joining = JoinRequests()
+    var rightsLog = RightsLog()
+    var usedInvitations: UsedInvitations?
+    /// The lines for `rightsLog` of commands that have no reply yet.
+    private var rightsChanges: [RequestToken: String] = [:]
     /// Operators' requests for pieces of snapshots. The replica thread takes them from here.
     var pieceRequests: [(token: RequestToken, request: SnapshotPieceRequest)] = []
     /// Operators' requests for pieces of blobs. The replica thread takes them from here.
     var blobRequests: [(token: RequestToken, request: BlobPieceRequest)] = []
     /// The server's status, as `GET /v1/cluster` answers it.
     var statusJSON: () -> String = { "{}" }
+    /// Whether this server is empty, and waits for a restore. Its clients must not be told that their tokens or tuples do not exist.
+    var awaitsRestore = false
     private(set) var count: UInt64 = 0
     private(set) var malformed: UInt64 = 0
 
@@ -50,6 +56,9 @@ final class ClientRequests {
                     )),
                 at: replica.position)
         }
+        if awaitsRestore, !connection.isOperator, needsData(request, from: connection) {
+            return replies.answer(connection, request.id, .failed(.awaitsRestore), at: replica.position)
+        }
         do throws(MalformedBytes) {
             switch request.kind {
             case .command:
@@ -58,11 +67,13 @@ final class ClientRequests {
                     throw MalformedBytes("session 0 is reserved for the cluster", at: 0)
                 }
                 var header = command.header
-                header.caller =
-                    credentials.credential(of: connection, for: .command, command.operation.first).text
-                replica.command(
-                    token(connection, request.id, isCancellable: false, &replica), header: header,
-                    operation: command.operation)
+                let credential = credentials.credential(of: connection, for: .command, command.operation.first)
+                header.caller = credential.text
+                let token = token(connection, request.id, isCancellable: false, &replica)
+                if let line = RightsLog.line(forEncoded: command.operation, by: credential) {
+                    rightsChanges[token] = line
+                }
+                replica.command(token, header: header, operation: command.operation)
             case .query:
                 let query = try QueryRequest(request.payload)
                 replica.query(
@@ -106,6 +117,12 @@ final class ClientRequests {
         }
     }
 
+    /// Without encryption, operators cannot be told from other clients without a token.
+    private func needsData(_ request: ClientRequest, from connection: ClientConnection) -> Bool {
+        [.command, .query, .subscribe].contains(request.kind)
+            && (credentials.isEncrypted || connection.credential != .anonymous)
+    }
+
     // MARK: - Requests of operators, and of servers that want to join
 
     private func operate(
@@ -147,6 +164,7 @@ final class ClientRequests {
             if let refusal = credentials.reasonNotToLetIn(wanted.name, showing: proof) { throw refusal }
             let member = joiner(wanted, in: frame)
             try joining.heard(member, among: replica.configuration.members, at: now)
+            if credentials.isEncrypted { try usedInvitations?.use(proof, by: member) }
             replica.clusterRequest(
                 token(connection, request.id, isCancellable: false, &replica), .change([.add(member)]))
         } catch {
@@ -220,6 +238,10 @@ final class ClientRequests {
 
     /// Sends an encoded `Reply` to the client that sent the request. Does nothing if the request came elsewhere, or if the client has gone.
     func reply(_ token: RequestToken, _ reply: UnsafeRawBufferPointer, at position: Position) {
+        if !rightsChanges.isEmpty, let line = rightsChanges.removeValue(forKey: token) {
+            var reader = ByteReader(reply)
+            if case .done? = try? Reply(from: &reader) { rightsLog.write(line) }
+        }
         guard let request = finish(token) else { return }
         replies.respond(request.connection, request.id, .reply, position) { $0.write(raw: reply) }
     }
@@ -272,7 +294,14 @@ final class ClientRequests {
         for token in tokens {
             replica.forget(token)
             waiting[token] = nil
+            // The command goes on, so hanging up must not keep it out of the log.
+            if let line = rightsChanges.removeValue(forKey: token) { rightsLog.write("\(line), or tried to") }
         }
         connection.requests.removeAll()
     }
+}
+
+extension Failure {
+    fileprivate static let awaitsRestore = Failure(
+        .noLeader, "this server is empty, and waits until somebody restores a backup or creates the first account")
 }

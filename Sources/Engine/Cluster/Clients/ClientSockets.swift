@@ -52,8 +52,8 @@ struct ClientSockets {
         let silent = entries.compactMap { descriptor, entry in
             entry.silentSince.map { (descriptor, number: entry.number, since: $0) }
         }.sorted { $0.number < $1.number }
-        let due = silent.enumerated().filter { place, one in
-            place < excess || now.since(one.since) > Self.greetsWithinMilliseconds * 1_000_000
+        let due = silent.enumerated().filter { index, one in
+            index < excess || now.since(one.since) > Self.greetsWithinMilliseconds * 1_000_000
         }.map(\.element.0)
         for descriptor in due { entries[descriptor] = nil }
         return due

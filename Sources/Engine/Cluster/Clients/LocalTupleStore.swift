@@ -4,11 +4,12 @@ import TupleSpace
 public struct LocalTupleStore: SharedTupleStore {
     let client: LocalClient
     var credential = Credential.anonymous
+    var rightsLog = RightsLog()
 
     public var clock: ClusterClock { client.clock }
 
     public func acting(as credential: Credential) -> any TupleStore {
-        LocalTupleStore(client: client, credential: credential)
+        LocalTupleStore(client: client, credential: credential, rightsLog: rightsLog)
     }
 
     public func perform(
@@ -17,7 +18,9 @@ public struct LocalTupleStore: SharedTupleStore {
         try operation.validate()
         var isHeld = false
         if key == nil, case .reserve = operation { isHeld = true }
-        return try await client.command(operation.under(key), isHeld: isHeld, as: credential).answer.get()
+        let answer = await client.command(operation.under(key), isHeld: isHeld, as: credential).answer
+        rightsLog.record(operation, by: credential, answer.reply)
+        return try answer.get()
     }
 
     public func perform(
@@ -26,7 +29,9 @@ public struct LocalTupleStore: SharedTupleStore {
         try operation.validate()
         var header = header
         header.caller = credential.text
-        return try await client.command(operation, under: header).get()
+        let answer = await client.command(operation, under: header)
+        rightsLog.record(operation, by: credential, answer.reply)
+        return try answer.get()
     }
 
     public func take(

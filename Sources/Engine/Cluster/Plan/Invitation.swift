@@ -5,8 +5,8 @@ import ZeroMQ
 
 /// Lets one new server into the cluster without asking an operator a second time. An operator makes the invitation, and one member checks it.
 ///
-/// It is good for one name, and so for one server: once a member has that name, the invitation lets nobody in. It contains no key. Its code is
-/// derived from the key that the operator and the member have in common, so the member has to remember nothing.
+/// It is good for one name, and works once: see `UsedInvitations`. It contains no key. Its code is derived from the key that the operator and the
+/// member have in common, so the member need not be told of it.
 public struct Invitation: Equatable, Sendable {
     /// The new server's name.
     public let name: String
@@ -32,7 +32,10 @@ public struct Invitation: Equatable, Sendable {
     }
 
     private init(name: String, member: CurvePublicKey, expires: UInt32, code: [UInt8]) {
-        (self.name, self.member, self.expires, self.code) = (name, member, expires, code)
+        self.name = name
+        self.member = member
+        self.expires = expires
+        self.code = code
     }
 
     private static func code(_ name: String, _ expires: UInt32, _ key: [UInt8]) -> [UInt8] {
@@ -67,8 +70,7 @@ public struct Invitation: Equatable, Sendable {
         let (expires, shown) = (number(proof.prefix(4)), proof.dropFirst(4))
         let isKnown = operators.contains { inviting in
             guard let key = SharedKey.make(secretKey: keys.secretKey, publicKey: inviting.bytes) else { return false }
-            // Compare all bytes, so that the time does not reveal which one is wrong. In Swift, `|` and `^` have the same precedence.
-            return zip(code(name, expires, key), shown).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+            return ConstantTime.areEqual(code(name, expires, key), shown)
         }
         guard isKnown else { return .wrong }
         return now < expires ? .good : .expired

@@ -124,7 +124,8 @@ extension OperatorKey {
     public init(decoding data: Data, file: String) throws(InputError) {
         if formatName(in: data) == serverFormat {
             let plan = try ServerPlan(decoding: data, file: file)
-            (cluster, keys) = (plan.cluster, plan.keys)
+            cluster = plan.cluster
+            keys = plan.keys
             return
         }
         let document = try decode(OperatorKeyDocument.self, operatorFormat, data, file)

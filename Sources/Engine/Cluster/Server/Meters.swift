@@ -15,6 +15,8 @@ final class Meters: Sendable {
         var snapshotBytes: UInt64 = 0
         var snapshotFailures: UInt64 = 0
         var blobs = BlobExchange.Figures()
+        /// The lists of all references that `blobs` does not reflect yet.
+        var unreadReferenceLists = 0
         /// The bytes of blobs when the server started, and the growth since then.
         var blobBytes: (atStart: Int64, growth: Int64) = (0, 0)
     }
@@ -45,8 +47,14 @@ final class Meters: Sendable {
         readings.withLock { $0.snapshotFailures += 1 }
     }
 
-    func setBlobs(_ figures: BlobExchange.Figures, growth: Int64) {
+    func expectReferenceList() {
+        readings.withLock { $0.unreadReferenceLists += 1 }
+    }
+
+    /// - Parameter referenceLists: how many lists of all references were read since the last call.
+    func setBlobs(_ figures: BlobExchange.Figures, growth: Int64, referenceLists: Int) {
         readings.withLock {
+            $0.unreadReferenceLists -= referenceLists
             $0.blobs = figures
             $0.blobBytes.growth = growth
         }

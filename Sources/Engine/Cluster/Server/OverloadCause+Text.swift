@@ -4,11 +4,12 @@ import Replica
 
 extension OverloadCause {
     /// The values of the label `cause` in metrics.
-    package static let labels = ["disk", "followers", "leader", "behind", "load"]
+    package static let labels = ["disk", "link", "followers", "leader", "behind", "load"]
 
     package var label: String {
         switch self {
         case .disk: "disk"
+        case .link: "link"
         case .followers: "followers"
         case .leader: "leader"
         case .behind: "behind"
@@ -20,6 +21,7 @@ extension OverloadCause {
     func text(_ name: (NodeID) -> String) -> String {
         switch self {
         case .disk: "its disk is too slow for the load"
+        case .link: "its own link to the other servers is too slow for the load"
         case .followers(let ids):
             "it waits for \(QuorumForesight.list(ids.map(name).sorted())), whose links or disks are too slow for the load"
         case .leader(let id): "the leader \(name(id)) is overloaded, or the link to it is too slow"

@@ -4,7 +4,7 @@ import Replica
 
 /// The activity of a server in each of the last seconds, for a chart.
 struct RecentActivity {
-    static let keptSeconds = 120
+    static let retentionSeconds = 120
 
     private(set) var seconds: [ClusterStatus.Second] = []
     private var begunAt: MonotonicTime?
@@ -25,11 +25,13 @@ struct RecentActivity {
             .init(
                 changes: Double(changes - self.changes) * 1e9 / Double(nanoseconds),
                 commitMilliseconds: commits == 0 ? nil : Double(spent / commits) / 1e6))
-        if seconds.count > Self.keptSeconds { seconds.removeFirst(seconds.count - Self.keptSeconds) }
+        if seconds.count > Self.retentionSeconds { seconds.removeFirst(seconds.count - Self.retentionSeconds) }
         begin(changes, latency, now)
     }
 
     private mutating func begin(_ changes: UInt64, _ latency: Histogram, _ now: MonotonicTime) {
-        (begunAt, self.changes, self.latency) = (now, changes, latency)
+        begunAt = now
+        self.changes = changes
+        self.latency = latency
     }
 }

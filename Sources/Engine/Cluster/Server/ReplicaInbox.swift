@@ -73,8 +73,10 @@ extension ReplicaInbox {
         /// A message about a blob from this server to another one.
         case sendBlob([UInt8], to: NodeID, over: PeerLane)
         case blobExported(RequestToken, Result<BlobPiece, Failure>)
+        case awaitsRestore(Bool)
         /// Takes a snapshot of everything that is applied now, as soon as one can begin.
         case takeSnapshot
+        case toggleCut
         /// Runs a closure on the replica thread. This also serves as a probe of the thread.
         case run(@Sendable (inout Replica) -> Void)
         case stop(handsOver: Bool)

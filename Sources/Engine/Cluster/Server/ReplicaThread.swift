@@ -9,9 +9,19 @@ import WriteAheadLog
 import ZeroMQ
 
 /// The thread that owns the replica core and all ZeroMQ sockets. Other threads talk to it through the inbox.
+///
+/// The core is pure, so this thread does its input and output, in passes. A pass tells the core the time, and gives it a bounded number of
+/// messages from peers and from clients, and everything in the inbox. Then it flushes the core, and performs the effects. So all commands
+/// that arrive in one pass can share a write and a message.
+///
+/// Slow work belongs to other threads: `storage` syncs the log, `snapshots` writes and reads snapshots, and `longReads` searches. Their results
+/// come back through the inbox. Between passes, the thread sleeps until a socket is readable or the core's next deadline is due.
 final class ReplicaThread<Files: FileSystem> {
     /// The maximum number of messages to take from one source before the others get their turn.
     private static var takenPerPass: Int { 2_048 }
+
+    /// See `Server.toggleCut`.
+    private var isCut = false
 
     private var replica: Replica
     private let transport: PeerTransport
@@ -172,6 +182,7 @@ final class ReplicaThread<Files: FileSystem> {
     }
 
     private func receive(_ bytes: UnsafeRawBufferPointer, from sender: NodeID) throws(MalformedBytes) {
+        guard !isCut else { return }
         do throws(MalformedBytes) {
             try replica.receive(bytes, from: sender)
         } catch {
@@ -255,6 +266,8 @@ final class ReplicaThread<Files: FileSystem> {
             endpoint.requests.refuse(token, Failure(.positionGone, reason), at: replica.position)
         case .sendBlob(let bytes, let server, let lane): _ = transport.sendBlob(bytes, to: server, over: lane)
         case .blobExported(let token, let result): endpoint.requests.deliver(result, to: token, at: replica.position)
+        case .awaitsRestore(let awaits): endpoint.requests.awaitsRestore = awaits
+        case .toggleCut: isCut.toggle()
         case .takeSnapshot: exports.wish(replica.appliedIndex)
         case .run(let body): body(&replica)
         case .stop(let handsOver):
@@ -275,7 +288,7 @@ final class ReplicaThread<Files: FileSystem> {
         swap(&effects, &replica.effects)
         // Update the members first, because some of the messages may be for a new one.
         if effects.membersChanged { updateMembers() }
-        for message in effects.messages {
+        for message in effects.messages where !isCut {
             // A message that cannot be sent now is lost, as if the network had lost it. Consensus sends it again.
             _ = transport.send(message.bytes, to: message.to, over: message.haste == .urgent ? .main : .bulk)
         }
@@ -431,7 +444,10 @@ final class ReplicaThread<Files: FileSystem> {
             storage.perform(wasRepairing ? .demandRepair(replica.status.term) : .markRepaired)
         }
         considerRemoval(now)
-        if needsMemberFile, replica.leader != nil, replica.configuration[replica.id] != nil {
+        // A heartbeat is not enough: the configuration may still have the leader's former key or address.
+        if needsMemberFile, replica.leader != nil, replica.hasEntryOfCurrentTerm,
+            replica.configuration[replica.id] != nil
+        {
             needsMemberFile = false
             updateMembers()
         }

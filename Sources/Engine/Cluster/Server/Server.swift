@@ -27,7 +27,9 @@ public struct ServerConfiguration: Sendable {
     /// Whether this is a new server of a running cluster. It begins without a configuration, and waits until the cluster sends one. For that, it has
     /// to be added by the id of its data directory. This matters only at the first start.
     public var joins = false
-    /// Members to listen and talk to until this server is a member and knows a leader. A server needs them if it joins, or if keys or addresses
+    /// Whether to refuse native clients from the start: see `Server.setAwaitsRestore`.
+    package var awaitsRestore = false
+    /// Members to listen and talk to until this server is a member and has entries of a leader. A server needs them if it joins, or if keys or addresses
     /// changed while it was away. Until then they have precedence over the configuration.
     public var memberFile: [Member] = []
     /// How people reach the pages of this server, and of all servers. Both are parts of the cluster's status.
@@ -148,12 +150,13 @@ public final class Server: Sendable {
         }
         var status = ClusterStatus(id: cluster, server: name)
         status.operators = plan.operators
-        (status.hasSecurePages, status.publicAddress) = (configuration.hasSecurePages, configuration.publicAddress)
+        status.hasSecurePages = configuration.hasSecurePages
+        status.publicAddress = configuration.publicAddress
         localClient = LocalClient(inbox: inbox)
         board = StatusBoard(
             ServerStatus(cluster: status, node: node, version: configuration.settings.version), meters: meters,
             clock: localClient.clock)
-        store = LocalTupleStore(client: localClient)
+        store = LocalTupleStore(client: localClient, rightsLog: RightsLog(write: log))
         storage = StorageThread(log: recovery.log, inbox: inbox, meters: meters, onNotice: warn, onFailure: onFailure)
         snapshots = SnapshotThread(
             store: recovery.snapshots, inbox: inbox, meters: meters, onNotice: warn)
@@ -173,6 +176,10 @@ public final class Server: Sendable {
         } catch {
             throw Self.cannotListen("clients", configuration.clientAddress, error)
         }
+        endpoint.requests.rightsLog = RightsLog(write: log)
+        endpoint.requests.usedInvitations = UsedInvitations(
+            inData: configuration.dataDirectory, clock: localClient.clock)
+        endpoint.requests.awaitsRestore = configuration.awaitsRestore
         clientAddress = endpoint.boundAddress
         // A server that joined took no part in the first start, and cannot answer for it.
         let responder = directory.firstConfiguration.flatMap { $0.members.isEmpty ? nil : $0 }.map {
@@ -264,6 +271,12 @@ public final class Server: Sendable {
 
     package var status: ServerStatus { board.current }
 
+    /// Adds the names of the listed servers that belong to another cluster to the status.
+    package func note(foreignServers names: [String]) { board.note(foreignServers: names) }
+
+    /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
+    package func setAwaitsRestore(_ awaits: Bool) { inbox.post(.awaitsRestore(awaits)) }
+
     /// Sends a question to the replica thread, and waits for the answer.
     /// - Returns: how long that took in nanoseconds; nil if there was no answer within the time.
     public func probe(withinMilliseconds milliseconds: UInt64 = 2_000) async -> UInt64? {
@@ -295,6 +308,11 @@ public final class Server: Sendable {
                 })
         }
         return await withTimeout(.milliseconds(milliseconds)) { await answers.first { _ in true } } ?? nil
+    }
+
+    /// For the demo: begins or ends a time in which this server loses all messages of consensus, as if its network were cut.
+    public func toggleCut() {
+        inbox.post(.toggleCut)
     }
 
     /// Takes a snapshot now, in addition to the regular ones.

@@ -41,6 +41,8 @@ package struct ServerStatus: Sendable {
     package var snapshotSave = Histogram()
     package var snapshotFailures: UInt64 = 0
     package var blobs = BlobExchange.Figures()
+    /// Whether `blobs` may be outdated, because this server is comparing its files with the list of all references.
+    package var isCountingBlobs = false
     package var blobBytes: UInt64 = 0
     package var isDiskFull = false
     /// The memory of the tuplespace in bytes, by its own estimate, and the limit; 0 if there is no limit.
@@ -65,7 +67,9 @@ package struct ServerStatus: Sendable {
     package var mayVote = true
 
     package init(cluster: ClusterStatus, node: NodeID, version: String) {
-        (self.cluster, self.node, self.version) = (cluster, node, version)
+        self.cluster = cluster
+        self.node = node
+        self.version = version
     }
 
     package var isLeader: Bool { role == .leader }

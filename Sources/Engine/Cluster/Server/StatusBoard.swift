@@ -8,7 +8,7 @@ import TupleSpace
 
 /// The replica thread publishes the server's status here, and all other threads read it.
 final class StatusBoard: Sendable {
-    static let keptEvents = 100
+    static let retainedEvents = 100
 
     private let status: Mutex<ServerStatus>
     private let activity = Mutex(RecentActivity())
@@ -18,7 +18,8 @@ final class StatusBoard: Sendable {
 
     init(_ status: ServerStatus, meters: Meters, clock: ClusterClock) {
         self.status = Mutex(status)
-        (self.meters, self.clock) = (meters, clock)
+        self.meters = meters
+        self.clock = clock
     }
 
     var current: ServerStatus {
@@ -29,13 +30,16 @@ final class StatusBoard: Sendable {
         current.snapshotSave = readings.snapshotSave
         current.snapshotFailures = readings.snapshotFailures
         current.blobs = readings.blobs
+        current.isCountingBlobs = readings.unreadReferenceLists > 0
+        current.cluster.lostPictures = UInt64(readings.blobs.lost)
         for i in current.cluster.members.indices {
             let id = current.cluster.members[i].id
             current.cluster.members[i].missingPictures = readings.blobs.lacking[id]
             current.cluster.members[i].pictureRoom = readings.blobs.rooms[id]
         }
         current.blobBytes = UInt64(max(0, readings.blobBytes.atStart + readings.blobBytes.growth))
-        (current.cluster.time, current.cluster.clockCorrections) = (clock.now, clock.corrections)
+        current.cluster.time = clock.now
+        current.cluster.clockCorrections = clock.corrections
         current.cluster.commitLatency = current.commitLatency.percentiles
         current.cluster.durableLatency = current.sync.percentiles
         return current
@@ -56,6 +60,7 @@ final class StatusBoard: Sendable {
             status.cluster.members = members
             status.cluster.leader = status.name(of: node.leader)
             status.cluster.isCutOff = replica.isCutOff
+            status.cluster.slowDisks = replica.slowDisks.compactMap(status.name).sorted()
             status.cluster.compare(leader: node.leader)
             status.cluster.isTimeCertain = replica.clocksAgree
             status.cluster.joining = joining.map { MemberStatus($0) }
@@ -122,10 +127,14 @@ final class StatusBoard: Sendable {
             shown.clock = replica.clockDeviation(of: member.id).map(ClockDeviation.init)
             if member.id == replica.id {
                 shown.role = .init(node.role, of: member)
-                (shown.isReachable, shown.silentMilliseconds) = (true, 0)
-                (shown.version, shown.term) = (replica.settings.version, node.term)
-                (shown.commitIndex, shown.appliedIndex) = (node.commit, replica.appliedIndex)
-                (shown.lastIndex, shown.matchIndex) = (node.last, node.role == .leader ? node.durable : nil)
+                shown.isReachable = true
+                shown.silentMilliseconds = 0
+                shown.version = replica.settings.version
+                shown.term = node.term
+                shown.commitIndex = node.commit
+                shown.appliedIndex = replica.appliedIndex
+                shown.lastIndex = node.last
+                shown.matchIndex = node.role == .leader ? node.durable : nil
                 return shown
             }
             let progress = node.peers.first { $0.id == member.id }
@@ -137,18 +146,22 @@ final class StatusBoard: Sendable {
             guard let heard else { return shown }
             shown.role = .init(heard.status.role, of: member)
             shown.silentMilliseconds = heard.silentMilliseconds
-            (shown.version, shown.term) = (heard.status.version, heard.status.term)
-            (shown.commitIndex, shown.appliedIndex) = (heard.status.commit, heard.status.applied)
+            shown.version = heard.status.version
+            shown.term = heard.status.term
+            shown.commitIndex = heard.status.commit
+            shown.appliedIndex = heard.status.applied
             shown.lastIndex = heard.status.last
             return shown
         }
     }
 
+    func note(foreignServers names: [String]) { status.withLock { $0.cluster.foreignServers = names } }
+
     func note(_ text: String, meaning: ClusterStatus.Event.Meaning? = nil) {
         let event = ClusterStatus.Event(millisecondsSince1970: clock.now, text: text, meaning: meaning)
         status.withLock { status in
             status.cluster.events.insert(event, at: 0)
-            if status.cluster.events.count > StatusBoard.keptEvents { status.cluster.events.removeLast() }
+            if status.cluster.events.count > StatusBoard.retainedEvents { status.cluster.events.removeLast() }
         }
     }
 
@@ -184,7 +197,7 @@ extension Notice {
     var level: LogLevel {
         switch self {
         case .snapshotDamaged, .snapshotRefused, .diverged, .transferFailed, .refused, .removed, .forgot, .peerForgot,
-            .lost, .clockIsWrong, .overloaded:
+            .lost, .clockIsWrong, .overloaded, .disksAreSlow, .diskTooSlowToLead, .linkTooSlowToLead:
             .warning
         default: .info
         }
@@ -255,6 +268,12 @@ extension Notice {
         case .overloaded(let cause):
             "this server cannot commit in time, and refuses writes with busy: \(cause.text(name))."
                 + " See docs/administration/troubleshooting.md"
+        case .disksAreSlow(let ids):
+            "writes are slow, because they wait for the disk of \(QuorumForesight.list(ids.map(name).sorted()))."
+                + " See docs/administration/troubleshooting.md"
+        case .diskTooSlowToLead: "this server's disk is slow: a write has waited for it for more than half a second"
+        case .linkTooSlowToLead(let successor):
+            "this server's link to the others is too slow for the load: it hands leadership to \(name(successor)), whose link is faster"
         case .overloadEnded: "this server commits in time again"
         case .refused(let from, let reason): "a message from \(name(from)) was refused: \(reason)"
         }

@@ -17,9 +17,14 @@ struct UrgentStatus: Equatable {
 
     /// Every pass compares this, so it reads only what is at hand.
     init(_ replica: borrowing Replica, _ counters: ClientListener.Counters) {
-        (leader, isLeader, isCutOff) = (replica.leader, replica.isLeader, replica.isCutOff)
-        (isOverloaded, isTimeCertain) = (replica.overloadCause != nil, replica.isTimeCertain)
-        (applied, clients, requests) = (replica.appliedIndex, counters.connections, counters.requests)
+        leader = replica.leader
+        isLeader = replica.isLeader
+        isCutOff = replica.isCutOff
+        isOverloaded = replica.overloadCause != nil
+        isTimeCertain = replica.isTimeCertain
+        applied = replica.appliedIndex
+        clients = counters.connections
+        requests = counters.requests
         waiting = replica.watchCount + replica.subscriptionCount + replica.pendingCommandCount
     }
 }

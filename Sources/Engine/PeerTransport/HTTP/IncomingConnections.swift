@@ -4,7 +4,7 @@ import WebBasics
 /// Counts the connections of other machines, which have not proved yet that they are members. One machine must not take the places of all servers.
 struct IncomingConnections: Sendable {
     private let limits: TransportLimits
-    private var inAll = 0
+    private var total = 0
     private var machines: [[UInt8]: Int] = [:]
 
     init(_ limits: TransportLimits) { self.limits = limits }
@@ -13,17 +13,17 @@ struct IncomingConnections: Sendable {
     /// - Returns: the reason why the connection is refused, or nil if it counts from now on.
     mutating func enter(from machine: [UInt8]) -> String? {
         let own = machines[machine] ?? 0
-        guard inAll < limits.incomingConnections else { return "\(limits.incomingConnections) connections are open" }
+        guard total < limits.incomingConnections else { return "\(limits.incomingConnections) connections are open" }
         guard own < limits.incomingConnectionsPerMachine else {
             return "\(limits.incomingConnectionsPerMachine) connections of this machine are open"
         }
-        inAll += 1
+        total += 1
         machines[machine] = own + 1
         return nil
     }
 
     mutating func leave(from machine: [UInt8]) {
-        inAll -= 1
+        total -= 1
         machines[machine] = machines[machine].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
 

@@ -154,14 +154,14 @@ final class ZeroMQPeerLink: PeerLink {
 
     func takeLoss() throws(TransportFailed) -> Bool {
         do throws(ZeroMQError) {
-            return try hearNews() && !isConnected
+            return try handleEvents() && !isConnected
         } catch {
             throw TransportFailed(error.description)
         }
     }
 
     /// - Returns: whether a connection broke since the last call.
-    private func hearNews() throws(ZeroMQError) -> Bool {
+    private func handleEvents() throws(ZeroMQError) -> Bool {
         var hasLost = false
         for i in main.watches.indices {
             if let poller, let item = main.watches[i].item, !poller.isReadable(item) { continue }

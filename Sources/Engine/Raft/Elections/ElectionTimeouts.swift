@@ -75,6 +75,8 @@ struct Timing: Sendable {
     var usedAt = MonotonicTime.zero
     /// Until when the timeout is at least the one of a leader at rest. It outlasts the rest, because members answered less often until then.
     var restsUntil = MonotonicTime.zero
+    /// A leader that has given way to a faster server does not stand for election before this time. Its log is the longest, so it would win.
+    var standsAsideUntil = MonotonicTime.zero
 
     /// The number of heartbeats in one least election timeout. This many in a row must be lost before a follower doubts the leader.
     static let heartbeatsInTimeout: UInt64 = 6
@@ -129,12 +131,6 @@ extension Node {
         let usual = settings.electionTimeoutMilliseconds
         guard term == .zero, log.last == .zero else { return random.next(in: usual) }
         return random.next(in: usual.lowerBound / 10..<max(usual.lowerBound / 2, usual.lowerBound / 10))
-    }
-
-    /// Whether a write takes so long that this server can neither vote nor lead. Busy disks stall now and then, so even
-    /// fast networks need a long timeout.
-    var diskHangs: Bool {
-        durability.oldestAge(at: now) >= max(leastElectionTimeout, Timing.leastDiskTimeout) * 1_000_000
     }
 
     // MARK: Round trips
@@ -215,7 +211,7 @@ extension Node {
     /// Heartbeats become more frequent at once.
     private mutating func keepPace() {
         let announced = leastElectionTimeout
-        if announced <= timing.pace || settings.mutations.contains(.paceGrowsAtOnce) {
+        if announced <= timing.pace || isPlanted(.paceGrowsAtOnce) {
             timing.pace = announced
             timing.slowing = nil
             return

@@ -17,20 +17,20 @@ extension Node {
             timing.doubted = leaderIsUnreachable ? nil : doubt(leader, heardAt: leaderContact)
             become(.follower, leader: nil, into: &effects)
         }
-        guard mayCampaign, mayGiveVote else { return askForNews(into: &effects) }
-        guard !diskHangs || settings.mutations.contains(.hangingDiskStands) else { return }
+        guard mayCampaign, mayGiveVote else { return askForConfiguration(into: &effects) }
+        guard hasWorkingDisk else { return }
         // While the last vote is still being written, another one would only slow down the disk.
-        guard durability.stored >= hardStateWrite else { return }
+        guard durability.stored >= hardStateWrite, now >= timing.standsAsideUntil else { return }
         beginPreVote(into: &effects)
     }
 
     /// A learner or a damaged server that hears no leader also sends pre-vote requests, although it will not stand for election. The answers say
     /// whether the members have changed meanwhile, and whether this server was removed.
-    private mutating func askForNews(into effects: inout Effects) {
+    private mutating func askForConfiguration(into effects: inout Effects) {
         guard configuration[id] != nil, !isRemoved else { return }
         // Pretend that the log is empty, so that no candidate gives way to this server, which cannot lead.
         var request = voteRequest()
-        if !settings.mutations.contains(.newsAskedAsCandidate) {
+        if !isPlanted(.newsAskedAsCandidate) {
             request.lastIndex = .zero
             request.lastTerm = .zero
         }
@@ -57,7 +57,7 @@ extension Node {
     /// Notes a message from the leader, which shows that the leader is alive.
     mutating func noteSignOfLife(from sender: NodeID, in messageTerm: Term) {
         guard leaderIsUnreachable, sender == leader, messageTerm == term else { return }
-        guard !settings.mutations.contains(.leaderStaysLost) else { return }
+        guard !isPlanted(.leaderStaysLost) else { return }
         leaderIsUnreachable = false
         resetElectionDeadline()
     }
@@ -87,7 +87,7 @@ extension Node {
 
     /// Whether the answers to the present round also count for this one. Old answers do not count, because those servers may have a leader by now.
     private func goesOn(_ round: PreVoteRound) -> Bool {
-        guard role == .preCandidate, let present = preVoteRound, !settings.mutations.contains(.lateAnswersAreLost)
+        guard role == .preCandidate, let present = preVoteRound, !isPlanted(.lateAnswersAreLost)
         else { return false }
         let timeout = max(2 * longestElectionTimeout, settings.adaptiveTimeoutMilliseconds?.upperBound ?? 0)
         return present.term == round.term && present.lastIndex == round.lastIndex
@@ -95,7 +95,7 @@ extension Node {
     }
 
     mutating func answerPreVote(_ message: Message, _ request: VoteRequest, into effects: inout Effects) {
-        let granted = !leaderIsAlive && mayGiveVote && message.term > term && isUpToDate(request)
+        let granted = !leaderIsAlive && mayGiveVote && !isStoringVote && message.term > term && isUpToDate(request)
         if granted { yield(to: message.from, request, into: &effects) }
         // Tell a server that was away about the present members.
         let response = VoteResponse(
@@ -147,6 +147,7 @@ extension Node {
         writeHardState(into: &effects)
         become(.candidate, leader: nil, into: &effects)
         effects.roleChanged = true
+        slowElections.beganAt = slowElections.beganAt ?? now
         ballots = Ballots()
         let request = voteRequest(isTransfer: isTransfer)
         for voter in voters.all where voter != id {
@@ -163,8 +164,7 @@ extension Node {
 
     mutating func answerVote(from candidate: NodeID, _ request: VoteRequest, into effects: inout Effects) {
         // The candidate need not be in this server's configuration, which may be outdated (dissertation 4.1).
-        let free = hardState.vote == nil || hardState.vote == candidate || settings.mutations.contains(.voteTwice)
-        let granted = free && mayGiveVote && role != .leader && isUpToDate(request)
+        let granted = isFreeToVote(for: candidate) && mayGiveVote && role != .leader && isUpToDate(request)
         if granted {
             resetElectionDeadline()
             if hardState.vote != candidate {
@@ -186,17 +186,26 @@ extension Node {
         }
     }
 
+    // MARK: Safeguards
+
+    /// Dissertation 3.4: a server votes for at most one candidate in a term.
+    private func isFreeToVote(for candidate: NodeID) -> Bool {
+        hardState.vote == nil || hardState.vote == candidate || isPlanted(.voteTwice)
+    }
+
+    /// A server whose disk hangs could neither save its vote nor lead.
+    private var hasWorkingDisk: Bool { !diskHangs || isPlanted(.hangingDiskStands) }
+
     /// Dissertation 3.6.1: the later last term wins. If the terms are equal, the longer log wins. Never compare lengths first (scenario 10).
     private func isUpToDate(_ request: VoteRequest) -> Bool {
-        if settings.mutations.contains(.logComparedByLengthFirst), request.lastIndex != log.last {
-            return request.lastIndex > log.last
-        }
-        return (request.lastTerm, request.lastIndex) >= (log.lastTerm, log.last)
+        isPlanted(.logComparedByLengthFirst)
+            ? (request.lastIndex, request.lastTerm) >= (log.last, log.lastTerm)
+            : (request.lastTerm, request.lastIndex) >= (log.lastTerm, log.last)
     }
 
     /// Whether this server may grant votes. A learner may, because it may have been promoted without knowing it yet (dissertation 4.1; scenario 15).
     var mayGiveVote: Bool {
-        if settings.mutations.contains(.learnersRefuseVotes), !voters.contains(id) { return false }
-        return damage == nil || settings.mutations.contains(.damagedVotes)
+        if isPlanted(.learnersRefuseVotes), !voters.contains(id) { return false }
+        return damage == nil || isPlanted(.damagedVotes)
     }
 }

@@ -5,12 +5,15 @@ extension Node {
     /// Whether to ignore a vote request completely, even its later term. A server does so if it has heard a leader within the time of a lease, and a
     /// leader does so while it hears a majority. Neither ignores an election that the leader itself asked for.
     func ignores(_ request: VoteRequest) -> Bool {
-        guard !request.isTransfer, !settings.mutations.contains(.votesBreakLease) else { return false }
+        guard !request.isTransfer, !isPlanted(.votesBreakLease) else { return false }
         return sticksToLeader || (role == .leader && hearsMajority)
     }
 
     /// Whether a leader may rely on this server not to vote for another.
     var sticksToLeader: Bool { now < sticksUntil }
+
+    /// A leader that relies on this server also relies on it not to stand itself.
+    var isFreeToStand: Bool { !sticksToLeader || isPlanted(.stickyServerStands) }
 
     /// Notes that a leader was heard. The time runs from the next call of `learnTime`, because the last tick may be long ago if this process was
     /// paused.
@@ -28,7 +31,7 @@ extension Node {
     /// was no leader yet, and a server that is the only voter in all known configurations had no other leader.
     mutating func stickAfterStart() {
         let isAlone = log.configurations.allSatisfy { VoterSets($0.configuration).isOnly(id) }
-        guard term > .zero, !isAlone, !settings.mutations.contains(.stickinessForgottenInCrash) else { return }
+        guard term > .zero, !isAlone, !isPlanted(.stickinessForgottenInCrash) else { return }
         sticksUntil = now.advanced(byMilliseconds: settings.leaseVoteMilliseconds)
     }
 }

@@ -3,6 +3,8 @@ struct Transfer: Sendable {
     let target: NodeID
     /// The time at which the transfer is given up.
     let endsAt: MonotonicTime
+    /// The time at which the target is told even if it lacks uncommitted entries; nil if it must have all.
+    var forcedAt: MonotonicTime?
     /// When to tell the target again; nil until it is up to date and has been told once.
     var toldAgainAt: MonotonicTime?
 }
@@ -12,10 +14,12 @@ extension Node {
     /// (`Effects.transferFailed`).
     /// - Parameter target: the new leader. Nil chooses the most advanced voter of those heard recently, and avoids those that did not take over
     /// before. If it is this server itself, nothing happens.
+    /// - Parameter drain: for a leader with a slow link, the milliseconds in which the entries on their way should arrive. After that, the target stands
+    /// without them if the other voters can elect it. Their commands are not committed, and go to the next leader again.
     /// - Returns: the chosen target.
     @discardableResult
     public mutating func transfer(
-        to target: NodeID?, into effects: inout Effects
+        to target: NodeID?, drainMilliseconds drain: UInt64? = nil, into effects: inout Effects
     ) throws(TransferRefusal) -> NodeID {
         guard role == .leader else { throw .notLeader(known: leader) }
         if let transfer { throw .inFlight(to: transfer.target) }
@@ -24,7 +28,12 @@ extension Node {
         if let target { chosen = target } else { chosen = try bestSuccessor() }
         guard let member = configuration[chosen] else { throw .unknownMember(chosen) }
         guard member.role == .voter else { throw .notVoter(chosen) }
-        transfer = Transfer(target: chosen, endsAt: now.advanced(byMilliseconds: leastElectionTimeout))
+        // The target must store the last entries, which may wait for one sync and take another.
+        let timeout = leastElectionTimeout + 3 * syncTime / 1_000_000 + (drain ?? 0)
+        transfer = Transfer(target: chosen, endsAt: now.advanced(byMilliseconds: timeout))
+        if let drain, voters.hasMajority({ voter in progress.contains { $0.id == voter && isHeard($0) } }) {
+            transfer?.forcedAt = now.advanced(byMilliseconds: drain)
+        }
         for i in progress.indices where progress[i].id == chosen { progress[i].pushIsDue = true }
         lead(into: &effects)
         return chosen
@@ -55,21 +64,23 @@ extension Node {
 
     /// Tells the target to stand for election as soon as it has the whole log, durably. The leader calls this at the end of every step.
     mutating func advanceTransfer(into effects: inout Effects) {
-        guard let transfer, progress.contains(where: { $0.id == transfer.target && $0.match == log.last }) else {
-            return
+        guard let transfer else { return }
+        if !progress.contains(where: { $0.id == transfer.target && $0.match == log.last }) {
+            guard let forcedAt = transfer.forcedAt, now >= forcedAt else { return }
+            timing.standsAsideUntil = now.advanced(byMilliseconds: 2 * longestElectionTimeout)
         }
         if let again = transfer.toldAgainAt, now < again { return }
         let again = now.advanced(byMilliseconds: heartbeatInterval)
         self.transfer?.toldAgainAt = again
         // From here on another server may be elected although a majority has just heard this leader, and the message may arrive late. So this leader
         // has no lease for the rest of its term (dissertation 6.4.1; scenario 31).
-        if !settings.mutations.contains(.leaseSurvivesTransfer) { leaseIsVoid = true }
+        if !isPlanted(.leaseSurvivesTransfer) { leaseIsVoid = true }
         send(.timeoutNow, to: transfer.target, into: &effects)
     }
 
     /// Gives up the transfer if the time is over, or if the target is no longer a voter.
     mutating func tickTransfer(into effects: inout Effects) {
-        guard let transfer, !settings.mutations.contains(.transferNeverGivenUp) else { return }
+        guard let transfer, !isPlanted(.transferNeverGivenUp) else { return }
         guard now >= transfer.endsAt || configuration[transfer.target]?.role != .voter else { return }
         self.transfer = nil
         if !unwilling.contains(transfer.target) { unwilling.append(transfer.target) }
@@ -79,7 +90,7 @@ extension Node {
     /// Stands for election because the leader asked for it. Nobody but the present leader may ask, because only its own lease is void. A server that
     /// cannot lead, or that knows that it lacks entries, does not stand: it would not be elected, and would only disturb.
     mutating func beginTransferredElection(askedBy sender: NodeID, into effects: inout Effects) {
-        if !settings.mutations.contains(.anyoneHandsOver) {
+        if !isPlanted(.anyoneHandsOver) {
             guard role == .follower, leader == sender, configuration[id]?.role == .voter else { return }
             guard log.last >= announced else { return }
         }

@@ -43,7 +43,7 @@ extension Node {
         guard let doubted = timing.doubted, doubted.leader == server else { return }
         timing.doubted = nil
         guard now.since(doubted.heardAt) <= TimeoutFloor.limit * 1_000_000,
-            !settings.mutations.contains(.needlessElectionsForgotten)
+            !isPlanted(.needlessElectionsForgotten)
         else { return }
         timing.timeoutFloor.grow(beyond: doubted.timeout, at: now)
     }

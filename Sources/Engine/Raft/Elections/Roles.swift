@@ -22,6 +22,7 @@ extension Node {
         role = newRole
         if newLeader != leader {
             leader = newLeader
+            if newLeader != nil { slowElections = SlowElections() }
             leaderIsUnreachable = false
             answeredRound = 0
             timing.announcedAt = 0
@@ -34,6 +35,7 @@ extension Node {
             progress.removeAll()
             uncommittedBytes = 0
             transfer = nil
+            outrun = nil
             unwilling = []
             resetElectionDeadline()
         }
@@ -41,10 +43,20 @@ extension Node {
 
     mutating func writeHardState(into effects: inout Effects) {
         openWrite(into: &effects)
-        var written = hardState
-        if settings.mutations.contains(.voteNotSaved) { written.vote = nil }
-        if settings.mutations.contains(.termNotSaved), hardState.vote == nil { return }
-        effects.write?.hardState = written
-        if !settings.mutations.contains(.voteBeforeDurable) { hardStateWrite = durability.issued }
+        guard let saved = hardStateToSave else { return }
+        effects.write?.hardState = saved
+        holdMessagesUntilDurable()
+    }
+
+    // MARK: Safeguards
+
+    /// Both the term and the vote must survive a crash (dissertation 3.8).
+    private var hardStateToSave: HardState? {
+        if isPlanted(.termNotSaved), hardState.vote == nil { return nil }
+        return isPlanted(.voteNotSaved) ? HardState(term: term, vote: nil) : hardState
+    }
+
+    private mutating func holdMessagesUntilDurable() {
+        if !isPlanted(.voteBeforeDurable) { hardStateWrite = durability.issued }
     }
 }

@@ -10,6 +10,8 @@ struct DurableQueue: Sendable {
         /// The index up to which the log is durable once this write is done. Ascends along the queue. Truncation lowers it.
         var through: LogIndex
         var since: MonotonicTime
+        /// The payload bytes of its entries.
+        var bytes = 0
     }
 
     private struct DelayedMessage {
@@ -36,9 +38,10 @@ struct DurableQueue: Sendable {
     }
 
     /// Extends the open write, which has not been passed to storage yet, up to this index.
-    mutating func extend(through last: LogIndex) {
+    mutating func extend(through last: LogIndex, bytes: Int = 0) {
         guard !writes.isEmpty else { return }
         writes[writes.count - 1].through = last
+        writes[writes.count - 1].bytes += bytes
     }
 
     /// Notes that the log is truncated. Entries that older writes stored at `from` or later no longer count.
@@ -67,6 +70,21 @@ struct DurableQueue: Sendable {
     /// The age of the oldest write that is not done, in nanoseconds.
     func oldestAge(at now: MonotonicTime) -> UInt64 {
         writes.first.map { now.since($0.since) } ?? 0
+    }
+
+    /// The age of the write that makes `index` durable, in nanoseconds.
+    func age(ofWriteMaking index: LogIndex, at now: MonotonicTime) -> UInt64 {
+        writes.first { $0.through >= index }.map { now.since($0.since) } ?? 0
+    }
+
+    func bytes(through sequence: WriteSequence) -> Int {
+        writes.lazy.prefix { $0.sequence <= sequence }.reduce(0) { $0 + $1.bytes }
+    }
+
+    /// The bytes of the oldest write, and of all others that were issued by this time.
+    func bytes(issuedBy time: MonotonicTime) -> Int {
+        guard let oldest = writes.first else { return 0 }
+        return writes.lazy.prefix { $0.since <= max(time, oldest.since) }.reduce(0) { $0 + $1.bytes }
     }
 
     /// Delays a message until `sequence` is done. If several messages of one kind to the same peer wait for the same write, only the last is kept.

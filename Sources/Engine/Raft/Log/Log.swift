@@ -59,7 +59,7 @@ struct Log: Sendable {
     }
 
     /// The first index of a window that ends with `last` and has at most this many entries and bytes of payload.
-    func firstIndex(behind last: LogIndex, entries: Int, bytes: Int) -> LogIndex {
+    func firstIndex(endingWith last: LogIndex, entries: Int, bytes: Int) -> LogIndex {
         var first = last.next
         var (entriesLeft, bytesLeft) = (entries, bytes)
         while entriesLeft > 0, let entry = entry(at: first.previous), entry.payload.count <= bytesLeft {

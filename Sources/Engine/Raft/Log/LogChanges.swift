@@ -24,7 +24,7 @@ extension Node {
         let old = entry.kind == .configuration ? log.latestConfiguration : nil
         log.append(entry)
         effects.write?.entries.append(entry)
-        durability.extend(through: entry.index)
+        durability.extend(through: entry.index, bytes: entry.payload.count)
         if let old { configurationChanged(from: old, into: &effects) }
     }
 
@@ -34,7 +34,7 @@ extension Node {
         noteLoss(from: index, into: &effects)
         let old = log.latestConfiguration
         log.truncate(from: index)
-        if !settings.mutations.contains(.phantomDurability) { durability.truncate(from: index) }
+        if !isPlanted(.phantomDurability) { durability.truncate(from: index) }
         // Entries that are still in this write are just removed from it. `truncateFrom` is needed only for entries of earlier writes.
         let firstHere = effects.write?.entries.first?.index
         effects.write?.entries.removeAll { $0.index >= index }

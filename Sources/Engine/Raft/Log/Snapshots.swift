@@ -14,24 +14,18 @@ extension Node {
         let old = log.latestConfiguration
         log.compact(
             through: min(keepFrom.previous, metadata.index),
-            losesConfiguration: settings.mutations.contains(.compactionLosesMembers))
+            losesConfiguration: isPlanted(.compactionLosesMembers))
         if log.latestConfiguration.index != old.index { configurationChanged(from: old, into: &effects) }
     }
 
     /// Takes over a snapshot that a leader has streamed to this server. It is durable in a file, but not yet part of the log.
     mutating func snapshotReceived(_ metadata: SnapshotMetadata, into effects: inout Effects) {
-        // A snapshot contains only committed state, whoever sent it and whenever. So it is useful unless this server has committed as much
-        // (dissertation 5.2). An older snapshot must not undo anything (scenario 30).
-        let isNews = metadata.index > commit || settings.mutations.contains(.oldSnapshotInstalled)
-        guard role != .leader, isNews, metadata.index.rawValue < Message.limit,
+        guard role != .leader, isAheadOfCommit(metadata), metadata.index.rawValue < Message.limit,
             metadata.term.rawValue < Message.limit, metadata.configurationIndex <= metadata.index,
             metadata.configuration.isSound
         else { return }
         if metadata.term > term { becomeFollower(of: metadata.term, leader: nil, into: &effects) }
-        // Keep the tail only if the logs agree at the snapshot's last entry. A conflicting tail would make the leader's requests fail for ever
-        // (dissertation 5.2, scenario 21).
-        let agrees = log.term(at: metadata.index) == metadata.term
-        let keepsTail = agrees || settings.mutations.contains(.keepConflictingTailAfterSnapshot)
+        let keepsTail = logAgrees(with: metadata)
         openWrite(into: &effects)
         if !keepsTail { noteLoss(from: metadata.index, into: &effects) }
         effects.write?.entries.removeAll { !keepsTail || $0.index <= metadata.index }
@@ -56,7 +50,7 @@ extension Node {
     private mutating func install(_ metadata: SnapshotMetadata, keepsTail: Bool, into effects: inout Effects) {
         let old = log.latestConfiguration
         log.restart(at: metadata, keepsTail: keepsTail)
-        if settings.mutations.contains(.staleConfigurationFromSnapshot) { log.preferBaseConfiguration() }
+        if isPlanted(.staleConfigurationFromSnapshot) { log.preferBaseConfiguration() }
         snapshotIndex = metadata.index
         commit = metadata.index
         handedOut = metadata.index
@@ -76,5 +70,19 @@ extension Node {
             progress[i].snapshotArrived(awaitUntil: now.advanced(byMilliseconds: timeout))
             lead(into: &effects)
         }
+    }
+
+    // MARK: Safeguards
+
+    /// A snapshot contains only committed state, whoever sent it and whenever. So it is useful unless this server has committed as much
+    /// (dissertation 5.2). An older snapshot must not undo anything (scenario 30).
+    private func isAheadOfCommit(_ snapshot: SnapshotMetadata) -> Bool {
+        snapshot.index > commit || isPlanted(.oldSnapshotInstalled)
+    }
+
+    /// The entries after a snapshot may stay only if the log has its last entry. A conflicting tail would make the leader's requests fail for ever
+    /// (dissertation 5.2, scenario 21).
+    private func logAgrees(with snapshot: SnapshotMetadata) -> Bool {
+        log.term(at: snapshot.index) == snapshot.term || isPlanted(.keepConflictingTailAfterSnapshot)
     }
 }

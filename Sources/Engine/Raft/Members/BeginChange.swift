@@ -16,22 +16,31 @@ extension Node {
         guard role == .leader else { throw .notLeader(known: leader) }
         guard !changes.isEmpty else { throw .noChanges }
         if let transferee { throw .transferring(to: transferee) }
-        // Until a leader has committed an entry in its own term, it does not know whether an older leader's change was committed. With changes of
-        // single voters, that could create two disjoint majorities (scenario 17). With joint ones, the leader still has to know whether a
-        // configuration is final or may yet be dropped.
-        guard leaderIsCurrent || settings.mutations.contains(.changeBeforeOwnTermCommit) else { throw .notReady }
-        // One change at a time (dissertation 4.1): the next one would start from a configuration that may yet be dropped.
+        guard knowsFateOfEarlierChanges else { throw .notReady }
         let latest = log.latestConfiguration
-        guard isSettled || settings.mutations.contains(.changesOverlap) else { throw .inFlight(latest.index) }
+        guard isOnlyChange else { throw .inFlight(latest.index) }
         let present = latest.configuration.withoutOutgoing
         let target = try ConfigurationEdit.apply(changes, to: present)
         let next = present.step(towards: target)
         if next.isJoint { try checkMajorityIsHere(next) }
         let term = term
-        let index = appendConfiguration(settings.mutations.contains(.oneStepChanges) ? target : next, into: &effects)
+        let index = appendConfiguration(firstStep(next, towards: target), into: &effects)
         if next.isJoint { membership.begunHere = index }
         lead(into: &effects)
         return (index, term)
+    }
+
+    /// Until a leader has committed an entry in its own term, it does not know whether an older leader's change was committed. With changes of
+    /// single voters, that could create two disjoint majorities (scenario 17). With joint ones, the leader still has to know whether a
+    /// configuration is final or may yet be dropped.
+    private var knowsFateOfEarlierChanges: Bool { leaderIsCurrent || isPlanted(.changeBeforeOwnTermCommit) }
+
+    /// One change at a time (dissertation 4.1): the next one would start from a configuration that may yet be dropped.
+    private var isOnlyChange: Bool { isSettled || isPlanted(.changesOverlap) }
+
+    /// A change of voters goes through a joint configuration (dissertation 4.3).
+    private func firstStep(_ joint: Configuration, towards target: Configuration) -> Configuration {
+        isPlanted(.oneStepChanges) ? target : joint
     }
 
     /// Whether no change is in progress: the latest configuration is committed and not joint.
@@ -55,7 +64,7 @@ extension Node {
             voter == id || configuration[voter] == nil || progress.contains { $0.id == voter && isHeard($0) }
         }
         let voters = VoterSets(next)
-        if voters.hasMajority({ isHere($0) }) || settings.mutations.contains(.changesOutOfReach) { return }
+        if voters.hasMajority({ isHere($0) }) || isPlanted(.changesOutOfReach) { return }
         throw .noMajority(unheard: voters.all.filter { !isHere($0) })
     }
 }

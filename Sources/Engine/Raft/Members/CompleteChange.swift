@@ -36,7 +36,7 @@ extension Node {
     /// Dissertation 4.3: once the joint configuration is committed, neither the old voters nor the new can decide alone. Then the leader, which may
     /// be a later one (scenario 18), appends the final configuration.
     private mutating func leaveJoint(_ joint: PlacedConfiguration, into effects: inout Effects) {
-        if settings.mutations.contains(.onlyBeginnerLeaves), membership.begunHere != joint.index { return }
+        if isPlanted(.onlyBeginnerLeaves), membership.begunHere != joint.index { return }
         appendSound(joint.configuration.withoutOutgoing, into: &effects)
     }
 
@@ -44,7 +44,7 @@ extension Node {
     /// steps down (dissertation 4.2.2). It tells all members that the configuration is committed, and tells the most advanced voter to stand at once,
     /// so that nobody has to wait for an election timeout.
     private mutating func resign(into effects: inout Effects) {
-        guard !settings.mutations.contains(.removedLeadsOn) else { return }
+        guard !isPlanted(.removedLeadsOn) else { return }
         for i in progress.indices {
             progress[i].pushIsDue = true
             sendWhatIsDue(to: i, into: &effects)
@@ -63,7 +63,7 @@ extension Node {
         var level = settings.supportedFeatureLevel
         for member in configuration.members where member.id != id {
             let said = progress.first { $0.id == member.id }?.featureLevel ?? 0
-            if said == 0, settings.mutations.contains(.levelRaisedUnheard) { continue }
+            if said == 0, isPlanted(.levelRaisedUnheard) { continue }
             level = min(level, said > 0 ? said : Configuration.releasedFeatureLevel)
         }
         return level
@@ -73,7 +73,7 @@ extension Node {
     private mutating func promote(into effects: inout Effects) {
         let caughtUp = progress.filter { peer in
             guard let catchUp = peer.catchUp else { return false }
-            if settings.mutations.contains(.promotedBehind) { return true }
+            if isPlanted(.promotedBehind) { return true }
             return catchUp.isCaughtUp && isHeard(peer) && peer.featureLevel >= configuration.featureLevel
         }
         guard !caughtUp.isEmpty else { return }

@@ -73,7 +73,7 @@ extension Node {
         effects.membersChanged = true
         let latest = log.latestConfiguration
         updateVoters()
-        if latest.index > old.index, !settings.mutations.contains(.departingNotTold) {
+        if latest.index > old.index, !isPlanted(.departingNotTold) {
             for member in old.configuration.members where member.id != id && latest.configuration[member.id] == nil {
                 membership.formerMembers.removeAll { $0.member.id == member.id }
                 membership.formerMembers.append(Membership.FormerMember(member: member, index: latest.index))
@@ -115,19 +115,18 @@ extension Node {
         }
     }
 
-    mutating func updateVoters() {
-        if settings.mutations.contains(.staleVoters), role == .leader { return }
-        let inForce: Configuration
-        if settings.mutations.contains(.configurationInForceWhenCommitted) {
-            inForce = log.configuration(at: commit).configuration
-        } else {
-            inForce = configuration
+    /// The latest configuration in the log decides who votes, whether or not it is committed (dissertation 4.1).
+    mutating func updateVoters() { voters = plantedVoters ?? VoterSets(configuration) }
+
+    /// The wrong voters of a planted fault; nil without one.
+    private var plantedVoters: VoterSets? {
+        if isPlanted(.staleVoters), role == .leader { return voters }
+        if isPlanted(.learnersCount) {
+            return VoterSets([configuration.members.filter { $0.role != .leaving }.map(\.id)])
         }
-        voters = VoterSets(inForce)
-        if settings.mutations.contains(.jointCountsNewVotersOnly) { voters = VoterSets([inForce.voters]) }
-        if settings.mutations.contains(.learnersCount) {
-            voters = VoterSets([inForce.members.filter { $0.role != .leaving }.map(\.id)])
-        }
+        if isPlanted(.jointCountsNewVotersOnly) { return VoterSets([configuration.voters]) }
+        return isPlanted(.configurationInForceWhenCommitted)
+            ? VoterSets(log.configuration(at: commit).configuration) : nil
     }
 
     /// Handles that a configuration was committed, or came with a snapshot.
@@ -135,7 +134,7 @@ extension Node {
         for i in membership.formerMembers.indices where membership.formerMembers[i].index <= commit {
             membership.formerMembers[i].committedAt = membership.formerMembers[i].committedAt ?? now
         }
-        if settings.mutations.contains(.configurationInForceWhenCommitted) { updateVoters() }
+        if isPlanted(.configurationInForceWhenCommitted) { updateVoters() }
         membership.isDue = true
         if let learnt = membership.learnt, learnt.index <= log.configuration(at: commit).index {
             membership.learnt = nil
@@ -184,7 +183,7 @@ extension Node {
 
     /// Whether this server may stand for election. One that is no voter, or knows of its removal, could only disturb (dissertation 4.2.3).
     var mayCampaign: Bool {
-        if settings.mutations.contains(.removedCampaigns) { return true }
+        if isPlanted(.removedCampaigns) { return true }
         return !membership.isRemoved && (voters.contains(id) || isStillNeeded)
     }
 

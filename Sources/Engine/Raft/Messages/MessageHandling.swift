@@ -1,10 +1,12 @@
 extension Node {
+    private func isAddressedHere(_ message: Message) -> Bool {
+        message.cluster == cluster && message.to == id || isPlanted(.foreignMessagesTaken)
+    }
+
     /// Handles a message. The shell has authenticated the connection of its sender. The sender need not be in the configuration of this server
     /// (dissertation 4.1). Implausible messages change nothing.
     mutating func receive(_ message: Message, into effects: inout Effects) {
-        guard message.from != id, message.isPlausible else { return }
-        let isForUs = message.cluster == cluster && message.to == id
-        guard isForUs || settings.mutations.contains(.foreignMessagesTaken) else { return }
+        guard message.from != id, message.isPlausible, isAddressedHere(message) else { return }
         if !known.heard(message.from) {
             known.forgetStranger(besides: configuration)
             known.heard(message.from)
@@ -20,7 +22,7 @@ extension Node {
             measure(message.from, sentAt: response.sentAt)
             // A refusal may come from a later term, which this server must adopt. Otherwise a candidate with the longer log and a voter of the later
             // term would refuse each other for ever (scenario 13).
-            if message.term > term, !settings.mutations.contains(.preVoteTeachesNoTerm) {
+            if message.term > term, !isPlanted(.preVoteTeachesNoTerm) {
                 becomeFollower(of: message.term, leader: nil, into: &effects)
             } else {
                 heedPreVote(response, from: message.from, into: &effects)
@@ -29,6 +31,8 @@ extension Node {
         case .voteRequest(let request):
             // This also applies to the present term. This server may know that term from a pre-vote's answer, and still have its vote in it.
             if message.term >= term, ignores(request) { return }
+        case .voteResponse(let response):
+            if response.granted { noteVote(in: message.term) }
         default: break
         }
         // Every message contains a term, and the later one wins (dissertation 3.3).
@@ -137,7 +141,7 @@ extension AppendRequest {
         var index = previousIndex
         var term = previousTerm
         for entry in entries {
-            guard entry.isSound(behind: index, term), entry.term <= leaderTerm else { return false }
+            guard entry.isSound(after: index, term), entry.term <= leaderTerm else { return false }
             index = entry.index
             term = entry.term
         }
@@ -147,7 +151,7 @@ extension AppendRequest {
 
 extension Entry {
     /// Whether this entry can follow the one at `index`, whose term is `previousTerm`.
-    func isSound(behind index: LogIndex, _ previousTerm: Term) -> Bool {
+    func isSound(after index: LogIndex, _ previousTerm: Term) -> Bool {
         guard self.index == index.next, term >= previousTerm, term > .zero else { return false }
         return kind != .configuration || (try? Configuration(decoding: payload))?.isSound == true
     }

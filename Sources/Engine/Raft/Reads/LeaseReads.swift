@@ -9,16 +9,18 @@ extension Node {
     var leaseHolds: Bool {
         guard settings.leaseReads, leaderIsCurrent, !leaseIsVoid else { return false }
         let length = settings.leaseMilliseconds * 1_000_000
-        let fromArrival = settings.mutations.contains(.leaseFromArrival)
         return voters.hasMajority { voter in
             voter == id
                 || progress.contains { peer in
                     guard peer.id == voter, peer.answeredSentAt > 0 else { return false }
-                    // The lease begins when the request was sent, because nobody knows when the answer left.
-                    let since = fromArrival ? peer.contact : MonotonicTime(nanoseconds: peer.answeredSentAt)
-                    return now.since(since) < length
+                    return now.since(leaseStart(of: peer)) < length
                 }
         }
+    }
+
+    /// The lease begins when the request was sent, because nobody knows when the answer left.
+    private func leaseStart(of peer: Progress) -> MonotonicTime {
+        isPlanted(.leaseFromArrival) ? peer.contact : MonotonicTime(nanoseconds: peer.answeredSentAt)
     }
 
     /// Confirms the waiting reads if the lease holds now. Call this only with a tick. Otherwise the known time is older than the reads, and a process

@@ -64,13 +64,8 @@ extension Node {
                 confirmReads(into: &effects)
             }
             guard !leaderReads.waiting.isEmpty else { return }
-            if leaseHolds {
-                guard settings.mutations.contains(.leaseTrustsOldTime) else { return }  // the next tick decides
-                confirmByLease(into: &effects)
-                return
-            }
-            // Before it has committed an entry of its own term a leader may not know the latest commit (scenario 8).
-            guard leaderIsCurrent || settings.mutations.contains(.readBeforeOwnTermCommit) else { return }
+            if leaseHolds { return leaveReadsToNextTick(into: &effects) }
+            guard knowsLatestCommit else { return }
             swap(&leaderReads.out, &leaderReads.waiting)
             leaderReads.index = commit
             leaderReads.round += 1
@@ -78,10 +73,18 @@ extension Node {
         }
     }
 
+    /// Only a tick tells the present time, and so whether the lease still holds.
+    private mutating func leaveReadsToNextTick(into effects: inout Effects) {
+        if isPlanted(.leaseTrustsOldTime) { confirmByLease(into: &effects) }
+    }
+
+    /// Before it has committed an entry of its own term, a leader may not know the latest commit (dissertation 6.4; scenario 8).
+    private var knowsLatestCommit: Bool { leaderIsCurrent || isPlanted(.readBeforeOwnTermCommit) }
+
     /// Whether a majority has answered the present round. Answers of other terms never get here (scenario 9).
     private var roundIsConfirmed: Bool {
-        if settings.mutations.contains(.confirmReadWithoutRound) { return true }
-        let missing = settings.mutations.contains(.readQuorumMinusOne) ? 1 : 0
+        if isPlanted(.confirmReadWithoutRound) { return true }
+        let missing = isPlanted(.readQuorumMinusOne) ? 1 : 0
         return voters.hasMajority(missing: missing) { voter in
             voter == id || progress.contains { $0.id == voter && $0.readRound >= leaderReads.round }
         }

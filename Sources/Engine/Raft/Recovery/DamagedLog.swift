@@ -32,7 +32,7 @@ extension RecoveredLog {
             if !isBeginning { window = window.dropFirst() }
         }
         for entry in window {
-            guard entry.isSound(behind: log.last, log.lastTerm) else {
+            guard entry.isSound(after: log.last, log.lastTerm) else {
                 let reachesSnapshot = log.last >= snapshot.index
                 return reachesSnapshot ? (log, false, .tail(from: log.last.next)) : (empty, false, .everything)
             }

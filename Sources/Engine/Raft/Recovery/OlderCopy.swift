@@ -30,7 +30,7 @@ extension Node {
             remember(peer, has: min(known.match, commit), since: known.matchedAt)
         }
         guard let had = remembered[peer], last < had.index, configuration[peer] != nil else { return }
-        let isCertain = had.at < madeAfter && madeAfter <= now || settings.mutations.contains(.lateReportsBelieved)
+        let isCertain = had.at < madeAfter && madeAfter <= now || isPlanted(.lateReportsBelieved)
         effects.reminders.append((peer, had.index, isCertain))
     }
 
@@ -38,7 +38,7 @@ extension Node {
 
     /// Handles a reminder. This server may have voted and acknowledged entries in any term up to that of the reminder.
     mutating func heedReminder(of index: LogIndex, in reminded: Term, into effects: inout Effects) {
-        guard index > log.last, damage == nil, role != .leader, !settings.mutations.contains(.olderCopyVotes),
+        guard index > log.last, damage == nil, role != .leader, !isPlanted(.olderCopyVotes),
             index.rawValue < Message.limit, reminded.rawValue < Message.limit
         else { return }
         if reminded > term {

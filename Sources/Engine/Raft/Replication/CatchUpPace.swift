@@ -17,18 +17,18 @@ struct CatchUpPace: Sendable {
     ///   - isBusy: whether the leader has uncommitted entries.
     mutating func advance(to now: MonotonicTime, appended: UInt64, isBusy: Bool, bytesPerSecond: Int) {
         // Save up at most a tenth of a second. Heartbeats come more often than that.
-        let most = max(1, bytesPerSecond / 10)
+        let maximum = max(1, bytesPerSecond / 10)
         let before = at
         let grown = appended &- self.appended
         if before == nil || grown > 0 || isBusy { appendedAt = now }
         at = now
         self.appended = appended
         guard let before, now.since(before) < 1_000_000_000, now.since(appendedAt) < CatchUpPace.idleness else {
-            return allowance = most
+            return allowance = maximum
         }
         let microseconds = Int(now.since(before) / 1_000)
         let growth = Int(min(grown / 4 &* 5, UInt64(Int32.max)))
-        allowance = min(allowance + max(microseconds * bytesPerSecond / 1_000_000, growth), max(most, growth))
+        allowance = min(allowance + max(microseconds * bytesPerSecond / 1_000_000, growth), max(maximum, growth))
     }
 
     mutating func spend(_ bytes: Int) { allowance -= bytes }

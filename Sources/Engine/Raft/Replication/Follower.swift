@@ -18,11 +18,9 @@ extension Node {
             reject(request, of: sender, into: &effects)
             return
         }
-        take(request, into: &effects)
-        // Commit only what this leader has confirmed. After that, the log may have entries of other leaders.
+        appendNewEntries(of: request, into: &effects)
         let match = request.previousIndex + request.entries.count
-        let confirmed = settings.mutations.contains(.commitBeyondMatch) ? log.last : match
-        advanceCommit(to: min(request.commit, confirmed), into: &effects)
+        advanceCommit(to: commitIndex(of: request, upTo: match), into: &effects)
         acknowledge(request, match: match, to: sender, into: &effects)
         considerRepaired()
     }
@@ -34,10 +32,8 @@ extension Node {
 
     /// Appends the new entries of a request. Known entries stay, and so does everything after them, because the request may be older than the log.
     /// The log is truncated only if an entry at the same index has another term (scenario 4).
-    private mutating func take(_ request: AppendRequest, into effects: inout Effects) {
-        if settings.mutations.contains(.truncateOnOverlap), request.previousIndex < log.last {
-            truncateLog(from: request.previousIndex.next, into: &effects)
-        }
+    private mutating func appendNewEntries(of request: AppendRequest, into effects: inout Effects) {
+        plantTruncation(for: request, into: &effects)
         for entry in request.entries where entry.index > commit {
             if let term = log.term(at: entry.index) {
                 if term == entry.term { continue }
@@ -60,7 +56,7 @@ extension Node {
         let newRound = request.readRound > answeredRound
         answeredRound = max(answeredRound, request.readRound)
         if request.sentAt == 0, request.entries.isEmpty, !newRound { return }
-        guard let write = durability.write(making: match), !settings.mutations.contains(.ackBeforeDurable) else {
+        guard let write = pendingWrite(of: match) else {
             send(response(.accepted(match: match)), to: sender, into: &effects)
             return
         }
@@ -80,5 +76,22 @@ extension Node {
             previousIndex: request.previousIndex, hintIndex: hint, hintTerm: log.term(at: hint) ?? .zero)
         let response = AppendResponse(result: result, readRound: request.readRound, sentAt: request.sentAt)
         send(.appendResponse(response), to: sender, into: &effects)
+    }
+
+    // MARK: Safeguards
+
+    /// A follower commits only what this leader has confirmed. After `match`, the log may have entries of other leaders.
+    private func commitIndex(of request: AppendRequest, upTo match: LogIndex) -> LogIndex {
+        min(request.commit, isPlanted(.commitBeyondMatch) ? log.last : match)
+    }
+
+    /// The write that must be durable before this index is acknowledged; nil if it is durable already.
+    private func pendingWrite(of index: LogIndex) -> WriteSequence? {
+        isPlanted(.ackBeforeDurable) ? nil : durability.write(making: index)
+    }
+
+    private mutating func plantTruncation(for request: AppendRequest, into effects: inout Effects) {
+        guard isPlanted(.truncateOnOverlap), request.previousIndex < log.last else { return }
+        truncateLog(from: request.previousIndex.next, into: &effects)
     }
 }

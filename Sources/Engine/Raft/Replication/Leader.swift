@@ -29,8 +29,9 @@ extension Node {
     }
 
     mutating func tickAsLeader(heedsSilence: Bool, into effects: inout Effects) {
-        // A leader that no majority answers must not prevent the election of another (dissertation 6.2). Nor must one whose disk hangs.
-        if heedsSilence, !hearsMajority || diskHangs {
+        // A leader that no majority answers must not prevent the election of another (dissertation 6.2). Nor must one whose disk is much slower
+        // than the others'.
+        if heedsSilence, isOutrunByOthers() || !hearsMajority {
             timing.doubted = diskHangs ? nil : doubt(id, heardAt: now)
             becomeFollower(of: term, leader: nil, into: &effects)
             return
@@ -59,7 +60,7 @@ extension Node {
     }
 
     var hearsMajority: Bool {
-        if settings.mutations.contains(.noCheckQuorum) { return true }
+        if isPlanted(.noCheckQuorum) { return true }
         return voters.hasMajority { voter in
             voter == id || progress.contains { $0.id == voter && now.since($0.contact) < minimumElectionTimeout }
         }
@@ -88,11 +89,14 @@ extension Node {
             }
             var batch = log.batch(
                 from: progress[i].next, through: log.last, maximumBytes: settings.maximumRequestBytes,
-                skipsOversized: settings.mutations.contains(.skipOversizedEntry))
+                skipsOversized: isPlanted(.skipOversizedEntry))
             var bytes = batch.reduce(0) { $0 + $1.payload.count }
             // Before a large batch, check that the logs agree. Otherwise heartbeats would have to wait for entries that may be useless.
-            if progress[i].state == .probe, bytes > Progress.promptBytes { (batch, bytes) = ([], 0) }
-            sendAppend(to: i, behind: progress[i].next.previous, previousTerm, entries: batch, into: &effects)
+            if progress[i].state == .probe, bytes > Progress.promptBytes {
+                batch = []
+                bytes = 0
+            }
+            sendAppend(to: i, after: progress[i].next.previous, previousTerm, entries: batch, into: &effects)
             progress[i].noteSent(through: batch.last?.index ?? log.last, bytes: bytes, at: now)
             progress[i].pace.spend(bytes)
             hasSent = true
@@ -116,9 +120,11 @@ extension Node {
 
     /// Whether a silent peer needs an urgent heartbeat besides the ordered one. On a slow link, ordered messages can wait behind data that this leader
     /// does not count: blobs, forwarded commands, or entries of an earlier term. An election would only add more.
+    ///
+    /// This is checked only with each heartbeat, and the timeout is three of them. So a limit of two could leave no time for the answer.
     private func mayBeHeldUp(_ peer: Progress) -> Bool {
-        now.since(peer.contact) >= 2 * heartbeatInterval * 1_000_000 && peer.state != .snapshot && !isBackedUp(peer)
-            && !settings.mutations.contains(.heartbeatsWaitBehindData)
+        now.since(peer.contact) >= heartbeatInterval * 1_500_000 && peer.state != .snapshot && !isBackedUp(peer)
+            && !isPlanted(.heartbeatsWaitBehindData)
     }
 
     /// Whether the peer has not been told yet of a commit index that it could use.
@@ -131,7 +137,7 @@ extension Node {
     private mutating func sendAheadOfEntries(to i: Int, into effects: inout Effects) {
         let term = log.term(at: progress[i].match)
         sendAppend(
-            to: i, behind: term == nil ? .zero : progress[i].match, term ?? .zero, entries: [], isUrgent: true,
+            to: i, after: term == nil ? .zero : progress[i].match, term ?? .zero, entries: [], isUrgent: true,
             into: &effects)
     }
 
@@ -147,17 +153,17 @@ extension Node {
     private mutating func sendHeartbeat(to i: Int, into effects: inout Effects) {
         let previous = progress[i].next.previous
         if progress[i].state != .snapshot, let term = log.term(at: previous) {
-            sendAppend(to: i, behind: previous, term, entries: [], into: &effects)
+            sendAppend(to: i, after: previous, term, entries: [], into: &effects)
         } else {
             // The last entry that was sent is compacted away. If it was lost, it cannot be sent again, and no answer would show this.
             if progress[i].state == .replicate { progress[i].loseTrack() }
             // All logs agree at index 0. The answer says how much is durable.
-            sendAppend(to: i, behind: .zero, .zero, entries: [], into: &effects)
+            sendAppend(to: i, after: .zero, .zero, entries: [], into: &effects)
         }
     }
 
     private mutating func sendAppend(
-        to i: Int, behind previous: LogIndex, _ previousTerm: Term, entries: [Entry], isUrgent: Bool = false,
+        to i: Int, after previous: LogIndex, _ previousTerm: Term, entries: [Entry], isUrgent: Bool = false,
         into effects: inout Effects
     ) {
         let needsAnswer = !entries.isEmpty || isUrgent || !mayStaySilent(progress[i])
@@ -200,11 +206,11 @@ extension Node {
     ) {
         guard role == .leader, let i = progress.firstIndex(where: { $0.id == peer }) else { return }
         // The peer has already answered a later request, which came on the connection for urgent messages.
-        let cameBehindEntries = response.sentAt < progress[i].answeredSentAt
+        let cameAfterEntries = response.sentAt < progress[i].answeredSentAt
         progress[i].noteContact(now: now, sentAt: response.sentAt)
         noteLife(of: peer)
         // A round trip that includes the disk does not measure the network.
-        if !response.waitedForDisk && !cameBehindEntries || settings.mutations.contains(.roundTripsIncludeDisk) {
+        if !response.waitedForDisk && !cameAfterEntries || isPlanted(.roundTripsIncludeDisk) {
             measure(peer, sentAt: response.sentAt)
         }
         if progress[i].featureLevel != featureLevel {

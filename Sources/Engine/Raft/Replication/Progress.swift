@@ -104,7 +104,10 @@ struct Progress: Sendable {
     /// - Parameter base: the index after which the leader's log begins.
     mutating func accept(_ index: LogIndex, sentAt: UInt64, base: LogIndex, now: MonotonicTime = .zero) {
         acceptedSentAt = max(acceptedSentAt, sentAt)
-        if index > match { (match, matchedAt) = (index, now) }
+        if index > match {
+            match = index
+            matchedAt = now
+        }
         while let request = inflight.first, request.last <= match {
             inflightBytes -= request.bytes
             inflight.removeFirst()

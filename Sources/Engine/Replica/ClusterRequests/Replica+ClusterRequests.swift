@@ -165,8 +165,8 @@ extension Replica {
         if served.question.isRepeat { wanted.removeAll { raft.configuration.alreadyHas($0) } }
         guard !wanted.isEmpty else { return awaitLast(served) }
         do throws(ChangeRefusal) {
-            let place = try raft.change(wanted, into: &raftEffects)
-            setState(served, .change(place.index, place.term))
+            let position = try raft.change(wanted, into: &raftEffects)
+            setState(served, .change(position.index, position.term))
         } catch {
             switch error {
             case .nothingToDo: awaitLast(served)

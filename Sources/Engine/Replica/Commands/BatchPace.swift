@@ -22,7 +22,7 @@ struct BatchPace: Sendable {
     private var group = 0.0
     private var proposedAt = MonotonicTime.zero
     /// The bytes of entries that are usually in flight at the same time. This is how much all clients send before they wait for answers.
-    private var usualBytes = 0
+    private var typicalBytes = 0
 
     /// - Parameters:
     ///   - batch: the collected commands.
@@ -33,7 +33,12 @@ struct BatchPace: Sendable {
     ) -> Bool {
         if batch.bytes < limit, awaitsGroup(with: batch.commands, isCommitted: inFlight == 0, now: now) { return false }
         if isDiskIdle, inFlight == 0 || now.since(proposedAt) >= Self.timeoutNanoseconds { return true }
-        return batch.bytes >= min(limit, max(inFlight, usualBytes / 2))
+        return batch.bytes >= min(limit, max(inFlight, typicalBytes / 2))
+    }
+
+    /// Whether time alone can make a batch due. Otherwise only the disk, a commit or more commands can.
+    func isTiming(isDiskIdle: Bool, now: MonotonicTime) -> Bool {
+        isDiskIdle || now.since(proposedAt) < Self.groupTimeoutNanoseconds
     }
 
     /// - Parameter isCommitted: whether all entries are committed. Otherwise their clients will join the batch, too.
@@ -48,6 +53,6 @@ struct BatchPace: Sendable {
         let isLate = now.since(proposedAt) >= Self.groupTimeoutNanoseconds
         group = max(Double(commands), isLate ? 0 : group * 0.98)
         proposedAt = now
-        usualBytes += (inFlight - usualBytes) / 8
+        typicalBytes += (inFlight - typicalBytes) / 8
     }
 }

@@ -18,8 +18,8 @@ struct CommandQueue: Sendable {
     var forwarding: [[UInt8]] = []
     /// When the connection to the leader last broke. Commands that were on their way then are lost.
     var forwardingLostAt = MonotonicTime.zero
-    /// When the latest short command or probe was sent that has been applied here. Short commands from before that have no answer are lost.
-    var appliedForwardAt = MonotonicTime.zero
+    /// When the latest probe of the short lane was sent that has been applied here. Short commands from before that have no answer are lost.
+    var appliedProbeAt = MonotonicTime.zero
     /// The leader to which the windows belong; nil unless this server is a follower.
     var forwardsTo: NodeID?
     /// The bytes in each lane that former leaders have not confirmed. They may still occupy the link when that server leads again.
@@ -43,9 +43,8 @@ struct CommandQueue: Sendable {
     var isExpiryProposed = false
 
     init(_ settings: ReplicaSettings, seed: UInt64) {
-        let timeout = settings.answerTimeoutMilliseconds * 1_000_000
-        shortLane = CommandLane(longestWait: timeout / 8 * 3, maximumBytes: settings.maximumBatchBytes)
-        longLane = CommandLane(longestWait: timeout / 2 * 5, maximumBytes: settings.maximumLongBytes)
+        shortLane = CommandLane(maximumBytes: settings.maximumBatchBytes)
+        longLane = CommandLane(maximumBytes: settings.maximumLongBytes)
         var random = SplitMix(seed: seed &+ 1)
         probeSession = SessionID(random.next() | 1)
     }
@@ -59,7 +58,11 @@ struct CommandQueue: Sendable {
         }
     }
 
-    var queuedBytes: Int { shortLane.queuedBytes + longLane.queuedBytes }
+    var queuedBytes: Int { shortLane.queue.bytes + longLane.queue.bytes }
+
+    var bytesInFlight: Int { shortLane.window.bytes + longLane.window.bytes }
+    /// May wrap around.
+    var confirmedBytes: Int { shortLane.window.confirmedBytes &+ longLane.window.confirmedBytes }
 
     /// Makes flights of the commands that both windows have collected.
     mutating func dispatch(as number: UInt64, at now: MonotonicTime) {
@@ -77,7 +80,7 @@ struct CommandQueue: Sendable {
         proposed.removeAll()
         isExpiryProposed = false
         for kind in CommandLane.Kind.allCases {
-            while let queued = self[kind].popFirst() { pending.leaveQueue(queued.key) }
+            while let queued = self[kind].queue.popFirst() { pending.leaveQueue(queued.key) }
             self[kind].window.abandon(at: now)
         }
         forwarding.removeAll()
@@ -90,7 +93,7 @@ struct ApplyQueue: Sendable {
     /// The bytes that were applied in this pass.
     var bytesInPass = 0
     /// The offset at which the unapplied part of the first entry begins. Above 0 only between two calls of `applyCommitted`.
-    var placeInEntry = 0
+    var offsetInEntry = 0
     /// The last entry that answered clients of other servers, if the leader has not announced its commit yet.
     var awaitedByPeer: LogIndex?
 }

@@ -14,7 +14,7 @@ extension Replica {
         defer { announceCommit() }
         while mayApply, let entry = applying.entries.first {
             apply(entry, atMost: limit)
-            if applying.placeInEntry == 0 {
+            if applying.offsetInEntry == 0 {
                 applying.entries.removeFirst()
                 applying.bytesInPass += entry.payload.count
             }
@@ -23,11 +23,11 @@ extension Replica {
     }
 
     /// Whether this pass may apply more. An entry that was begun is always completed, whatever its size.
-    var mayApply: Bool { applying.placeInEntry > 0 || applying.bytesInPass < settings.appliedBytesPerPass }
+    var mayApply: Bool { applying.offsetInEntry > 0 || applying.bytesInPass < settings.appliedBytesPerPass }
 
     private mutating func apply(_ entry: Entry, atMost limit: Int) {
         let index = entry.index.rawValue
-        if applying.placeInEntry == 0, raft.role == .leader { confirmProposed(through: entry.index) }
+        if applying.offsetInEntry == 0, raft.role == .leader { confirmProposed(through: entry.index) }
         guard entry.kind == .command else {
             machine.skip(to: index)
             if entry.kind == .configuration { noteConfiguration(at: entry.index) }
@@ -36,7 +36,7 @@ extension Replica {
         }
         applied.reset()
         entry.payload.withUnsafeBytes {
-            machine.apply($0, at: index, from: &applying.placeInEntry, atMost: limit, into: &applied)
+            machine.apply($0, at: index, from: &applying.offsetInEntry, atMost: limit, into: &applied)
         }
         snapshots.appliedCommands += applied.outcomes.count
         answer(entry.index)
@@ -44,8 +44,8 @@ extension Replica {
             sessions.opened(session.id, timeoutMilliseconds: session.timeoutMilliseconds, at: now)
         }
         for session in applied.sessionsEnded { sessions.ended(session) }
-        guard applying.placeInEntry == entry.payload.count else { return }
-        applying.placeInEntry = 0
+        guard applying.offsetInEntry == entry.payload.count else { return }
+        applying.offsetInEntry = 0
         counters.appliedChanges += UInt64(machine.lastChanges)
         snapshots.appliedChanges += Int(machine.lastChanges)
         leaseClock.raise(to: machine.leaseTime, at: now)
@@ -122,8 +122,8 @@ extension Replica {
             }
         }
         guard !leads else { return }
-        confirmForwarded(.short, through: latest.short, isApplied: true)
-        confirmForwarded(.long, through: latest.long, isApplied: true)
+        confirmForwarded(.short, through: latest.short)
+        confirmForwarded(.long, through: latest.long)
     }
 
     // MARK: - Periodic tasks
@@ -132,10 +132,13 @@ extension Replica {
         detectStall()
         if now.since(timers.pending) >= Self.reviewMilliseconds * 1_000_000 {
             timers.pending = now
+            allowForDisks()
             tuneWindows()
             refuseOverdue()
             reviewPending()
             reviewOverload()
+            reviewLink()
+            reviewCatchUps()
             reviewReads()
             askForVoteRepair()
         }
@@ -158,6 +161,7 @@ extension Replica {
                 echoHeld: echo.held, version: settings.version)
             effects.send(.status(status), to: member.id)
             tellMemory(to: member.id)
+            tellStrain(to: member.id)
         }
     }
 

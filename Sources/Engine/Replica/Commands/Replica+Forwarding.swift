@@ -23,12 +23,12 @@ extension Replica {
             : refusalForOlderLeader(command)
         if let refusal { return fail(key, refusal) }
         if leads { sessions.hear(key.session, at: now) }
-        switch admit(key, bytes: command.count, asLeader: leads) {
+        switch command.withUnsafeBytes({ admit($0, key, asLeader: leads) }) {
         case .passes: passOn(command, key)
         case .isRepetition: break
-        case .waits:
+        case .waits(let flow):
             commands.pending.notSent(key, isQueued: true)
-            enqueue(command, key, from: id)
+            enqueue(command, key, of: flow, from: id)
         case .isRefused:
             commands.pending.notSent(key, isQueued: false)
             refuseIfNeverSent(key)
@@ -111,9 +111,9 @@ extension Replica {
             guard leads, let key = CommandKey(ofCommand: command), key.session.rawValue != 0 else { return }
             guard Self.notYet(command, at: level) == nil else { return refused.append(key) }
             sessions.hear(key.session, at: now)
-            switch admit(key, bytes: command.count, asLeader: true) {
+            switch admit(command, key, asLeader: true) {
             case .passes: gather(command, key)
-            case .waits: enqueue([UInt8](command), key, from: sender)
+            case .waits(let flow): enqueue([UInt8](command), key, of: flow, from: sender)
             case .isRepetition: break
             case .isRefused:
                 overload.noteFailure(at: now)
@@ -148,7 +148,7 @@ extension Replica {
         for key in keys {
             if key.session == commands.probeSession { confirmProbe(key, isApplied: false) }
             guard let pending = commands.pending[key], let sentAt = pending.sentAt else { continue }
-            confirmForwarded(.init(ofBytes: pending.command.count), through: sentAt, isApplied: false)
+            confirmForwarded(.init(ofBytes: pending.command.count), through: sentAt)
             guard pending.timesSent <= 1 else {
                 // A long command is not sent again unless the connection breaks. Its client must not wait for minutes.
                 if pending.command.count >= LongCommands.length { fail(key, .unconfirmed) }

@@ -35,7 +35,7 @@ extension Replica {
     }
 
     /// The wall time for the next entry.
-    private var wallStamp: UInt64 {
+    var wallStamp: UInt64 {
         settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
     }
 
@@ -48,13 +48,13 @@ extension Replica {
         let payload = commands.postponed ?? commands.batch.finish(leaseTime: stamp, wallStamp: time)
         commands.postponed = nil
         do {
-            let place = try raft.propose(
+            let position = try raft.propose(
                 payload, isAwaitedByPeer: commands.isAwaitedByPeer, into: &raftEffects)
             // A postponed entry is older than the batch, which may still have commands of other servers.
             if commands.batch.isEmpty { commands.isAwaitedByPeer = false }
-            commands.proposed.append((place.index, now))
-            commands.accepted.proposed(at: place.index)
-            commands.dispatch(as: place.index.rawValue, at: now)
+            commands.proposed.append((position.index, now))
+            commands.accepted.proposed(at: position.index)
+            commands.dispatch(as: position.index.rawValue, at: now)
             commands.pace.proposed(commands: count, inFlight: raft.uncommittedBytes, at: now)
         } catch .busy, .transferring {
             // If the transfer succeeds, these commands go to the new leader once it is known: see `roleChanged`.
@@ -85,9 +85,9 @@ extension Replica {
             }
         }
         guard commands.batch.isEmpty else { return }
-        guard machine.nextDeadline ?? .max <= lease || machine.beginsPurgePeriod(at: wallStamp) && !awaitsClocks else {
-            return
-        }
+        let time = wallStamp
+        let isDueByClock = machine.nextTimeOfDay ?? .max <= time || machine.beginsPurgePeriod(at: time)
+        guard machine.nextDeadline ?? .max <= lease || isDueByClock && !awaitsClocks else { return }
         guard !commands.isExpiryProposed, lastStored == lastWrite else { return }
         commands.isExpiryProposed = true
         proposeNow()

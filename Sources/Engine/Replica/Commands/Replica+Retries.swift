@@ -47,7 +47,7 @@ extension Replica {
         guard let sentAt = pending.sentAt, !settings.mutations.contains(.appendsRepetitions) else { return true }
         if raft.role == .leader { return !commands.accepted.contains(key) }
         return sentAt <= commands.forwardingLostAt
-            || pending.command.count < LongCommands.length && sentAt < commands.appliedForwardAt
+            || pending.command.count < LongCommands.length && sentAt < commands.appliedProbeAt
     }
 
     private mutating func giveUp(_ key: CommandKey, _ pending: PendingCommands.Pending) {
@@ -66,16 +66,16 @@ extension Replica {
             sentAt > commands.forwardingLostAt,
             raft.leader != nil, !isCutOff
         else { return false }
-        return now.since(sentAt) < LongCommands.timeout(for: pending.bytesInFlight)
+        return now.since(sentAt) < LongCommands.timeout(for: pending.bytesInFlight) + overload.diskAllowance
     }
 
     /// Reviews takes that wait in the state machine. Some may no longer wait there although no answer came, because their session ended or
     /// acknowledged them. Such a command is sent again, and the state machine then replies with its outcome.
     private mutating func reviewWaiting() {
         guard snapshots.installing == nil else { return }
-        let now = self.now
+        let overdue = lateness.now
         let due = commands.pending.keysWaiting { key, pending in
-            pending.answerBy <= now || !machine.isWaiting(key.session, key.sequence)
+            pending.answerBy <= overdue || !machine.isWaiting(key.session, key.sequence)
         }
         for key in due {
             if machine.isWaiting(key.session, key.sequence) {

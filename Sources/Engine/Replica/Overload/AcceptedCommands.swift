@@ -25,7 +25,10 @@ struct AcceptedCommands: Sendable {
         inBatch += 1
     }
 
-    mutating func finishedBatch() { (inFinishedBatch, inBatch) = (inFinishedBatch + inBatch, 0) }
+    mutating func finishedBatch() {
+        inFinishedBatch = inFinishedBatch + inBatch
+        inBatch = 0
+    }
 
     mutating func proposed(at index: LogIndex) {
         entries.append((index, inFinishedBatch))

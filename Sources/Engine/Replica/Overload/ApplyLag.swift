@@ -4,7 +4,7 @@ import Raft
 /// Measures for how long a follower has not applied an entry that the leader reported to have. A new command would take at least as long, whether the
 /// leader cannot commit or this follower is behind.
 struct ApplyLag: Sendable {
-    private static let mostReports = 64
+    private static let maximumReports = 64
 
     private var reports: Deque<(index: LogIndex, at: MonotonicTime)> = []
 
@@ -12,7 +12,7 @@ struct ApplyLag: Sendable {
         // The leader's log can be shorter in a later term.
         while let last = reports.last, last.index > index { reports.removeLast() }
         guard index > reports.last?.index ?? .zero else { return }
-        if reports.count < Self.mostReports {
+        if reports.count < Self.maximumReports {
             reports.append((index, now))
         } else {
             reports[reports.count - 1].index = index

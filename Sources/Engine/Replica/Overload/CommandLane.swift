@@ -1,4 +1,3 @@
-import DequeModule
 import Raft
 
 /// The way of short or of long commands to their next stop, which is the log at the leader, and the leader at a follower.
@@ -11,46 +10,32 @@ struct CommandLane: Sendable {
         init(ofBytes count: Int) { self = count < LongCommands.length ? .short : .long }
     }
 
-    struct Queued: Sendable {
-        var key: CommandKey
-        var command: [UInt8]
-        /// The server whose client waits for the command.
-        var sender: NodeID
-        var since: MonotonicTime
-    }
-
     var window = CommandWindow()
+    var queue = FairQueue()
     /// The nanoseconds after which a queued command is refused.
-    let longestWait: UInt64
+    var longestWait = UInt64.max
     let maximumBytes: Int
-    private var queue: Deque<Queued> = []
-    private(set) var queuedBytes = 0
     /// When a follower last sent a probe on this lane.
     var probedAt = MonotonicTime.zero
 
-    init(longestWait: UInt64, maximumBytes: Int) { (self.longestWait, self.maximumBytes) = (longestWait, maximumBytes) }
+    init(maximumBytes: Int) { self.maximumBytes = maximumBytes }
 
     /// Whether a new command may go on at once.
-    func isClear(for count: Int) -> Bool { queuedBytes == 0 && window.hasRoom(for: count) }
+    func isClear(for count: Int) -> Bool { queue.bytes == 0 && window.hasRoom(for: count) }
 
-    /// Whether the queue is full, or so slow that a new command would wait in vain.
-    func isFull(at now: MonotonicTime) -> Bool {
-        queuedBytes > maximumBytes || window.time(for: queuedBytes, at: now) > longestWait
+    /// Whether a new command may use the window's reserve. Otherwise it would wait until the flights of a heavier caller have ended.
+    func hasReserve(for count: Int, of flow: Flow) -> Bool {
+        flow.isSmall && queue.bytes(of: flow) == 0 && window.hasReserve(for: count)
+    }
+
+    /// Whether the flow has used up its share of the queue, or of the time that a command may wait.
+    func isFull(for flow: Flow, at now: MonotonicTime) -> Bool {
+        let ahead = queue.bytes(aheadOf: flow)
+        // Callers without an account can make up any number of flows. They must not take the first place of each user.
+        if queue.bytes > 2 * maximumBytes, ahead > 0 || flow.session != nil { return true }
+        return ahead > maximumBytes || window.time(for: ahead, at: now) > longestWait
     }
 
     /// Whether the window has room for the first queued command.
-    var canAdvance: Bool { queuedBytes > 0 && window.hasRoom(for: queue[0].command.count) }
-
-    func isFirstOverdue(at now: MonotonicTime) -> Bool { queuedBytes > 0 && now.since(queue[0].since) >= longestWait }
-
-    mutating func append(_ queued: Queued) {
-        queue.append(queued)
-        queuedBytes += queued.command.count
-    }
-
-    mutating func popFirst() -> Queued? {
-        guard let first = queue.popFirst() else { return nil }
-        queuedBytes -= first.command.count
-        return first
-    }
+    var canAdvance: Bool { queue.bytes > 0 && window.hasRoom(for: queue.first?.command.count ?? 0) }
 }

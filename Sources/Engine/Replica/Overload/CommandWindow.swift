@@ -12,6 +12,8 @@ struct CommandWindow: Sendable {
         var number: UInt64
         var lastKey: CommandKey?
         var bytes: Int
+        /// The part of `bytes` that uses the reserve.
+        var reserved: Int
         /// The bytes that were in flight when this one left, including its own.
         var bytesInFlight: Int
         var sentAt: MonotonicTime
@@ -20,21 +22,27 @@ struct CommandWindow: Sendable {
     /// The least room while links or disks are known to be slow. It takes a quarter of a second at 500 kbit/s.
     static let leastRoom = 16 << 10
     /// The least room at other times.
-    static let usualRoom = 128 << 10
+    static let defaultRoom = 128 << 10
+    /// The bytes beyond the room that are kept for callers who send little.
+    static let reserve = 8 << 10
     /// The room is at most this multiple of the bytes that were confirmed together. A few bytes say little about the speed of many.
     private static let growth = 4
     /// If fewer bytes than these take long, the cause is a pause, and their time says nothing about the speed.
-    private static let leastSample = 4 << 10
+    static let leastSample = 4 << 10
     /// The nanoseconds for which a measurement is valid, and for which slowness is remembered.
     private static let validity: UInt64 = 2_000_000_000
     private static let memory: UInt64 = 30_000_000_000
 
     /// The time in which the bytes in flight should be confirmed, in nanoseconds.
     var horizon: UInt64 = 500_000_000
-    private(set) var room = usualRoom
+    private(set) var room = defaultRoom
     /// The bytes in flight, including those that are collected for the next flight.
     private(set) var bytes = 0
-    private var collected: (bytes: Int, lastKey: CommandKey?) = (0, nil)
+    /// The bytes of all confirmed flights. May wrap around.
+    private(set) var confirmedBytes = 0
+    /// The part of `bytes` that uses the reserve.
+    private var reserved = 0
+    private var collected: (bytes: Int, reserved: Int, lastKey: CommandKey?) = (0, 0, nil)
     private var flights: Deque<Flight> = []
     private var measuredAt = MonotonicTime.zero
     /// The latest flight that took nearly the whole horizon or longer.
@@ -46,7 +54,15 @@ struct CommandWindow: Sendable {
     func delay(at now: MonotonicTime) -> UInt64 { flights.first.map { now.since($0.sentAt) } ?? 0 }
 
     /// An empty window has room for any one command.
-    func hasRoom(for count: Int) -> Bool { bytes == 0 || bytes + count <= room }
+    func hasRoom(for count: Int) -> Bool { bytes <= reserved || bytes - reserved + count <= room }
+
+    func hasReserve(for count: Int) -> Bool { reserved + count <= Self.reserve }
+
+    /// Counts the command that is collected next against the reserve.
+    mutating func useReserve(_ count: Int) {
+        reserved += count
+        collected.reserved += count
+    }
 
     /// The nanoseconds that this many bytes need at the present speed; 0 unless the cluster is slow now.
     func time(for count: Int, at now: MonotonicTime) -> UInt64 {
@@ -62,7 +78,7 @@ struct CommandWindow: Sendable {
     /// Adds a command to the next flight.
     mutating func collect(_ count: Int, _ key: CommandKey?) {
         bytes += count
-        collected = (collected.bytes + count, key)
+        collected = (collected.bytes + count, collected.reserved, key)
     }
 
     /// Makes a flight of the collected commands, if there are any.
@@ -70,8 +86,9 @@ struct CommandWindow: Sendable {
         guard collected.bytes > 0 else { return }
         flights.append(
             Flight(
-                number: number, lastKey: collected.lastKey, bytes: collected.bytes, bytesInFlight: bytes, sentAt: now))
-        collected = (0, nil)
+                number: number, lastKey: collected.lastKey, bytes: collected.bytes, reserved: collected.reserved,
+                bytesInFlight: bytes, sentAt: now))
+        collected = (0, 0, nil)
     }
 
     /// Ends all flights up to this number, and adapts the room to the time that the last one took.
@@ -80,6 +97,8 @@ struct CommandWindow: Sendable {
         while let first = flights.first, first.number <= number {
             last = flights.removeFirst()
             bytes -= first.bytes
+            reserved -= first.reserved
+            confirmedBytes &+= first.bytes
         }
         guard let last else { return }
         let took = max(now.since(last.sentAt), 1)
@@ -88,7 +107,8 @@ struct CommandWindow: Sendable {
         let measured = max(min(inTime, Self.growth * last.bytesInFlight), floor(at: now))
         // A quick flight with few bytes does not show that the cluster has become slower.
         guard took > horizon || measured >= room || now.since(measuredAt) >= Self.validity else { return }
-        (room, measuredAt) = (measured, now)
+        room = measured
+        measuredAt = now
     }
 
     /// Forgets an old measurement, because the links may have changed since.
@@ -98,15 +118,20 @@ struct CommandWindow: Sendable {
 
     /// Gives up all flights, because no confirmation will come. Their bytes may still occupy the links, so the room starts small again.
     mutating func abandon(at now: MonotonicTime) {
-        if !flights.isEmpty { (room, measuredAt) = (Self.leastRoom, now) }
+        if !flights.isEmpty {
+            room = Self.leastRoom
+            measuredAt = now
+        }
         flights.removeAll()
-        (bytes, collected) = (0, (0, nil))
+        bytes = 0
+        reserved = 0
+        collected = (0, 0, nil)
     }
 
     private func isSlow(_ nanoseconds: UInt64) -> Bool { nanoseconds >= horizon / 4 * 3 }
 
     private func floor(at now: MonotonicTime) -> Int {
-        slowFlight.map { now.since($0.endedAt) < Self.memory } ?? false ? Self.leastRoom : Self.usualRoom
+        slowFlight.map { now.since($0.endedAt) < Self.memory } ?? false ? Self.leastRoom : Self.defaultRoom
     }
 
     /// Computes `value * factor / divisor` without an overflow.

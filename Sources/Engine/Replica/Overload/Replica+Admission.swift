@@ -8,7 +8,8 @@ import TupleSpace
 /// link to the leader.
 extension Replica {
     enum Admission {
-        case passes, waits, isRefused
+        case passes, isRefused
+        case waits(Flow)
         /// The leader has this command already.
         case isRepetition
     }
@@ -17,25 +18,38 @@ extension Replica {
     private static let shortenedFromBytes = 512
 
     /// Decides about a new command. The caller must then pass it on or queue it.
-    mutating func admit(_ key: CommandKey, bytes: Int, asLeader leads: Bool) -> Admission {
+    mutating func admit(_ command: UnsafeRawBufferPointer, _ key: CommandKey, asLeader leads: Bool) -> Admission {
         if leads, !commands.accepted.insert(key) {
             return settings.mutations.contains(.appendsRepetitions) ? .passes : .isRepetition
         }
-        let kind = CommandLane.Kind(ofBytes: bytes)
+        let kind = CommandLane.Kind(ofBytes: command.count)
         if settings.mutations.contains(.admitsEverything) { return .passes }
-        if !overload.isStalled, commands.batch.byteCount <= settings.maximumBatchBytes {
-            if commands[kind].isClear(for: bytes) { return .passes }
-            if !commands[kind].isFull(at: now) { return .waits }
+        if !overload.refusesAll, commands.batch.byteCount <= settings.maximumBatchBytes {
+            if !overload.isStalled, commands[kind].isClear(for: command.count) { return .passes }
+            let flow = flow(of: command, key)
+            // A server that is cut off must refuse at once, so that its clients turn to another.
+            if !isCutOff, commands[kind].hasReserve(for: command.count, of: flow) {
+                commands[kind].window.useReserve(command.count)
+                return .passes
+            }
+            if !overload.isStalled, !commands[kind].isFull(for: flow, at: now) { return .waits(flow) }
         }
         if leads { commands.accepted.remove(key) }
         return .isRefused
     }
 
-    mutating func enqueue(_ command: [UInt8], _ key: CommandKey, from sender: NodeID) {
+    private func flow(of command: UnsafeRawBufferPointer, _ key: CommandKey) -> Flow {
+        if machine.isProbe(command) || settings.mutations.contains(.callersShareOneQueue) { return .probes }
+        let user = machine.sender(ofCommand: command)
+        return Flow(user: user, session: user.isEmpty ? key.session : nil, isSmall: command.count < Flow.smallBytes)
+    }
+
+    mutating func enqueue(_ command: [UInt8], _ key: CommandKey, of flow: Flow, from sender: NodeID) {
         let kind = CommandLane.Kind(ofBytes: command.count)
         // A long command has no other time limit while it is queued, so a change of the leader must not renew this one.
         let arrivedAt = kind == .long && sender == id ? commands.pending[key]?.arrivedAt : nil
-        commands[kind].append(.init(key: key, command: command, sender: sender, since: arrivedAt ?? now))
+        commands[kind].queue.append(
+            .init(key: key, command: command, flow: flow, sender: sender, since: arrivedAt ?? now))
     }
 
     /// Adds a command to the leader's next entry.
@@ -68,7 +82,7 @@ extension Replica {
         guard commands.queuedBytes > 0 else { return }
         for kind in CommandLane.Kind.allCases {
             while commands[kind].canAdvance, commands.batch.byteCount < settings.batchBytes,
-                let queued = commands[kind].popFirst()
+                let queued = commands[kind].queue.popFirst()
             {
                 if queued.sender != id {
                     commands.isAwaitedByPeer = true
@@ -89,7 +103,8 @@ extension Replica {
         guard commands.queuedBytes > 0, !standstill.isRecent else { return }
         var refused: [NodeID: [CommandKey]] = [:]
         for kind in CommandLane.Kind.allCases {
-            while commands[kind].isFirstOverdue(at: now), let queued = commands[kind].popFirst() {
+            let longest = commands[kind].longestWait
+            for queued in commands[kind].queue.removeAll(waiting: longest, at: now) {
                 commands.accepted.remove(queued.key)
                 if queued.sender != id {
                     refused[queued.sender, default: []].append(queued.key)
@@ -119,15 +134,18 @@ extension Replica {
 
     // MARK: - Time limits
 
-    /// Adapts the windows to this server's role and to the distances between the servers.
+    /// Adapts the windows to this server's role, the distances between the servers, and their disks.
     mutating func tuneWindows() {
         let timeout = settings.answerTimeoutMilliseconds * 1_000_000
         let travel = min(2 * peers.longestLeastRoundTrip, timeout / 4)
-        let horizon = timeout / 8 + travel
+        let disks = overload.diskAllowance
+        let horizon = timeout / 8 + travel + disks
         // A follower's commands also wait at the leader. Its long commands delay nothing else on the link, so more of them may be in flight.
         commands[.short].window.horizon = isLeader ? horizon : horizon + timeout / 8
         commands[.long].window.horizon = isLeader ? horizon : horizon + timeout
-        overload.stallLimit = timeout / 2 + travel
+        commands[.short].longestWait = timeout / 8 * 3 + disks
+        commands[.long].longestWait = timeout / 2 * 5 + disks
+        overload.stallLimit = timeout / 2 + travel + disks
         for kind in CommandLane.Kind.allCases { commands[kind].window.age(to: now) }
     }
 }

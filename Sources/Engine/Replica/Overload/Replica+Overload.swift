@@ -1,9 +1,12 @@
 import Raft
+import TupleSpace
 
 /// The reason why a server cannot commit in time.
 public enum OverloadCause: Sendable, Equatable {
     /// This server's own disk is slow.
     case disk
+    /// This server's own link to the others is too slow for the load.
+    case link
     /// This leader waits for these followers, whose links or disks are too slow for the load.
     case followers([NodeID])
     /// The leader refuses this follower's commands or cannot commit, or the link to it is slow.
@@ -21,16 +24,25 @@ struct Overload: Sendable {
     /// An overload ends after this many nanoseconds without a failure or stall, so that readiness does not flap.
     private static let calm: UInt64 = 2_000_000_000
 
+    /// Operators are told of syncs that take this many nanoseconds, unless that was so within the pause before.
+    static let reportedSync: UInt64 = 500_000_000
+    static let slowDisksPause: UInt64 = 60_000_000_000
+
     var lag = ApplyLag()
+    /// The nanoseconds by which slow disks extend all time limits.
+    var diskAllowance: UInt64 = 0
+    var slowDisksAt: MonotonicTime?
     /// The nanoseconds for which the oldest unconfirmed command or entry has waited.
     var delay: UInt64 = 0
-    /// The delay from which on new commands are refused at once.
+    /// The delay from which on new commands are refused at once, unless they fit into the reserve.
     var stallLimit = UInt64.max
     /// Nil unless operators have been told of an overload.
     var cause: OverloadCause?
     private var failures: (first: MonotonicTime, last: MonotonicTime)?
 
     var isStalled: Bool { delay >= stallLimit }
+    /// Whether even a small command would not be committed in time.
+    var refusesAll: Bool { delay / 3 * 2 >= stallLimit }
 
     /// Notes that a command was refused or timed out, or that new ones would be refused.
     mutating func noteFailure(at now: MonotonicTime) {
@@ -81,6 +93,9 @@ extension Replica {
         let status = raft.status
         let isDiskSlow = raft.diskDelay >= commands[.short].window.horizon / 2
         guard leader == id else {
+            // Entries arrive late at all followers if the leader is the cause.
+            if strain(of: leader)?.isStalled == true { return .leader(leader) }
+            if hasSlowLink { return .link }
             if peers.commit(of: leader) ?? .zero > appliedIndex, overload.isStalled {
                 return isDiskSlow ? .disk : .behind
             }
@@ -88,6 +103,11 @@ extension Replica {
         }
         if isDiskSlow { return .disk }
         let awaited = status.peers.filter { $0.match <= status.commit && raft.configuration[$0.id]?.role == .voter }
-        return status.commit == status.last || awaited.isEmpty ? .load : .followers(awaited.map(\.id))
+        if status.commit == status.last || awaited.isEmpty { return .load }
+        // Several healthy followers that all lag have only this server's link in common.
+        let idle = votersWithIdleDisks
+        let healthy = awaited.filter { idle.contains($0.id) && supports(FeatureLevels.slowMachines, $0.id) }
+        let isLink = hasSlowLink || healthy.count > 1 && handOver.congestion != nil
+        return isLink ? .link : .followers(awaited.map(\.id))
     }
 }

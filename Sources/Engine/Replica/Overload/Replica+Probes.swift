@@ -5,15 +5,13 @@ import TupleSpace
 /// Tells a follower whether its forwarded commands are lost or only slow.
 ///
 /// Sending a slow command again would make the link slower still. But commands arrive in order, so the answer to a later one shows that all earlier
-/// ones have left the link. If there is no later command, the follower sends a probe: a tiny command of a session that does not exist. Leaders of all
-/// releases log or refuse it, and it changes nothing.
+/// ones have left the link. They may still wait at the leader, where callers overtake each other. So the follower sends a probe: a tiny command of a
+/// session that does not exist. It overtakes nothing, leaders of all releases log or refuse it, and it changes nothing.
 extension Replica {
     /// Notes that the commands that were sent up to this time have left the link.
-    /// - Parameter isApplied: whether the evidence is an applied command. After a refusal, earlier commands may still wait at the leader.
-    mutating func confirmForwarded(_ kind: CommandLane.Kind, through sentAt: MonotonicTime, isApplied: Bool) {
+    mutating func confirmForwarded(_ kind: CommandLane.Kind, through sentAt: MonotonicTime) {
         guard raft.role != .leader, sentAt <= now else { return }
         commands[kind].window.confirm(through: sentAt.nanoseconds, at: now)
-        if isApplied, kind == .short { commands.appliedForwardAt = max(commands.appliedForwardAt, sentAt) }
     }
 
     /// Confirms the flights that end with a waiting take. Such a take is applied without an answer.
@@ -60,9 +58,13 @@ extension Replica {
         }
     }
 
+    /// - Parameter isApplied: false for a refusal, after which earlier commands may still wait at the leader.
     mutating func confirmProbe(_ key: CommandKey, isApplied: Bool) {
         let sentAt = MonotonicTime(nanoseconds: key.sequence >> 1)
-        confirmForwarded(key.sequence & 1 == 0 ? .short : .long, through: sentAt, isApplied: isApplied)
+        let kind: CommandLane.Kind = key.sequence & 1 == 0 ? .short : .long
+        confirmForwarded(kind, through: sentAt)
+        guard isApplied, kind == .short, sentAt <= now else { return }
+        commands.appliedProbeAt = max(commands.appliedProbeAt, sentAt)
     }
 
     /// Notes that the connection to a peer broke, and that all commands on it are lost.

@@ -12,7 +12,10 @@ public struct PeerClock: Sendable, Equatable {
     public var echoHeld: UInt64
 
     public init(wall: UInt64, sentAt: UInt64, echo: UInt64, echoHeld: UInt64) {
-        (self.wall, self.sentAt, self.echo, self.echoHeld) = (wall, sentAt, echo, echoHeld)
+        self.wall = wall
+        self.sentAt = sentAt
+        self.echo = echo
+        self.echoHeld = echoHeld
     }
 
     func encode(into writer: inout ByteWriter) {

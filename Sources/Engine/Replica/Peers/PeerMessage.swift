@@ -29,13 +29,16 @@ public enum PeerMessage: Sendable, Equatable {
     case memory(UInt64)
     /// The sender's wall clock. Sent from feature level 7 on.
     case clock(PeerClock)
+    /// What slows the sender down. Sent from feature level 10 on, like `linkTest`.
+    case strain(PeerStrain)
+    case linkTest(LinkTestMessage)
 
     private enum Kind: UInt8 {
         case raft = 1, forward, refused, keepAlive, status
         /// A piece without a checksum, which the first release sends to servers that it has not heard yet.
         case uncheckedPiece
         case snapshotProgress, clusterQuestion
-        case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory
+        case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory, strain, linkTest
     }
 
     /// Encodes the message.
@@ -86,6 +89,12 @@ public enum PeerMessage: Sendable, Equatable {
         case .clock(let clock):
             writer.write(Kind.clock.rawValue)
             clock.encode(into: &writer)
+        case .strain(let strain):
+            writer.write(Kind.strain.rawValue)
+            strain.encode(into: &writer)
+        case .linkTest(let message):
+            writer.write(Kind.linkTest.rawValue)
+            message.encode(into: &writer)
         case .snapshotProgress(let index, let nextOffset, let complete):
             writer.write(Kind.snapshotProgress.rawValue)
             writer.write(index.rawValue)
@@ -168,6 +177,8 @@ public enum PeerMessage: Sendable, Equatable {
             let index = LogIndex(try reader.readUInt64("log index"))
             self = .reminder(index: index, term: Term(try reader.readUInt64("term")))
         case .memory: self = .memory(try reader.readUInt64("memory"))
+        case .strain: self = .strain(try PeerStrain(from: &reader))
+        case .linkTest: self = .linkTest(try LinkTestMessage(from: &reader))
         case .clock: self = .clock(try PeerClock(from: &reader))
         case .snapshotProgress:
             let index = LogIndex(try reader.readUInt64("snapshot index"))

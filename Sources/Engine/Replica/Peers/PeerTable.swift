@@ -13,6 +13,7 @@ struct PeerTable: Sendable {
         var featureLevel: UInt32?
         /// The bytes of memory that the peer has for the tuplespace; nil if it has not reported them yet.
         var memory: UInt64?
+        var strain = (report: PeerStrain.none, at: MonotonicTime.zero)
         /// The highest index that the peer was reminded of.
         var remindedOf = LogIndex.zero
     }
@@ -40,6 +41,19 @@ struct PeerTable: Sendable {
 
     mutating func hasMemory(_ bytes: UInt64, _ id: NodeID) { peers[id, default: Peer()].memory = bytes }
     func memory(of id: NodeID) -> UInt64? { peers[id]?.memory }
+
+    /// A peer counts as silent, and its strain as over, after this many nanoseconds.
+    private static let recent: UInt64 = 1_000_000_000
+
+    mutating func received(_ strain: PeerStrain, from id: NodeID, at now: MonotonicTime) {
+        peers[id, default: Peer()].strain = (strain, now)
+    }
+
+    /// Nil if the peer has been silent lately.
+    func strain(of id: NodeID, at now: MonotonicTime) -> PeerStrain? {
+        guard let peer = peers[id], now.since(peer.heardAt) < Self.recent else { return nil }
+        return now.since(peer.strain.at) < Self.recent ? peer.strain.report : PeerStrain.none
+    }
 
     /// Notes that the peer was reminded that it had everything up to `index`.
     /// - Returns: false if it was reminded of that before.

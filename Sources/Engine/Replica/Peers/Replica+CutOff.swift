@@ -3,6 +3,7 @@ import TupleSpace
 
 /// Decides which requests are late.
 struct Lateness {
+    /// The present time, less the allowance for slow disks.
     var now: MonotonicTime
     /// The earlier time limit for clients that can ask another server.
     var elsewhere: MonotonicTime
@@ -30,7 +31,8 @@ extension Replica {
     var lateness: Lateness {
         let spared =
             settings.answerTimeoutMilliseconds - min(settings.answerTimeoutMilliseconds, settings.cutOffMilliseconds)
-        return Lateness(now: now, elsewhere: isCutOff ? now.advanced(byMilliseconds: spared) : now)
+        let overdue = MonotonicTime(nanoseconds: now.nanoseconds - min(now.nanoseconds, overload.diskAllowance))
+        return Lateness(now: overdue, elsewhere: isCutOff ? now.advanced(byMilliseconds: spared) : overdue)
     }
 }
 

@@ -21,7 +21,7 @@ struct Standstill: Sendable {
     /// - Parameter isDecisive: whether this server is about to act on the silence of others. Then the time since the last pass counts, even if it was planned,
     ///   because the process may have been paused while it slept.
     /// - Returns: true if silence of other servers means nothing in this pass. It does not stay true, even if every pass comes late.
-    mutating func pass(at now: MonotonicTime, behind last: MonotonicTime, isDecisive: Bool = false) -> Bool {
+    mutating func pass(at now: MonotonicTime, after last: MonotonicTime, isDecisive: Bool = false) -> Bool {
         if let endedAt {
             if now.since(endedAt) < Standstill.graceMilliseconds * 1_000_000 { return true }
             self.endedAt = nil

@@ -33,9 +33,9 @@ struct LongReads: Sendable {
     mutating func append(_ read: ReadRounds.Read) {
         var read = read
         var question = Question(query: read.query, credential: read.credential)
-        if let place = waiting.index(forKey: question) {
+        if let index = waiting.index(forKey: question) {
             // Share one copy of the query's bytes.
-            question = waiting[place].key
+            question = waiting[index].key
             read.query = question.query
         } else {
             lastNumber += 1

@@ -42,15 +42,8 @@ extension Replica {
 
     private var keepFrom: LogIndex {
         let trailing = raft.firstIndex(
-            behind: appliedIndex, entries: settings.trailingEntries, bytes: settings.trailingBytes)
-        return keepingWhatIsSent(max(trailing, LogIndex(machine.purges.previous)))
-    }
-
-    /// Keeps the entries after the newest snapshot while it is being sent, so that the receiver does not need another one at once. This applies only
-    /// to the newest snapshot, so a stream that never ends does not make the log grow without limit.
-    private func keepingWhatIsSent(_ trailing: LogIndex) -> LogIndex {
-        let isBeingSent = snapshots.sender.outgoing.values.contains { $0.index == snapshots.newest.index }
-        return isBeingSent ? min(trailing, snapshots.newest.index.next) : trailing
+            endingWith: appliedIndex, entries: settings.trailingEntries, bytes: settings.trailingBytes)
+        return keepingWhatFollowersNeed(max(trailing, LogIndex(machine.purges.previous)))
     }
 
     /// Notes that the shell has made a snapshot durable, or has discarded it (nil). Then the next attempt comes later.
@@ -63,7 +56,7 @@ extension Replica {
         }
         guard snapshots.isNews(metadata.index) else { return }
         // Sending of the previous snapshot may have begun while this one was written.
-        let keepFrom = keepingWhatIsSent(keepFrom)
+        let keepFrom = keepingWhatFollowersNeed(keepFrom)
         snapshots.setNewest(metadata)
         effects.notices.append(.snapshotTaken(metadata.index))
         step(.snapshotTaken(metadata, keepFrom: keepFrom))
@@ -77,23 +70,29 @@ extension Replica {
             followUps.append(.snapshotSent(to: peer, index: nil))
             return
         }
-        let place = snapshotToSend(to: peer)
-        guard snapshots.sender.begin(to: peer, place, now: now) else { return }
-        effects.notices.append(.sendingSnapshot(place.index, to: peer))
+        let position = snapshotToSend(to: peer)
+        guard snapshots.sender.begin(to: peer, position, now: now) else { return }
+        beginCatchUp(of: peer, with: position)
+        effects.notices.append(.sendingSnapshot(position.index, to: peer))
     }
 
     /// The newest snapshot. But an interrupted stream continues if its snapshot still exists, and the log begins right after it or earlier.
-    private func snapshotToSend(to peer: NodeID) -> SnapshotPlaceInLog {
-        let newest = SnapshotPlaceInLog(snapshots.newest)
-        guard let begun = snapshots.sender.unfinished[peer], begun == snapshots.previous else { return newest }
+    private func snapshotToSend(to peer: NodeID) -> SnapshotPosition {
+        let newest = SnapshotPosition(snapshots.newest)
+        guard let begun = snapshots.sender.unfinished[peer],
+            begun == snapshots.previous || begun == snapshots.catchUps[peer]?.snapshot
+        else { return newest }
         return raft.status.first <= begun.index.next ? begun : newest
     }
 
     /// The term of the snapshot that is being sent to a peer.
     public func termOfSnapshotBeingSent(to peer: NodeID) -> Term? { snapshots.sender.outgoing[peer]?.term }
 
-    /// The snapshots that are being sent. Keep their files.
-    public var snapshotsBeingSent: Set<LogIndex> { Set(snapshots.sender.outgoing.values.map(\.index)) }
+    /// The snapshots that are being sent, or whose interrupted streams may continue. Keep their files.
+    public var snapshotsBeingSent: Set<LogIndex> {
+        let interrupted = snapshots.catchUps.filter { snapshots.sender.unfinished[$0.key] == $0.value.snapshot }
+        return Set(snapshots.sender.outgoing.values.map(\.index) + interrupted.values.map(\.snapshot.index))
+    }
 
     /// Handles a piece of a snapshot file that the shell has read and checked; nil if the file is missing, unreadable or damaged.
     public mutating func snapshotRead(_ read: ReplicaEffects.SnapshotRead, _ piece: (bytes: [UInt8], total: UInt64)?) {
@@ -110,6 +109,7 @@ extension Replica {
     /// Notes that a snapshot's file is unusable, and ends its streams. If it was the newest one, a new snapshot will replace it.
     private mutating func snapshotUnreadable(_ index: LogIndex) {
         if index == snapshots.previous?.index { snapshots.previous = nil }
+        snapshots.catchUps = snapshots.catchUps.filter { $0.value.snapshot.index != index }
         if index == snapshots.newest.index, !snapshots.isNewestDamaged {
             snapshots.isNewestDamaged = true
             effects.notices.append(.snapshotDamaged(index))
@@ -191,7 +191,7 @@ extension Replica {
     public mutating func installed(_ machine: StateMachine, _ metadata: SnapshotMetadata) {
         guard snapshots.installing?.index == metadata.index else { return }
         self.machine = machine
-        self.machine.begin(behind: metadata.index.rawValue)
+        self.machine.begin(after: metadata.index.rawValue)
         snapshots.setNewest(metadata)
         snapshots.beginCounting()
         digests.restart()

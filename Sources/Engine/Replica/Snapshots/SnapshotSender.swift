@@ -43,7 +43,11 @@ struct SnapshotSender: Sendable {
 
         mutating func beginAgain(at now: MonotonicTime) {
             sentBefore = max(sentBefore, next)
-            if let less = fallsBackTo { (acknowledged, sentBefore, doubledUpTo) = (less, 0, nil) }
+            if let less = fallsBackTo {
+                acknowledged = less
+                sentBefore = 0
+                doubledUpTo = nil
+            }
             // If only the receiver's final answer is missing, send the last byte again.
             next = min(acknowledged, (total ?? 1) - 1)
             window = 1
@@ -61,16 +65,16 @@ struct SnapshotSender: Sendable {
 
     private(set) var outgoing: [NodeID: Outgoing] = [:]
     /// The snapshots of interrupted streams. A stream can continue if the file still exists.
-    private(set) var unfinished: [NodeID: SnapshotPlaceInLog] = [:]
+    private(set) var unfinished: [NodeID: SnapshotPosition] = [:]
     /// The rest of the shared budget. Below 0 after a piece that exceeded it.
     private var balance = 0.0
     private var refilledAt = MonotonicTime.zero
     private var servedLast = NodeID(0)
 
     /// - Returns: false if a stream to this peer is in flight.
-    mutating func begin(to peer: NodeID, _ place: SnapshotPlaceInLog, now: MonotonicTime) -> Bool {
+    mutating func begin(to peer: NodeID, _ position: SnapshotPosition, now: MonotonicTime) -> Bool {
         guard outgoing[peer] == nil else { return false }
-        outgoing[peer] = Outgoing(index: place.index, term: place.term, progressAt: now, begunAgainAt: now)
+        outgoing[peer] = Outgoing(index: position.index, term: position.term, progressAt: now, begunAgainAt: now)
         // Pieces of an interrupted stream may still occupy the link.
         if unfinished[peer] != nil { outgoing[peer]?.pieceBytes = Outgoing.smallestPiece }
         unfinished[peer] = nil
@@ -133,7 +137,7 @@ struct SnapshotSender: Sendable {
     /// Ends a stream that is not complete.
     mutating func end(_ peer: NodeID, canGoOn: Bool) {
         guard let stream = outgoing.removeValue(forKey: peer), canGoOn else { return }
-        unfinished[peer] = SnapshotPlaceInLog(index: stream.index, term: stream.term)
+        unfinished[peer] = SnapshotPosition(index: stream.index, term: stream.term)
     }
 
     mutating func endAll() -> [NodeID] {
@@ -174,8 +178,8 @@ struct SnapshotSender: Sendable {
         guard elapsed > 0 else { return }
         refilledAt = now
         // Passes are not regular, so save up to a twentieth of a second.
-        let most = max(Double(pace.pieceBytes), Double(pace.bytesPerSecond) / 20)
-        balance = min(most, balance + Double(pace.bytesPerSecond) * Double(elapsed) / 1_000_000_000)
+        let maximum = max(Double(pace.pieceBytes), Double(pace.bytesPerSecond) / 20)
+        balance = min(maximum, balance + Double(pace.bytesPerSecond) * Double(elapsed) / 1_000_000_000)
     }
 
     /// - Returns: whether to give up the stream.
@@ -183,12 +187,16 @@ struct SnapshotSender: Sendable {
         guard var stream = outgoing[peer] else { return false }
         if !stream.hasInFlight {
             // The stream waits for the budget, not for the receiver.
-            if balance <= 0 { (stream.progressAt, stream.begunAgainAt) = (now, now) }
+            if balance <= 0 {
+                stream.progressAt = now
+                stream.begunAgainAt = now
+            }
         }
         let timeout = pace.answerTimeoutMilliseconds * 1_000_000
         if now.since(stream.begunAgainAt) > timeout / 5 {
             // The pieces may only be slow. A small copy adds little to the link, and its answer shows what the receiver has.
-            (stream.pieceBytes, stream.doubledUpTo) = (Outgoing.smallestPiece, nil)
+            stream.pieceBytes = Outgoing.smallestPiece
+            stream.doubledUpTo = nil
             stream.beginAgain(at: now)
         }
         outgoing[peer] = stream

@@ -8,7 +8,7 @@ struct SnapshotState: Sendable {
     /// Whether the file of the newest snapshot is unreadable or damaged. Then it is not sent to anybody, and a new snapshot must be taken.
     var isNewestDamaged = false
     /// The snapshot before the newest. Two are kept.
-    var previous: SnapshotPlaceInLog?
+    var previous: SnapshotPosition?
 
     // MARK: Taking the next
 
@@ -24,6 +24,7 @@ struct SnapshotState: Sendable {
     // MARK: Sending and receiving
 
     var sender = SnapshotSender()
+    var catchUps: [NodeID: SnapshotCatchUp] = [:]
     /// A received snapshot that is being loaded.
     var installing: SnapshotMetadata?
     var installingFrom: NodeID?
@@ -51,21 +52,28 @@ struct SnapshotState: Sendable {
         if isNewestDamaged {
             previous = nil
         } else if newest.index > .zero {
-            previous = SnapshotPlaceInLog(newest)
+            previous = SnapshotPosition(newest)
         }
         newest = metadata
         isNewestDamaged = false
     }
 
-    mutating func beginCounting() { (appliedBytes, appliedCommands, appliedChanges) = (0, 0, 0) }
+    mutating func beginCounting() {
+        appliedBytes = 0
+        appliedCommands = 0
+        appliedChanges = 0
+    }
 }
 
 /// Identifies a snapshot.
-struct SnapshotPlaceInLog: Sendable, Equatable {
+struct SnapshotPosition: Sendable, Equatable {
     var index: LogIndex
     var term: Term
 
-    init(index: LogIndex, term: Term) { (self.index, self.term) = (index, term) }
+    init(index: LogIndex, term: Term) {
+        self.index = index
+        self.term = term
+    }
 
     init(_ metadata: SnapshotMetadata) { self.init(index: metadata.index, term: metadata.term) }
 }

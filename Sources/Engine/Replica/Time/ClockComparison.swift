@@ -47,7 +47,8 @@ struct ClockComparison: Sendable {
 
     mutating func heard(_ clock: PeerClock, from id: NodeID, at now: MonotonicTime) {
         var peer = peers[id, default: Peer()]
-        (peer.sentAt, peer.arrivedAt) = (clock.sentAt, now)
+        peer.sentAt = clock.sentAt
+        peer.arrivedAt = now
         // Ignore a message that was delayed, or whose echo is from before this machine's start.
         let roundTrip = now.nanoseconds &- clock.echo &- clock.echoHeld
         if clock.echo != 0, roundTrip <= Self.longestRoundTrip {
@@ -84,10 +85,10 @@ struct ClockComparison: Sendable {
                 ? lastStamp == 0 ? nil : max(guessed ?? last, last) : possible[(possible.count - 1) / 2]
             return isAgreed = false
         }
-        let (least, most) = (max(first, clocks[clocks.count - majority]), clocks[majority - 1])
+        let (least, maximum) = (max(first, clocks[clocks.count - majority]), clocks[majority - 1])
         let before = hasSettled ? agreed ?? least : max(agreed ?? least, last)
-        agreed = min(max(before, least), most)
-        (isAgreed, doubt) = (true, most - least)
+        agreed = min(max(before, least), maximum)
+        (isAgreed, doubt) = (true, maximum - least)
         if doubt <= Self.toleranceMilliseconds { hasSettled = true }
     }
 

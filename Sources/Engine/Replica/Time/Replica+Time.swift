@@ -48,10 +48,7 @@ extension Replica {
         tellOfClocks()
     }
 
-    private func tellsClock(_ peer: NodeID) -> Bool {
-        let level = max(peers.featureLevel(of: peer) ?? 0, featureLevel)
-        return min(level, settings.raft.supportedFeatureLevel) >= FeatureLevels.clocks
-    }
+    private func tellsClock(_ peer: NodeID) -> Bool { supports(FeatureLevels.clocks, peer) }
 
     /// - Parameter asks: whether the peer must answer at once.
     private mutating func sendClock(to peer: NodeID, asks: Bool) {

@@ -8,6 +8,14 @@ public struct PermanentError: Error, CustomStringConvertible {
     public init(_ description: String) { self.description = description }
 }
 
+/// Throw this in a job's function to run the job again later, without using an attempt.
+public struct RetryLater: Error {
+    public var delay: Duration
+
+    /// - Parameter delay: at most 30 days.
+    public init(after delay: Duration) { self.delay = delay }
+}
+
 /// A failed attempt, as the hook `onFailure` of a worker gets it.
 public struct JobFailure: Sendable {
     public let queue: String
@@ -34,6 +42,10 @@ public struct JobFailure: Sendable {
 struct TookTooLong: Error, CustomStringConvertible {
     var limit: Duration
     var description: String { "it took longer than its limit of \(limit)" }
+}
+
+struct JobCancelled: Error, CustomStringConvertible {
+    var description: String { "it was cancelled" }
 }
 
 struct WorkerDied: Error, CustomStringConvertible {

@@ -15,7 +15,10 @@ public struct Queue: Sendable {
 
     public var name: String { spaces.name }
 
-    init(_ name: String, of store: any TupleStore) { (spaces, self.store) = (QueueSpaces(name), store) }
+    init(_ name: String, of store: any TupleStore) {
+        spaces = QueueSpaces(name)
+        self.store = store
+    }
 
     // MARK: - Jobs
 
@@ -60,7 +63,9 @@ public struct Queue: Sendable {
         let done = try await store.run(Transaction(alternatives)).done
         switch (done?.results.first, done?.results.dropFirst().first) {
         case (.found(let stored, _)?, _):
-            if case .int(let id)? = stored.tuple.fields.last { return TupleID(UInt64(clamping: id)) }
+            if case .int(let id)? = stored.tuple.fields.last {
+                return try await actions.jobID(of: TupleID(UInt64(clamping: id)))
+            }
         case (_, .written(let id, _)?): return id
         default: break
         }
@@ -129,7 +134,7 @@ public struct Queue: Sendable {
     /// The latest progress that the worker has reported for a job, or nil if nobody works on it.
     public func progress(of id: TupleID) async throws(Failure) -> String? {
         let template = Template([
-            .literal(.int(Int64(clamping: id.rawValue))), .type(.string), .type(.string), .type(.string),
+            .literal(.job(try await actions.tupleID(of: id))), .type(.string), .type(.string), .type(.string),
         ])
         let found = try await store.read(
             template, from: spaces.running, timeout: .none, consistency: .linearizable)

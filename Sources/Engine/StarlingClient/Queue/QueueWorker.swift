@@ -41,13 +41,26 @@ public final class QueueWorker: Sendable {
     private let rules: Rules
     private let function: Function
     private let state = Mutex(State())
-    private let name: String
+    private let outage: Outage
+    private let turns = JobTurns()
+    /// The name under which the worker runs a job alone.
+    private let ownName: String
+    /// The name tells the next worker whether a job was alone when this one died.
+    private var name: String { rules.concurrency > 1 ? "\(ownName) (\(rules.concurrency)\(Self.atOnce)" : ownName }
+
+    private static let atOnce = " at once)"
+    /// The attempts of a job that has no limit, if they end with the death of its worker.
+    private static let deaths = 5
 
     init(_ queue: Queue, _ rules: Rules, _ function: @escaping Function) {
-        (self.queue, self.rules, self.function) = (queue, rules, function)
+        self.queue = queue
+        self.rules = rules
+        self.function = function
+        outage = Outage(queue: queue.name, logger: rules.logger)
         var machine = [CChar](repeating: 0, count: 256)
         gethostname(&machine, machine.count - 1)
-        name = "\(String(decoding: machine.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)) \(getpid())"
+        ownName =
+            "\(String(decoding: machine.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)) \(getpid())"
     }
 
     /// Stops taking jobs. `run` returns when the current jobs are done.
@@ -56,6 +69,7 @@ public final class QueueWorker: Sendable {
             state.isStopping = true
             return state.takes
         }
+        outage.giveUp()
         for take in takes { take.cancel() }
     }
 
@@ -68,8 +82,14 @@ public final class QueueWorker: Sendable {
             .validate(for: queue.spaces)
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
-        await withTaskGroup(of: Void.self) { group in
-            for _ in 0..<max(1, rules.concurrency) { group.addTask { await self.place() } }
+        await withTaskCancellationHandler {
+            await Outage.$current.withValue(outage) {
+                await withTaskGroup(of: Void.self) { group in
+                    for _ in 0..<max(1, rules.concurrency) { group.addTask { await self.place() } }
+                }
+            }
+        } onCancel: {
+            outage.giveUp()
         }
         return try state.withLock { state in
             if let error = state.error { throw error }
@@ -214,20 +234,46 @@ public final class QueueWorker: Sendable {
     private func work(on job: TakenJob, _ current: CurrentFunction) async throws {
         state.withLock { $0.busy += 1 }
         defer { state.withLock { $0.busy -= 1 } }
-        let attempts = job.options.attempts ?? rules.attempts
-        if job.hasLostItsWorker, let attempts {
+        if let worker = job.lostWorker, try await !survives(job, deathOf: worker) { return }
+        guard rules.concurrency > 1 else { return try await run(job, current) }
+        // The job may have killed its worker. It runs alone, so that another death can be blamed on it.
+        await turns.begin(alone: job.lostWorker != nil)
+        do {
+            if job.lostWorker != nil { try await job.rename(worker: ownName) }
+            try await run(job, current)
+            await turns.end()
+        } catch {
+            await turns.end()
+            throw error
+        }
+    }
+
+    /// Counts a death against a job that was alone with its worker.
+    /// - Returns: whether the job runs again.
+    private func survives(_ job: TakenJob, deathOf worker: String) async throws -> Bool {
+        guard try await !queue.actions.isCancelled(tuple: job.id) else {
+            try await fail(job, JobCancelled(), attempts: 1)
+            return false
+        }
+        if !worker.hasSuffix(Self.atOnce) {
+            let attempts = job.options.attempts ?? rules.attempts ?? Self.deaths
             let failure = try await job.count(WorkerDied(), attempts: attempts, backoff: [.zero])
             await report(failure)
-            if failure.retryIn == nil { return }
-        } else if job.hasLostItsWorker {
-            rules.logger.warning("job \(job.id) of queue '\(queue.name)' runs again, because its worker died")
+            if failure.retryIn == nil { return false }
         }
+        rules.logger.warning("job \(job.view.id) of queue '\(queue.name)' runs again, because its worker died")
+        return true
+    }
+
+    private func run(_ job: TakenJob, _ current: CurrentFunction) async throws {
+        let attempts = job.options.attempts ?? rules.attempts
         let (function, work) = (function, job.view)
-        let running = Task { try await function(work) }
+        // The function's own requests keep their time limits.
+        let running = Task { try await Outage.$current.withValue(nil) { try await function(work) } }
         current.task.withLock { $0 = running }
         let limit = job.options.limit ?? rules.limit
         let result = await withTaskCancellationHandler {
-            await Self.result(of: running, within: limit)
+            await self.result(of: running, for: job, within: limit)
         } onCancel: {
             running.cancel()
         }
@@ -235,11 +281,14 @@ public final class QueueWorker: Sendable {
             _ = await running.result
             return try await job.release()
         }
-        switch result ?? .failure(TookTooLong(limit: limit ?? .zero)) {
-        case .success(let text): try await store(text, of: job, attempts: attempts)
-        case .failure(let error): try await fail(job, error, attempts: error is PermanentError ? 1 : attempts)
+        switch result {
+        case .success(let text): try await store(text, of: job)
+        case .failure(let later as RetryLater):
+            try await release(job, after: min(later.delay, QueueTimes.longestBackoff))
+        case .failure(let error):
+            try await fail(job, error, attempts: error is PermanentError || error is JobCancelled ? 1 : attempts)
         }
-        if result == nil, await running.result(within: Self.timeToEnd) == nil {
+        if running.isCancelled, await running.result(within: Self.timeToEnd) == nil {
             rules.logger.error("job \(job.id) of queue '\(queue.name)' ignores its cancellation; the worker goes on")
         }
     }
@@ -247,7 +296,7 @@ public final class QueueWorker: Sendable {
     /// The time for which a worker waits for a function that has exceeded its limit.
     private static let timeToEnd = Duration.seconds(3)
 
-    private func store(_ result: String, of job: TakenJob, attempts: Int?) async throws {
+    private func store(_ result: String, of job: TakenJob) async throws {
         do throws(Failure) {
             switch try await job.store(result, keep: rules.keep) {
             case .done: state.withLock { $0.done += 1 }
@@ -258,8 +307,9 @@ public final class QueueWorker: Sendable {
                 await report(job.failure(error, attempt: try await job.view.attempt(), retryIn: nil))
             }
         } catch {
+            guard error.code.isFinal else { throw error }
             // The function has done its work, and another attempt would give an invalid result again.
-            try await fail(job, error, attempts: error.code.isFinal ? 1 : attempts)
+            try await fail(job, error, attempts: 1)
         }
     }
 
@@ -272,14 +322,16 @@ public final class QueueWorker: Sendable {
         }
         let backoff = job.options.backoff.isEmpty ? rules.backoff : job.options.backoff
         let failure = try await job.count(error, attempts: attempts, backoff: backoff)
-        if let pause = failure.retryIn {
-            try await job.release(after: pause)
-            // A worker with a timeout waits only for retries that come soon.
-            if pause <= .seconds(300) {
-                state.withLock { $0.returning = max($0.returning, .now + pause + .milliseconds(200)) }
-            }
-        }
+        if let pause = failure.retryIn { try await release(job, after: pause) }
         await report(failure)
+    }
+
+    private func release(_ job: TakenJob, after pause: Duration) async throws {
+        try await job.release(after: pause)
+        // A worker with a timeout waits only for retries that come soon.
+        if pause <= .seconds(300) {
+            state.withLock { $0.returning = max($0.returning, .now + pause + .milliseconds(200)) }
+        }
     }
 
     private func report(_ failure: JobFailure) async {
@@ -287,14 +339,24 @@ public final class QueueWorker: Sendable {
         await rules.onFailure?(failure)
     }
 
-    /// Returns nil if the function takes longer than the limit. It is cancelled then, but may ignore that.
-    private static func result(
-        of running: Task<String, any Error>, within limit: Duration?
-    ) async -> Result<String, any Error>? {
-        guard let limit else { return await running.result }
-        let result = await running.result(within: limit)
-        if result == nil { running.cancel() }
-        return result
+    /// Cancels the function if it takes longer than the limit, or somebody cancels its job. It may ignore that.
+    private func result(
+        of running: Task<String, any Error>, for job: TakenJob, within limit: Duration?
+    ) async -> Result<String, any Error> {
+        let began = ContinuousClock.now
+        while true {
+            let rest = limit.map { $0 - began.duration(to: .now) } ?? .seconds(1)
+            if let result = await running.result(within: max(.zero, min(rest, .seconds(1)))) { return result }
+            if Task.isCancelled { return await running.result }
+            if let limit, began.duration(to: .now) >= limit {
+                running.cancel()
+                return .failure(TookTooLong(limit: limit))
+            }
+            if (try? await queue.actions.isCancelled(tuple: job.id)) == true {
+                running.cancel()
+                return .failure(JobCancelled())
+            }
+        }
     }
 }
 

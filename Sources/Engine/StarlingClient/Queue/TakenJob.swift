@@ -17,15 +17,32 @@ struct TakenJob: Sendable {
         guard QueueTaking.kind(ofAlternative: held.alternative) == .job, let stored = held.held,
             case .job(let text, let options)? = QueuedTuple(stored.tuple)
         else { return nil }
-        (self.queue, self.session, self.held, beginning) = (queue, session, held, held)
-        (id, self.text, self.options) = (stored.id, text, options)
+        self.queue = queue
+        self.session = session
+        self.held = held
+        beginning = held
+        id = stored.id
+        self.text = text
+        self.options = options
     }
 
-    /// Whether the job's last worker died, or was silent for too long.
-    var hasLostItsWorker: Bool { if case .found? = beginning.results.dropFirst().first { true } else { false } }
+    /// The name of the job's last worker, if that died or was silent for too long.
+    var lostWorker: String? {
+        guard case .found(let record, _)? = beginning.results.dropFirst().first,
+            case .string(let name) = record.tuple.fields[1]
+        else { return nil }
+        return name
+    }
+
+    /// Writes the tuple of this running job anew, for another name of its worker.
+    func rename(worker: String) async throws(Failure) {
+        try await run(queue.spaces.steps(beginning: id, text: text, worker: worker))
+    }
 
     /// The job as its function gets it.
-    var view: QueueJob { QueueJob(id: id, text: text, headers: options.headers, queue: queue) }
+    var view: QueueJob {
+        QueueJob(id: options.firstID ?? id, text: text, headers: options.headers, queue: queue, tuple: id)
+    }
 
     /// Writes the tuple of this running job, unless the transaction that took the job has done so.
     mutating func begin(worker: String) async throws(Failure) {
@@ -50,9 +67,9 @@ struct TakenJob: Sendable {
         // Check the size first. If the cluster refused the result, it would still acknowledge this job.
         try Tuple([.string(options.resultID ?? id.description), .string(result)]).validate()
         // The next job of a chain contains the result, too.
-        let most = (Limits.statementBytes - 512 - Value.map(options.map).encodedByteCount) / 2
-        guard options.then.isEmpty || result.utf8.count <= most else {
-            throw Failure(.tupleTooLarge, "The result of a job with a next queue has at most \(most) bytes.")
+        let maximum = (Limits.statementBytes - 512 - Value.map(options.map).encodedByteCount) / 2
+        guard options.then.isEmpty || result.utf8.count <= maximum else {
+            throw Failure(.tupleTooLarge, "The result of a job with a next queue has at most \(maximum) bytes.")
         }
         let transaction = Transaction([
             .init(.always, queue.spaces.steps(storing: result, of: id, options, keep: keep))

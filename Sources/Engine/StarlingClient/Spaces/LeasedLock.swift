@@ -16,7 +16,10 @@ public struct LeasedLock: Sendable {
     private let ends = Ends()
 
     init(_ name: String, of store: any TupleStore, holder: String, lease: Duration) {
-        (space, self.name, self.holder, self.lease) = (store.space("locks"), name, holder, lease)
+        space = store.space("locks")
+        self.name = name
+        self.holder = holder
+        self.lease = lease
     }
 
     /// Holds the lock while the closure runs. If the lock is lost, or may be, the closure's task is cancelled, and this function

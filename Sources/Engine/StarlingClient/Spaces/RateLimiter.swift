@@ -1,4 +1,5 @@
 import Queues
+import Synchronization
 import TupleSpace
 
 /// Limits the number of calls in any period of a given length, over all machines:
@@ -6,56 +7,62 @@ import TupleSpace
 ///     let limiter = client.limiter("mail", calls: 10, in: .seconds(60))
 ///     if try await limiter.wait(timeout: .seconds(5)) { … }
 ///
-/// There is a tuple for each permitted call. A caller takes one and writes it again for later, atomically. A different number of
-/// calls or period makes a separate limiter.
+/// There is a tuple for each permitted call. A caller takes one and writes it again for later, atomically. A limiter's first call makes its
+/// rate that of the name.
 public struct RateLimiter: Sendable {
-    private let store: any TupleStore
-    private let name: String
-    private let calls: Int
-    private let time: Duration
-    private static let space = "limits"
-    private static let mostCalls = 900
-
-    init(_ name: String, calls: Int, in time: Duration, of store: any TupleStore) {
-        (self.name, self.calls, self.time, self.store) = (name, calls, time, store)
+    /// The rate that the name has, once this limiter has set it.
+    private final class Current: Sendable {
+        let rate = Mutex<LimiterTuples.Rate?>(nil)
     }
 
-    private func tuple(_ kind: String) -> Tuple {
-        Tuple([.string(kind), .string(name), .int(Int64(calls)), .double(time / .seconds(1))])
+    private let tuples: LimiterTuples
+    private let calls: Int
+    private let time: Duration
+    private let current = Current()
+    private static let maximumCalls = 900
+
+    init(_ name: String, calls: Int, in time: Duration, of store: any TupleStore) {
+        tuples = LimiterTuples(name: name, store: store)
+        self.calls = calls
+        self.time = time
     }
 
     /// Waits until a call is permitted.
     /// - Returns: false if no call was permitted in time.
     public func wait(timeout: Timeout = .forever) async throws(Failure) -> Bool {
-        guard (1...Self.mostCalls).contains(calls), time > .zero else {
+        guard (1...Self.maximumCalls).contains(calls), time > .zero else {
             throw Failure(
-                .malformed, "a limiter allows 1 to \(Self.mostCalls) calls in a positive time, not \(calls) in \(time)")
+                .malformed,
+                "a limiter allows 1 to \(Self.maximumCalls) calls in a positive time, not \(calls) in \(time)")
         }
-        if try await take(timeout: .none) { return true }
-        try await begin()
-        return try await take(timeout: timeout)
+        let began = ContinuousClock.now
+        if try await take(timeout: .none) == true { return true }
+        while true {
+            let (rate, isSet) = rate
+            let settled = try await tuples.settle(rate, replacing: !isSet)
+            current.rate.withLock { $0 = settled }
+            var left = timeout
+            if case .milliseconds(let all) = timeout {
+                left = .milliseconds(all - min(all, (.now - began).wholeMilliseconds))
+            }
+            if let isPermitted = try await take(timeout: left) { return isPermitted }
+        }
     }
 
-    private func take(timeout: Timeout) async throws(Failure) -> Bool {
-        let permit = tuple("permit")
-        let template = Transaction.TemplateExpression(permit.fields.map { .plain(.literal($0)) })
-        let again = Transaction.Step.writeHidden(
-            space: Self.space, .init(permit), lease: .forever, until: .after(milliseconds: time.wholeMilliseconds))
-        let take = Transaction([.init(.take(space: Self.space, template), [again])], timeout: timeout)
-        return try await store.run(take).done != nil
+    private var rate: (LimiterTuples.Rate, isSet: Bool) {
+        current.rate.withLock { ($0 ?? .init(calls: calls, seconds: time / .seconds(1)), $0 != nil) }
     }
 
-    /// Writes the tuples for the permitted calls, unless they exist.
-    private func begin() async throws(Failure) {
-        let limit = tuple("limit")
-        let template = Transaction.TemplateExpression(limit.fields.map { .plain(.literal($0)) })
-        let permit = Transaction.Step.write(space: Self.space, .init(tuple("permit")), lease: .forever)
-        let write = Transaction.Step.write(space: Self.space, .init(limit), lease: .forever)
-        _ = try await store.run(
-            Transaction([
-                .init(.read(space: Self.space, template)),
-                .init(.always, [write] + Array(repeating: permit, count: calls)),
-            ]))
+    /// - Returns: nil if the rate has yet to be set, or a debt to be paid.
+    private func take(timeout: Timeout) async throws(Failure) -> Bool? {
+        let (rate, isSet) = rate
+        switch try await tuples.usePermit(rate, isSet: isSet, timeout: timeout) {
+        case .failed: return nil
+        case .noMatch: return false
+        case .done(let results):
+            if case .found(let limit, _) = results[1] { current.rate.withLock { $0 = .init(limit.tuple) } }
+            return true
+        }
     }
 }
 

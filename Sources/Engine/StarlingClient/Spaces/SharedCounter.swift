@@ -8,7 +8,10 @@ public struct SharedCounter: Sendable {
     private let name: String
     private static let space = "counters"
 
-    init(_ name: String, of store: any TupleStore) { (self.name, self.store) = (name, store) }
+    init(_ name: String, of store: any TupleStore) {
+        self.name = name
+        self.store = store
+    }
 
     /// Adds to the counter.
     /// - Returns: the new value.

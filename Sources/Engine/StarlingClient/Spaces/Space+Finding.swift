@@ -25,7 +25,7 @@ extension Space {
         after id: TupleID? = nil, consistency: Consistency = .linearizable
     ) async throws(Failure) -> FoundPage<(repeat (each Pattern).Matched)> {
         let typed = TypedTemplate(repeat each template)
-        let page = Page(limit, order, behind: id)
+        let page = Page(limit, order, after: id)
         let found = try await store.readAll(typed.template, from: name, page: page, consistency: consistency)
         return typed.page(found.tuples, next: found.next, found.position, in: name)
     }
@@ -99,7 +99,7 @@ extension Space {
         after id: TupleID? = nil, key: String? = nil
     ) async throws(Failure) -> FoundPage<(repeat (each Pattern).Matched)> {
         let typed = TypedTemplate(repeat each template)
-        let page = Page(limit, order, behind: id)
+        let page = Page(limit, order, after: id)
         let key = key.map {
             IdempotencyKey($0, for: .takeAll(space: name, template: typed.template, page: page))
         }
@@ -109,7 +109,7 @@ extension Space {
 }
 
 extension Page {
-    fileprivate init(_ limit: Int, _ order: Order, behind id: TupleID?) {
+    fileprivate init(_ limit: Int, _ order: Order, after id: TupleID?) {
         self.init(limit: limit, order: order)
         if let id { self = behind(id) }
     }

@@ -237,8 +237,10 @@ public struct HiddenTuple: Equatable, Sendable {
     public var milliseconds: UInt64
 
     public init(_ stored: StoredTuple, caller: String, reservation: ReservationID? = nil, milliseconds: UInt64 = 0) {
-        (self.stored, self.caller) = (stored, caller)
-        (self.reservation, self.milliseconds) = (reservation, milliseconds)
+        self.stored = stored
+        self.caller = caller
+        self.reservation = reservation
+        self.milliseconds = milliseconds
     }
 }
 

@@ -10,7 +10,9 @@ public struct SpaceCounts: Equatable, Sendable {
         public var reserved: UInt64
 
         public init(fields: Int, visible: UInt64, reserved: UInt64) {
-            (self.fields, self.visible, self.reserved) = (fields, visible, reserved)
+            self.fields = fields
+            self.visible = visible
+            self.reserved = reserved
         }
     }
 
@@ -19,7 +21,10 @@ public struct SpaceCounts: Equatable, Sendable {
     /// The tuples that sessions hold. They are in no group.
     public var held: UInt64
 
-    public init(groups: [Group] = [], held: UInt64 = 0) { (self.groups, self.held) = (groups, held) }
+    public init(groups: [Group] = [], held: UInt64 = 0) {
+        self.groups = groups
+        self.held = held
+    }
 }
 
 extension SpaceCounts {

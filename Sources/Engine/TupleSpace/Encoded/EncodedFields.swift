@@ -12,7 +12,8 @@ public struct EncodedFields {
 
     /// - Parameter tuple: a valid tuple.
     init(_ tuple: UnsafeRawBufferPointer) {
-        (self.tuple, scan) = (tuple, ByteScan(tuple))
+        self.tuple = tuple
+        scan = ByteScan(tuple)
         count = Int(truncatingIfNeeded: scan.varint())
     }
 

@@ -28,8 +28,18 @@ public enum FeatureLevels {
 
     /// Events, logs and snapshots forget removed tuples within a week: see `PurgeSchedule`.
     public static let purges: UInt32 = 9
+
+    /// Servers report slow disks to each other, and test their links for a leader whose link is slow.
+    public static let slowMachines: UInt32 = 10
+
+    /// Only operators may change the policies of the servers' own spaces, and give out tokens in a cluster that has such spaces.
+    public static let serversSpaces: UInt32 = 10
+
+    /// A tuple that is written for a time of day appears by the cluster's clock, also after an outage.
+    public static let timesOfDay: UInt32 = 10
+
     /// The highest level that any feature needs.
-    public static let highest: UInt32 = 9
+    public static let highest: UInt32 = 10
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.

@@ -60,9 +60,9 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         let tail = chunks.count - 1
         if chunks[tail].last < element { return append(element, to: tail) }
         let index = chunkIndex(element)
-        let place = chunks[index].lowerBound(element)
-        guard chunks[index].items[place] != element else { return }
-        chunks[index].items.insert(element, at: place)
+        let position = chunks[index].lowerBound(element)
+        guard chunks[index].items[position] != element else { return }
+        chunks[index].items.insert(element, at: position)
         count += 1
         if chunks[index].count > Self.chunkLimit { split(index) }
     }
@@ -119,18 +119,18 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         guard count > 0 else { return false }
         let index = element <= chunks[0].last ? 0 : chunkIndex(element)
         guard index < chunks.count else { return false }
-        let place = chunks[index].lowerBound(element)
-        guard place < chunks[index].items.count, chunks[index].items[place] == element else { return false }
+        let position = chunks[index].lowerBound(element)
+        guard position < chunks[index].items.count, chunks[index].items[position] == element else { return false }
         count -= 1
         guard chunks[index].count > 1 else {
             removeChunk(index)
             return true
         }
-        if place == chunks[index].head {
+        if position == chunks[index].head {
             chunks[index].head += 1
         } else {
-            chunks[index].items.remove(at: place)
-            if place == chunks[index].items.count { chunks[index].last = chunks[index].items[place - 1] }
+            chunks[index].items.remove(at: position)
+            if position == chunks[index].items.count { chunks[index].last = chunks[index].items[position - 1] }
         }
         shrink(index)
         return true
@@ -167,18 +167,18 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         guard count > 0 else { return }
         if descending { return forEachDescending(lower, upper, visit) }
         var index = lower.map(chunkIndex) ?? 0
-        var place = index < chunks.count ? lower.map(chunks[index].lowerBound) ?? chunks[index].head : 0
+        var position = index < chunks.count ? lower.map(chunks[index].lowerBound) ?? chunks[index].head : 0
         while index < chunks.count {
             let items = chunks[index].items
-            while place < items.count {
-                let item = items[place]
-                place += 1
+            while position < items.count {
+                let item = items[position]
+                position += 1
                 if let lower, item <= lower { continue }
                 if let upper, item >= upper { return }
                 if !visit(item) { return }
             }
             index += 1
-            if index < chunks.count { place = chunks[index].head }
+            if index < chunks.count { position = chunks[index].head }
         }
     }
 
@@ -186,11 +186,11 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         var index = min(upper.map(chunkIndex) ?? chunks.count - 1, chunks.count - 1)
         while index >= 0 {
             let chunk = chunks[index]
-            var place = chunk.items.count - 1
-            if let upper, chunk.last >= upper { place = chunk.lowerBound(upper) - 1 }
-            while place >= chunk.head {
-                let item = chunk.items[place]
-                place -= 1
+            var position = chunk.items.count - 1
+            if let upper, chunk.last >= upper { position = chunk.lowerBound(upper) - 1 }
+            while position >= chunk.head {
+                let item = chunk.items[position]
+                position -= 1
                 if let lower, item <= lower { return }
                 if !visit(item) { return }
             }

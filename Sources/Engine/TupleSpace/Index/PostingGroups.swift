@@ -28,15 +28,15 @@ struct PostingGroups: Sendable {
     }
 
     private mutating func replaceKeysByGroups(in entries: UnsafeMutableBufferPointer<Entry>) {
-        for place in entries.indices {
-            let key = entries[place].key
+        for position in entries.indices {
+            let key = entries[position].key
             var group = numbers[key]
             if group == 0 {
                 keys.append(key)
                 group = UInt64(keys.count)
                 numbers.set(key, group)
             }
-            entries[place].key = group - 1
+            entries[position].key = group - 1
         }
     }
 

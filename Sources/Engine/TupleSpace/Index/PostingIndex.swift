@@ -75,11 +75,11 @@ struct PostingIndex: Sendable {
 
     /// - Parameter id: above 0 and below 2^63.
     mutating func insert(_ key: UInt64, _ id: UInt64) {
-        var place = shard(key)
-        guard shards[place].insert(key, id) else { return }
-        while shards[place].isFull {
-            split(place, with: key)
-            place = shard(key)
+        var index = shard(key)
+        guard shards[index].insert(key, id) else { return }
+        while shards[index].isFull {
+            split(index, with: key)
+            index = shard(key)
         }
     }
 
@@ -91,13 +91,13 @@ struct PostingIndex: Sendable {
     }
 
     /// Moves half of a shard's keys, those with the next bit set, to a new shard.
-    private mutating func split(_ place: Int, with key: UInt64) {
-        let depth = shards[place].depth
+    private mutating func split(_ index: Int, with key: UInt64) {
+        let depth = shards[index].depth
         if depth == 64 - shift {
             directory = ContiguousArray(directory.flatMap { [$0, $0] })
             shift -= 1
         }
-        let new = shards[place].split()
+        let new = shards[index].split()
         // These directory entries begin with the bits that the shard's keys have in common. Their upper half belongs to the new shard.
         let count = 1 << Int(64 - shift - depth)
         let first = Int(truncatingIfNeeded: key >> (64 - depth)) * count
@@ -140,9 +140,9 @@ extension PostingIndex.Shard {
 
     /// - Returns: the table's value for the list.
     private mutating func add(_ list: PostingList) -> UInt64 {
-        let place = free.popLast() ?? lists.count
-        if place == lists.count { lists.append(list) } else { lists[place] = list }
-        return PostingIndex.listMark | UInt64(place)
+        let index = free.popLast() ?? lists.count
+        if index == lists.count { lists.append(list) } else { lists[index] = list }
+        return PostingIndex.listMark | UInt64(index)
     }
 
     /// - Returns: the half of the keys whose next bit is set.
@@ -168,11 +168,11 @@ extension PostingIndex.Shard {
         let value = table[key]
         if value == id { return table.remove(key) }
         guard value >= PostingIndex.listMark else { return }
-        let place = Int(value & ~PostingIndex.listMark)
-        lists[place].remove(id)
-        guard let last = lists[place].only else { return }
+        let index = Int(value & ~PostingIndex.listMark)
+        lists[index].remove(id)
+        guard let last = lists[index].only else { return }
         table.set(key, last)
-        lists[place] = PostingList()
-        free.append(place)
+        lists[index] = PostingList()
+        free.append(index)
     }
 }

@@ -37,7 +37,7 @@ struct PostingList: Sendable {
     private var highest: UInt64 { newestCount > 0 ? newest[newestCount - 1] : older.last ?? 0 }
 
     private mutating func settle() {
-        for place in 0..<newestCount { older.insert(newest[place]) }
+        for index in 0..<newestCount { older.insert(newest[index]) }
         newestCount = 0
     }
 
@@ -58,9 +58,9 @@ struct PostingList: Sendable {
     }
 
     private mutating func removeNewest(_ id: UInt64) {
-        guard let place = (0..<newestCount).first(where: { newest[$0] == id }) else { return }
+        guard let index = (0..<newestCount).first(where: { newest[$0] == id }) else { return }
         newestCount -= 1
-        for next in place..<newestCount { newest[next] = newest[next + 1] }
+        for next in index..<newestCount { newest[next] = newest[next + 1] }
     }
 
     /// Calls `visit` with the ids strictly between two bounds, ascending or descending, until it returns false.
@@ -74,8 +74,8 @@ struct PostingList: Sendable {
                 return goesOn
             }
         }
-        for place in 0..<newestCount where goesOn {
-            let id = newest[descending ? newestCount - 1 - place : place]
+        for index in 0..<newestCount where goesOn {
+            let id = newest[descending ? newestCount - 1 - index : index]
             if id > lower ?? 0, id < upper ?? .max { goesOn = visit(id) }
         }
         if descending, goesOn { older.forEach(above: lower, below: upper, descending: true, visit) }

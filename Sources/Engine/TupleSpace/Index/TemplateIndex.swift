@@ -57,10 +57,10 @@ public struct TemplateIndex: Sendable {
         guard let entry = entries.removeValue(forKey: key) else { return }
         let others = spaces[entry.space] - 1
         if others > 0 { spaces.set(entry.space, others) } else { spaces.remove(entry.space) }
-        guard let place = buckets[entry.bucket]?.lastIndex(of: key) else { return }
+        guard let index = buckets[entry.bucket]?.lastIndex(of: key) else { return }
         // The order within a bucket does not matter, because matches are sorted.
         let last = (buckets[entry.bucket]?.count ?? 1) - 1
-        buckets[entry.bucket]?.swapAt(place, last)
+        buckets[entry.bucket]?.swapAt(index, last)
         buckets[entry.bucket]?.removeLast()
         if last == 0 { buckets[entry.bucket] = nil }
     }

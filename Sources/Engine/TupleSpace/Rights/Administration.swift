@@ -6,6 +6,15 @@ extension Operation {
             OperationCode.clear,
         ].contains(code)
     }
+
+    /// The same for a whole encoding, which may have an idempotency key.
+    public static func mayAdminister(encoded operation: UnsafeRawBufferPointer) -> Bool {
+        guard let code = operation.first else { return false }
+        if code == OperationCode.keyed, case .keyed(let keyed)? = OperationView(operation) {
+            return mayAdminister(encoded: keyed.operation)
+        }
+        return code == OperationCode.setPolicy || code == OperationCode.setToken || code == OperationCode.removeToken
+    }
 }
 
 extension Query {

@@ -47,8 +47,8 @@ public struct TokenDigest: Hashable, Comparable, Sendable, CustomStringConvertib
     private init?(hash bytes: [UInt8]) {
         guard bytes.count == 32 else { return nil }
         text = String(unsafeUninitializedCapacity: 64) { digits in
-            for (place, byte) in bytes.enumerated() {
-                (digits[2 * place], digits[2 * place + 1]) = (Self.digit(byte >> 4), Self.digit(byte & 15))
+            for (offset, byte) in bytes.enumerated() {
+                (digits[2 * offset], digits[2 * offset + 1]) = (Self.digit(byte >> 4), Self.digit(byte & 15))
             }
             return 64
         }

@@ -12,7 +12,9 @@ public struct MemoryReport: Equatable, Sendable {
     public var users: [UInt64]
 
     public init(limit: UInt64, total: UInt64, users: [UInt64]) {
-        (self.limit, self.total, self.users) = (limit, total, users)
+        self.limit = limit
+        self.total = total
+        self.users = users
     }
 
     /// How much all users may take together, without the part that is reserved for servers and operators.
@@ -95,7 +97,7 @@ extension StateMachine {
             case .nothing, .hold: sum
             case .read(let id): sum + (keepsReply ? tuples.with(id) { $1.count } ?? 0 : 0)
             case .take(let id): sum - (keepsReply ? 0 : cost(ofTuple: id))
-            case .write(_, _, let tuple, let lease, _): sum + (lease == 0 ? 0 : tuple.withUnsafeBytes(MemoryCost.of))
+            case .write(_, _, let tuple, let lease, _, _): sum + (lease == 0 ? 0 : tuple.withUnsafeBytes(MemoryCost.of))
             case .replace(let id, let tuple): sum + tuple.withUnsafeBytes(MemoryCost.of) - cost(ofTuple: id)
             }
         }

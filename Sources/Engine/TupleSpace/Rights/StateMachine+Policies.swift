@@ -8,6 +8,7 @@ extension StateMachine {
             guard mayAdminister(space, command.who) else {
                 return .failed(name.isEmpty ? .notAdmin : .notAllowed(.administer, space, command.who))
             }
+            guard command.who.isOperator || !isServersOwn(space) else { return .failed(.operatorsOnly(space: name)) }
             // Setting a policy creates the space if it does not exist.
             guard name.isEmpty || addSpace(space, for: command.who) != nil else {
                 return .failed(refusalOfSpaces(1, for: command.who) ?? .tooManySpaces)
@@ -21,6 +22,7 @@ extension StateMachine {
 
     mutating func setToken(_ token: TokenRecord, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
+        guard command.who.isOperator || !hasServersSpaces else { return .failed(.tokensByOperatorsOnly) }
         guard rights.tokens.count < Limits.tokens || rights.tokens[token.digest] != nil else {
             return .failed(.tooManyTokens)
         }

@@ -6,7 +6,7 @@ extension StateBuild {
         let name = try reader.readPrefixed("space")
         let space = machine.tuples.spaces.number(of: name)
         guard name.isEmpty || space != nil else { throw MalformedBytes("space of a policy", at: start) }
-        try Self.requireAscending(space.map { UInt64($0) + 2 } ?? 1, behind: &last.policy, upTo: .max, at: start)
+        try Self.requireAscending(space.map { UInt64($0) + 2 } ?? 1, after: &last.policy, upTo: .max, at: start)
         let policy = try Policy(from: &reader)
         if !machine.mutations.contains(.snapshotsForgetRights) { machine.rights.set(policy, for: space) }
     }
@@ -27,7 +27,7 @@ extension StateBuild {
         let tuple = try reader.readUInt64("tuple id")
         let end = try reader.readUInt64("end of a reservation")
         let caller = try reader.readPrefixed("caller")
-        try Self.requireAscending(id, behind: &last.reservation, upTo: machine.lastTupleID, at: start)
+        try Self.requireAscending(id, after: &last.reservation, upTo: machine.lastTupleID, at: start)
         guard UTF8Check.isValid(caller) else { throw MalformedBytes("caller of a reservation", at: start) }
         guard machine.tuples.isHeld(tuple), held.insert(tuple).inserted else {
             throw MalformedBytes("reserved tuple", at: start)
@@ -44,7 +44,7 @@ extension StateBuild {
         for _ in 0..<(try reader.readCount(of: "failure tuples", minimumBytes: 4)) {
             tuples.append(try FailureTuple(from: &reader))
         }
-        try Self.requireAscending(session, behind: &last.lastWill, upTo: .max, at: start)
+        try Self.requireAscending(session, after: &last.lastWill, upTo: .max, at: start)
         let bytes = tuples.reduce(0) { $0 + $1.encodedTuple.count }
         let slot = machine.table.slot(of: session)
         let isSound =

@@ -236,7 +236,7 @@ struct StateBuild {
     }
 
     static func requireAscending(
-        _ id: UInt64, behind last: inout UInt64, upTo limit: UInt64, at offset: Int
+        _ id: UInt64, after last: inout UInt64, upTo limit: UInt64, at offset: Int
     ) throws(MalformedBytes) {
         guard id > last, id <= limit else { throw MalformedBytes("order of records in a snapshot", at: offset) }
         last = id
@@ -261,7 +261,7 @@ struct StateBuild {
         var leaseEnd = flags & ImageFormat.leasedFlag != 0 ? try reader.readUInt64("end of a lease") : nil
         if machine.mutations.contains(.snapshotsForgetLeases) { leaseEnd = nil }
         let owner = flags & ImageFormat.ownedFlag != 0 ? try reader.readUInt64("owner of a tuple") : 0
-        try Self.requireAscending(id, behind: &last.tuple, upTo: machine.lastTupleID, at: start)
+        try Self.requireAscending(id, after: &last.tuple, upTo: machine.lastTupleID, at: start)
         guard flags <= ImageFormat.heldFlag | ImageFormat.leasedFlag | ImageFormat.ownedFlag,
             space < UInt64(machine.tuples.spaces.count),
             EncodedTuple.isValid(tuple)
@@ -289,7 +289,7 @@ struct StateBuild {
         let id = try reader.readUInt64("waiter id")
         let record = try reader.readPrefixed("waiter")
         let previous = last.waiter
-        try Self.requireAscending(id, behind: &last.waiter, upTo: machine.lastWaiterID, at: start)
+        try Self.requireAscending(id, after: &last.waiter, upTo: machine.lastWaiterID, at: start)
         guard var waiter = WaiterView.check(record) else { throw MalformedBytes("waiter", at: start) }
         if waiter.isTransaction, machine.mutations.contains(.snapshotsForgetStatements) {
             waiter.deadline = WaiterView.forever
@@ -323,7 +323,7 @@ struct StateBuild {
     private mutating func readSession(_ reader: inout ByteReader) throws(MalformedBytes) {
         let start = reader.offset
         let id = try reader.readUInt64("session")
-        try Self.requireAscending(id, behind: &last.session, upTo: .max, at: start)
+        try Self.requireAscending(id, after: &last.session, upTo: .max, at: start)
         let timeout = try reader.readUInt64("time-out")
         let caller = try reader.readPrefixed("caller")
         let floor = try reader.readUInt64("floor")

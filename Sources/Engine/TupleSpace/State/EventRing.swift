@@ -80,18 +80,18 @@ struct EventRing: Sendable {
         let newest = chunks.count - 1
         let start = chunks[newest].used
         let end = chunks[newest].memory.withUnsafeMutableBytes { memory in
-            var place = MemoryCursor(memory, at: start + 4)
-            place.write(position.index)
-            place.write(position.ordinal)
-            place.write(kind.rawValue)
-            place.write(id)
-            place.writePrefixed(space)
-            place.writePrefixed(caller)
-            place.write(tuple)
+            var cursor = MemoryCursor(memory, at: start + 4)
+            cursor.write(position.index)
+            cursor.write(position.ordinal)
+            cursor.write(kind.rawValue)
+            cursor.write(id)
+            cursor.writePrefixed(space)
+            cursor.writePrefixed(caller)
+            cursor.write(tuple)
             memory.storeBytes(
-                of: UInt32(truncatingIfNeeded: place.offset - start - 4).littleEndian, toByteOffset: start,
+                of: UInt32(truncatingIfNeeded: cursor.offset - start - 4).littleEndian, toByteOffset: start,
                 as: UInt32.self)
-            return place.offset
+            return cursor.offset
         }
         chunks[newest].used = end
         chunks[newest].last = position

@@ -3,7 +3,7 @@ struct ReservationTable: Sendable {
     struct Reservation: Sendable {
         /// The tuple's id.
         var tuple: UInt64
-        /// Lease time in ms.
+        /// Lease time in ms, or a time of day: see `timesOfDay`.
         var end: UInt64
         /// The name of the user who made the reservation, in UTF-8. If it is empty, anybody who knows the reservation's number can use it.
         var caller: [UInt8]
@@ -27,6 +27,9 @@ struct ReservationTable: Sendable {
 
     private static let shardCount = 251
 
+    /// An end from here on is this number plus a wall stamp. Lease time stands still during an outage, but a time of day must not wait for it.
+    static let timesOfDay = UInt64.max - StateMachine.highestWallStamp
+
     /// Sharded by id, so that neither growth nor a snapshot makes the replica thread copy all reservations at once.
     private var shards = [[UInt64: Reservation]](repeating: [:], count: shardCount)
     private var ends = OrderedChunks<Deadline>()
@@ -36,8 +39,19 @@ struct ReservationTable: Sendable {
     private(set) var shares = CallerCounts()
 
     var count: Int { ends.count }
-    /// The earliest end.
-    var first: Deadline? { ends.first }
+    /// The earliest end in lease time.
+    var first: Deadline? { ends.first.flatMap { $0.time < Self.timesOfDay ? $0 : nil } }
+
+    /// The earliest end that is a time of day, with its wall stamp.
+    var firstByClock: Deadline? {
+        var found: Deadline?
+        ends.forEach(above: Deadline(time: Self.timesOfDay - 1, id: .max), below: nil) { end in
+            found = Deadline(time: end.time - Self.timesOfDay, id: end.id)
+            return false
+        }
+        return found
+    }
+
     var ids: [UInt64] { shards.flatMap(\.keys).sorted() }
 
     subscript(id: UInt64) -> Reservation? { shards[Self.shard(id)][id] }
@@ -61,8 +75,28 @@ struct ReservationTable: Sendable {
     }
 
     /// Calls `visit` with the ids of a space's reservations, the earliest end first, until it returns false.
-    func forEachByEnd(in space: UInt16, _ visit: (UInt64) -> Bool) {
-        byEnd.forEach(above: Entry(space: space, key: 0, id: 0), below: Self.last(space)) { visit($0.id) }
+    /// - Parameter rest: the milliseconds until an end.
+    func forEachByEnd(in space: UInt16, by rest: (UInt64) -> UInt64, _ visit: (UInt64) -> Bool) {
+        let border = Entry(space: space, key: Self.timesOfDay - 1, id: .max)
+        func next(after entry: Entry, below limit: Entry) -> Entry? {
+            var found: Entry?
+            byEnd.forEach(above: entry, below: limit) { entry in
+                found = entry
+                return false
+            }
+            return found
+        }
+        var delayed = next(after: Entry(space: space, key: 0, id: 0), below: border)
+        var timed = next(after: border, below: Self.last(space))
+        while let entry = [delayed, timed].compactMap({ $0 }).min(by: { (rest($0.key), $0) < (rest($1.key), $1) }),
+            visit(entry.id)
+        {
+            if entry == delayed {
+                delayed = next(after: entry, below: border)
+            } else {
+                timed = next(after: entry, below: Self.last(space))
+            }
+        }
     }
 
     /// - Precondition: no reservation has that id.

@@ -12,7 +12,7 @@ enum Outcome: Sendable {
     /// Any other reply, encoded.
     case encoded([UInt8])
 
-    var keptBytes: Int {
+    var retainedBytes: Int {
         switch self {
         case .encoded(let bytes), .holding(_, let bytes): bytes.count
         default: 0
@@ -75,8 +75,8 @@ struct Session: Sendable {
     func isAcknowledged(_ sequence: UInt64) -> Bool {
         if sequence < floor { return true }
         if ranges.isEmpty { return false }
-        let place = rangeIndex(sequence)
-        return place < ranges.count && ranges[place].contains(sequence)
+        let index = rangeIndex(sequence)
+        return index < ranges.count && ranges[index].contains(sequence)
     }
 
     /// The index of the first range that ends at or above `sequence`.
@@ -103,29 +103,29 @@ struct Session: Sendable {
     }
 
     private func find(_ sequence: UInt64) -> Int? {
-        let place = lowerBound(sequence)
-        return place < commands.count && place >= head && commands[place].sequence == sequence ? place : nil
+        let index = lowerBound(sequence)
+        return index < commands.count && index >= head && commands[index].sequence == sequence ? index : nil
     }
 
     func outcome(_ sequence: UInt64) -> Outcome? { find(sequence).map { commands[$0].outcome } }
 
     /// - Precondition: the session does not have this command yet. Otherwise nothing happens.
     mutating func add(_ sequence: UInt64, _ outcome: Outcome) {
-        let place = lowerBound(sequence)
-        if place == commands.count || commands[place].sequence != sequence { keptReplyBytes += outcome.keptBytes }
-        if place == commands.count {
+        let index = lowerBound(sequence)
+        if index == commands.count || commands[index].sequence != sequence { keptReplyBytes += outcome.retainedBytes }
+        if index == commands.count {
             if head > 0, commands.count == commands.capacity { closeUp() }
             commands.append(Command(sequence: sequence, outcome: outcome))
-        } else if commands[place].sequence != sequence {
-            commands.insert(Command(sequence: sequence, outcome: outcome), at: place)
+        } else if commands[index].sequence != sequence {
+            commands.insert(Command(sequence: sequence, outcome: outcome), at: index)
         }
     }
 
     /// Changes the outcome of a command. Does nothing if the session does not have it.
     mutating func change(_ sequence: UInt64, to outcome: Outcome) {
-        guard let place = find(sequence) else { return }
-        keptReplyBytes += outcome.keptBytes - commands[place].outcome.keptBytes
-        commands[place].outcome = outcome
+        guard let index = find(sequence) else { return }
+        keptReplyBytes += outcome.retainedBytes - commands[index].outcome.retainedBytes
+        commands[index].outcome = outcome
     }
 
     private mutating func closeUp() {
@@ -134,7 +134,7 @@ struct Session: Sendable {
     }
 
     private mutating func dropFirst() {
-        keptReplyBytes -= commands[head].outcome.keptBytes
+        keptReplyBytes -= commands[head].outcome.retainedBytes
         if head == 0, commands.count == 1 {
             // The usual case: the client acknowledges each command before it sends the next.
             commands.removeLast()
@@ -178,17 +178,17 @@ struct Session: Sendable {
     /// - Returns: the command that this acknowledges, if the session has it.
     mutating func acknowledge(single sequence: UInt64) -> Command? {
         guard !isAcknowledged(sequence) else { return nil }
-        guard let place = find(sequence) else {
+        guard let index = find(sequence) else {
             // This command never arrived. Without this check, a client could add any number of ranges.
             if ranges.count <= Limits.sessionWindow { acknowledgeNumber(sequence) }
             return nil
         }
-        let command = commands[place]
-        if place == head {
+        let command = commands[index]
+        if index == head {
             dropFirst()
         } else {
-            keptReplyBytes -= command.outcome.keptBytes
-            commands.remove(at: place)
+            keptReplyBytes -= command.outcome.retainedBytes
+            commands.remove(at: index)
         }
         acknowledgeNumber(sequence)
         return command
@@ -196,17 +196,17 @@ struct Session: Sendable {
 
     private mutating func acknowledgeNumber(_ sequence: UInt64) {
         if sequence == floor, sequence < .max { return raiseFloor(to: sequence + 1) }
-        let place = rangeIndex(sequence)
+        let index = rangeIndex(sequence)
         // Neither sum can overflow: the left range ends below the sequence, and the right one begins above it.
-        let joinsLeft = place > 0 && ranges[place - 1].upperBound + 1 == sequence
-        let joinsRight = place < ranges.count && ranges[place].lowerBound == sequence + 1
+        let joinsLeft = index > 0 && ranges[index - 1].upperBound + 1 == sequence
+        let joinsRight = index < ranges.count && ranges[index].lowerBound == sequence + 1
         switch (joinsLeft, joinsRight) {
         case (true, true):
-            ranges[place - 1] = ranges[place - 1].lowerBound...ranges[place].upperBound
-            ranges.remove(at: place)
-        case (true, false): ranges[place - 1] = ranges[place - 1].lowerBound...sequence
-        case (false, true): ranges[place] = sequence...ranges[place].upperBound
-        case (false, false): ranges.insert(sequence...sequence, at: place)
+            ranges[index - 1] = ranges[index - 1].lowerBound...ranges[index].upperBound
+            ranges.remove(at: index)
+        case (true, false): ranges[index - 1] = ranges[index - 1].lowerBound...sequence
+        case (false, true): ranges[index] = sequence...ranges[index].upperBound
+        case (false, false): ranges.insert(sequence...sequence, at: index)
         }
     }
 

@@ -147,7 +147,7 @@ struct SlabStore: Sendable {
     }
 
     /// Calls `visit` with the live records above an id, in ascending order, until it returns false.
-    func forEach(behind id: UInt64 = 0, _ visit: (Record) throws -> Bool) rethrows {
+    func forEach(after id: UInt64 = 0, _ visit: (Record) throws -> Bool) rethrows {
         for (number, slab) in slabs.enumerated() {
             // All ids of a slab are below the first id of the next slab.
             if number + 1 < firsts.count, firsts[number + 1] <= id { continue }
@@ -316,7 +316,8 @@ extension SlabStore {
         mutating func clear() {
             entries.removeAll(keepingCapacity: true)
             bytes.removeAll(keepingCapacity: bytes.capacity <= 2 * SlabStore.slabBytes)
-            (liveBytes, firstLive) = (0, 0)
+            liveBytes = 0
+            firstLive = 0
         }
 
         init() {}

@@ -85,6 +85,10 @@ public struct UnindexedTuples: Sendable {
 }
 
 /// The tuples of all spaces, encoded and indexed. Held tuples are not in the index, so no search finds them.
+///
+/// `records` has the only copy of each tuple, by id. The other parts hold ids or counts, and each change updates them together: `index` gives
+/// a search its candidates, `leases` orders the tuples by their expiry, `spaces` turns names into two-byte numbers and counts their tuples, and
+/// `memory` charges each tuple to its owner. The index is keyed by hashes, so a search still compares each candidate with its template.
 struct TupleTable: Sendable {
     private(set) var records = SlabStore()
     private(set) var spaces = SpaceTable()

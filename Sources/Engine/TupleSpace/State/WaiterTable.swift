@@ -248,7 +248,7 @@ struct WaiterTable: Sendable {
     /// - Parameter keys: the tuple's keys, from `FieldKeys.with`.
     func oldest(
         matching tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>,
-        behind last: UInt64 = 0
+        after last: UInt64 = 0
     ) -> UInt64? {
         var best = UInt64.max
         for position in keys.indices where positions.contains(position, shape: keys[keys.count - 1]) {

@@ -15,24 +15,24 @@ extension StateMachine {
     ///
     /// A batch with a malformed frame changes only the index and the digest. A batch whose index was applied before changes nothing.
     public mutating func apply(_ batch: UnsafeRawBufferPointer, at index: UInt64, into applied: inout Applied) {
-        var place = 0
-        apply(batch, at: index, from: &place, atMost: .max, into: &applied)
+        var itemIndex = 0
+        apply(batch, at: index, from: &itemIndex, atMost: .max, into: &applied)
     }
 
     /// Applies a batch part by part, so that its first clients need not wait for the rest. Do not read or change the state between two parts.
     /// - Parameters:
-    ///   - place: where the next part begins: 0 at first, `batch.count` once the whole batch is applied.
+    ///   - itemIndex: where the next part begins: 0 at first, `batch.count` once the whole batch is applied.
     ///   - limit: the maximum number of commands in this part.
     public mutating func apply(
-        _ batch: UnsafeRawBufferPointer, at index: UInt64, from place: inout Int, atMost limit: Int,
+        _ batch: UnsafeRawBufferPointer, at index: UInt64, from itemIndex: inout Int, atMost limit: Int,
         into applied: inout Applied
     ) {
-        if place == 0 {
-            place = batch.count
+        if itemIndex == 0 {
+            itemIndex = batch.count
             guard begin(batch, at: index, into: &applied) else { return }
-            place = BatchFrame.headBytes
+            itemIndex = BatchFrame.headBytes
         }
-        var scan = ByteScan(batch, at: place)
+        var scan = ByteScan(batch, at: itemIndex)
         var count = 0
         while scan.remaining > 0, count < limit {
             let length = BatchFrame.commandLength(&scan)
@@ -41,7 +41,7 @@ extension StateMachine {
             scan.offset = end
             count += 1
         }
-        place = scan.offset
+        itemIndex = scan.offset
     }
 
     /// - Returns: false if there is nothing to apply.

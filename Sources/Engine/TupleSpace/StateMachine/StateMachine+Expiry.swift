@@ -44,7 +44,7 @@ extension StateMachine {
         tuples.remove(id)
     }
 
-    /// Ends what has expired: first waiters in order of (deadline, id), then leases and reservations in the same order, then idempotency keys, oldest
+    /// Ends what has expired: first waiters in order of (deadline, id), then leases, reservations and times of day in the same order, then idempotency keys, oldest
     /// first. One entry ends at most `Limits.expiriesPerEntry`.
     mutating func expire(into applied: inout Applied) {
         var budget = Limits.expiriesPerEntry
@@ -62,6 +62,10 @@ extension StateMachine {
             endLease(first.id)
         }
         while budget > 0, let first = reservations.first, first.time <= leaseTime {
+            budget -= 1
+            endReservation(first.id, into: &applied)
+        }
+        while budget > 0, let first = reservations.firstByClock, first.time <= wallStamp {
             budget -= 1
             endReservation(first.id, into: &applied)
         }

@@ -26,7 +26,7 @@ extension StateMachine {
             let found = tuples.with(holder.tuple) { _, tuple -> HiddenTuple? in
                 guard allows(permission, tuple, for: caller) else { return nil }
                 bytes += tuple.count
-                return holder.describe(tuple, at: leaseTime)
+                return holder.describe(tuple, rest)
             }
             guard let hidden = found ?? nil else {
                 misses += 1
@@ -57,7 +57,7 @@ extension StateMachine {
             ?? (tuples.isHeld(id.rawValue) ? sessionHolders(in: number).first { $0.tuple == id.rawValue } : nil)
         let found = tuples.with(id.rawValue) { _, tuple -> HiddenTuple? in
             guard allows(permission, tuple, for: caller) else { return nil }
-            return (holder ?? Holder(tuple: id.rawValue, caller: [])).describe(tuple, at: leaseTime)
+            return (holder ?? Holder(tuple: id.rawValue, caller: [])).describe(tuple, rest)
         }
         guard let tuple = found ?? nil else { return .noMatch }
         return holder == nil ? .found(tuple.stored, position: lastPosition) : .hidden([tuple], more: false)
@@ -92,7 +92,8 @@ extension StateMachine {
     /// Calls `visit` with the selected holders, in their order, until it returns false.
     private func forEachHolder(in space: UInt16, _ selection: HiddenSelection, _ visit: (Holder) -> Bool) {
         switch selection {
-        case .nextToAppear: reservations.forEachByEnd(in: space) { holder(ofReservation: $0).map(visit) ?? true }
+        case .nextToAppear:
+            reservations.forEachByEnd(in: space, by: rest) { holder(ofReservation: $0).map(visit) ?? true }
         case .heldBySessions: _ = sessionHolders(in: space).allSatisfy(visit)
         case .all(let after):
             var held = sessionHolders(in: space).drop { $0.tuple <= after }
@@ -133,14 +134,14 @@ private struct Holder {
     var caller: [UInt8]
     /// Nil if a session holds the tuple.
     var reservation: UInt64?
-    /// The end of the reservation in lease time.
+    /// The end of the reservation.
     var end: UInt64 = 0
 
-    func describe(_ bytes: UnsafeRawBufferPointer, at time: UInt64) -> HiddenTuple? {
+    func describe(_ bytes: UnsafeRawBufferPointer, _ rest: (UInt64) -> UInt64) -> HiddenTuple? {
         var reader = ByteReader(bytes)
         guard let fields = try? Tuple(from: &reader) else { return nil }
         return HiddenTuple(
             StoredTuple(id: TupleID(tuple), tuple: fields), caller: String(decoding: caller, as: UTF8.self),
-            reservation: reservation.map { ReservationID($0) }, milliseconds: end - min(end, time))
+            reservation: reservation.map { ReservationID($0) }, milliseconds: rest(end))
     }
 }

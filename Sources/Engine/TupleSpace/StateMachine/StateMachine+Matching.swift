@@ -37,7 +37,7 @@ extension StateMachine {
         keys: UnsafeBufferPointer<UInt64>, into applied: inout Applied
     ) {
         var last: UInt64 = 0
-        while waiters.count > 0, let waiter = waiters.oldest(matching: tuple, in: space, keys: keys, behind: last) {
+        while waiters.count > 0, let waiter = waiters.oldest(matching: tuple, in: space, keys: keys, after: last) {
             guard give(id, to: waiter, space: space, tuple: tuple, into: &applied) else { return }
             last = waiter
         }

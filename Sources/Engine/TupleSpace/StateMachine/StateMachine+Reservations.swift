@@ -6,11 +6,18 @@ import ByteCoding
 extension StateMachine {
     /// Reserves a tuple that is hidden already.
     /// - Returns: the reservation's number. Numbers ascend.
-    mutating func reserve(_ tuple: UInt64, for milliseconds: UInt64, caller: UnsafeRawBufferPointer) -> UInt64 {
+    /// - Parameter isByClock: whether the end is a time of day, which the milliseconds from now lead to.
+    mutating func reserve(
+        _ tuple: UInt64, for milliseconds: UInt64, isByClock: Bool = false, caller: UnsafeRawBufferPointer
+    ) -> UInt64 {
         let id = tupleID(after: lastTupleID)
         lastTupleID = id
         note(.reserved, id)
-        insertReservation(id, of: tuple, until: reservationEnd(milliseconds), caller: caller)
+        let end =
+            isByClock
+            ? ReservationTable.timesOfDay + min(wallStamp + milliseconds, Self.highestWallStamp)
+            : reservationEnd(milliseconds)
+        insertReservation(id, of: tuple, until: end, caller: caller)
         return id
     }
 
@@ -26,11 +33,17 @@ extension StateMachine {
         return end.overflow ? .max : end.partialValue
     }
 
+    /// The milliseconds until the end of a reservation.
+    func rest(until end: UInt64) -> UInt64 {
+        let now = end < ReservationTable.timesOfDay ? leaseTime : ReservationTable.timesOfDay + wallStamp
+        return end - min(end, now)
+    }
+
     mutating func act(
         on id: UInt64, _ action: Operation.ReservationAction, _ command: CommandView, into applied: inout Applied
     ) -> Outcome {
         // One entry ends a limited number of reservations, so this one may be overdue. It counts as ended.
-        guard let reservation = reservations[id], reservation.end > leaseTime else { return .noMatch }
+        guard let reservation = reservations[id], rest(until: reservation.end) > 0 else { return .noMatch }
         let isTheirs =
             reservation.caller.isEmpty || command.caller.elementsEqual(reservation.caller)
             || command.who.isAdmin && featureLevel >= FeatureLevels.queues

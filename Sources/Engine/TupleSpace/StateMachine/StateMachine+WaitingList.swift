@@ -10,7 +10,9 @@ public struct WaitingCommand: Equatable, Sendable {
     public var timeLeft: UInt64?
 
     public init(caller: String, template: Template, timeLeft: UInt64?) {
-        (self.caller, self.template, self.timeLeft) = (caller, template, timeLeft)
+        self.caller = caller
+        self.template = template
+        self.timeLeft = timeLeft
     }
 }
 

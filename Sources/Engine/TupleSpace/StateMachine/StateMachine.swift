@@ -48,7 +48,7 @@ public struct StateMachine: Sendable {
     ///
     /// A restore or a recovery gives a snapshot a higher index than it has applied. Clients may have seen events that the snapshot lacks, so they
     /// cannot resume from an earlier position.
-    public mutating func begin(behind index: UInt64) {
+    public mutating func begin(after index: UInt64) {
         guard index > appliedIndex else { return }
         appliedIndex = index
         let start = Position(index: index, ordinal: 0)
@@ -63,6 +63,9 @@ public struct StateMachine: Sendable {
             min(reservations.first?.time ?? .max, purges.deadline ?? .max))
         return first == .max ? nil : first
     }
+
+    /// The earliest wall stamp at which a hidden tuple appears; nil if none waits for a time of day.
+    public var nextTimeOfDay: UInt64? { reservations.firstByClock?.time }
 
     /// The open sessions and their full time-outs in ms, ascending by id.
     public var sessions: [(id: SessionID, timeoutMilliseconds: UInt64)] {

@@ -6,7 +6,7 @@ import ByteCoding
 /// compacts its log up to the previous purge. Servers keep two snapshots, so a tuple is gone after three purges.
 package struct PurgeSchedule: Sendable, Equatable {
     /// A cluster that was off for long makes up for this many purges.
-    private static let mostOwed: UInt64 = 3
+    private static let maximumOwed: UInt64 = 3
     /// The lease time between such purges, in which subscribers can catch up.
     private static let pauseMilliseconds: UInt64 = 10_000
 
@@ -31,21 +31,27 @@ package struct PurgeSchedule: Sendable, Equatable {
     /// - Returns: whether this entry is a purge.
     mutating func advance(from old: UInt64, to new: UInt64, leaseTime: UInt64, at index: UInt64) -> Bool {
         let begun = periods(from: old, to: new)
-        if begun > 0 { (owed, counted) = (min(owed + begun, Self.mostOwed), new / Limits.purgeMilliseconds) }
+        if begun > 0 {
+            owed = min(owed + begun, Self.maximumOwed)
+            counted = new / Limits.purgeMilliseconds
+        }
         guard owed > 0, leaseTime >= notBefore else { return false }
         owed -= 1
         notBefore = min(leaseTime, .max - Self.pauseMilliseconds) + Self.pauseMilliseconds
-        (previous, last) = (last, index)
+        previous = last
+        last = index
         return true
     }
 
     init() {}
 
     init(from reader: inout ByteReader) throws(MalformedBytes) {
-        (last, previous) = (try reader.readUInt64("purge"), try reader.readUInt64("purge"))
-        (counted, owed) = (try reader.readUInt64("period"), try reader.readUInt64("owed purges"))
+        last = try reader.readUInt64("purge")
+        previous = try reader.readUInt64("purge")
+        counted = try reader.readUInt64("period")
+        owed = try reader.readUInt64("owed purges")
         notBefore = try reader.readUInt64("time of the next purge")
-        guard previous <= last, owed <= Self.mostOwed else { throw MalformedBytes("purges", at: 0) }
+        guard previous <= last, owed <= Self.maximumOwed else { throw MalformedBytes("purges", at: 0) }
     }
 
     func encode(into writer: inout ByteWriter) {

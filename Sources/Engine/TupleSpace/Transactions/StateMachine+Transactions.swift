@@ -39,7 +39,7 @@ extension StateMachine {
         reply.write(UInt8(plan.alternative))
         reply.writeVarint(UInt64(plan.steps.count))
         var offered: [UInt64] = []
-        var hidden: [(id: UInt64, milliseconds: UInt64)] = []
+        var hidden: [(id: UInt64, milliseconds: UInt64, isByClock: Bool)] = []
         var held: UInt64?
         for step in plan.steps {
             switch step {
@@ -55,9 +55,9 @@ extension StateMachine {
                 let taken = takeOut(id, .session, caller: caller)
                 encode(taken, into: &reply)
                 held = id
-            case .write(let id, let space, let tuple, let lease, let delay):
+            case .write(let id, let space, let tuple, let lease, let delay, let isByClock):
                 if lease != 0, delay == 0 { offered.append(id) }
-                if lease != 0, delay > 0 { hidden.append((id, delay)) }
+                if lease != 0, delay > 0 { hidden.append((id, delay, isByClock)) }
                 let position = write(id, space, tuple, lease, caller: caller)
                 encode(.written(id: id, position), into: &reply)
             case .replace(let id, let tuple):
@@ -67,20 +67,21 @@ extension StateMachine {
             }
         }
         // Reservations use up ids. So they come after all writes, whose ids the plan has fixed.
-        for (id, milliseconds) in hidden { hide(id, for: milliseconds, caller: caller) }
+        for (id, delay, isByClock) in hidden { hide(id, for: delay, isByClock: isByClock, caller: caller) }
         offerAll(mutations.contains(.statementsShowOne) ? Array(offered.prefix(1)) : offered, into: &applied)
         return held.map { .holding(id: $0, reply: reply.bytes) } ?? .encoded(reply.bytes)
     }
 
     /// Hides a tuple that was just written, as if somebody had reserved it. The event tells subscribers that it is not visible yet.
-    private mutating func hide(_ id: UInt64, for milliseconds: UInt64, caller: UnsafeRawBufferPointer) {
+    private mutating func hide(_ id: UInt64, for milliseconds: UInt64, isByClock: Bool, caller: UnsafeRawBufferPointer)
+    {
         guard let bytes = tuples.with(id, { (space: [UInt8]($0), tuple: [UInt8]($1)) }) else { return }
         bytes.space.withUnsafeBytes { space in
             bytes.tuple.withUnsafeBytes { tuple in
                 _ = emit(.take, id, space: space, caller: caller, tuple: tuple)
             }
         }
-        _ = reserve(id, for: milliseconds, caller: caller)
+        _ = reserve(id, for: milliseconds, isByClock: isByClock, caller: caller)
     }
 
     private mutating func write(

@@ -11,7 +11,7 @@ struct TransactionPlan {
         case hold(UInt64)
         /// - Parameter lease: milliseconds; nil for no lease.
         /// - Parameter delay: the milliseconds for which the tuple is hidden.
-        case write(id: UInt64, space: String, tuple: [UInt8], lease: UInt64?, delay: UInt64)
+        case write(id: UInt64, space: String, tuple: [UInt8], lease: UInt64?, delay: UInt64, isByClock: Bool)
         case replace(UInt64, tuple: [UInt8])
     }
 
@@ -121,7 +121,8 @@ private struct TransactionPlanner {
         switch step {
         case .write(let space, let expression, let lease): try write(expression, to: space, lease, delay: 0)
         case .writeHidden(let space, let expression, let lease, let appearance):
-            try write(expression, to: space, lease, delay: try delay(until: appearance))
+            let isByClock = if case .at = appearance { machine.featureLevel >= FeatureLevels.timesOfDay } else { false }
+            try write(expression, to: space, lease, delay: try delay(until: appearance), isByClock: isByClock)
         case .take(let space, let template):
             let id = try find(template, space, takes: true)
             finish(.take(id), id)
@@ -150,14 +151,17 @@ private struct TransactionPlanner {
     }
 
     private mutating func write(
-        _ expression: Transaction.TupleExpression, to space: String, _ lease: Timeout, delay: UInt64
+        _ expression: Transaction.TupleExpression, to space: String, _ lease: Timeout, delay: UInt64,
+        isByClock: Bool = false
     ) throws(Stop) {
         let tuple = try encode(expression)
         try requireRight(to: .write, tuple, in: space)
         try makeRoom(for: space)
         lastID = machine.tupleID(after: lastID)
         finish(
-            .write(id: lastID, space: space, tuple: tuple, lease: lease.milliseconds, delay: delay), lastID)
+            .write(
+                id: lastID, space: space, tuple: tuple, lease: lease.milliseconds, delay: delay, isByClock: isByClock),
+            lastID)
     }
 
     /// The milliseconds for which to hide a tuple. Each hidden tuple needs a reservation.
@@ -262,7 +266,7 @@ private struct TransactionPlanner {
         var name = space
         let number = name.withUTF8 { machine.tuples.spaces.number(of: UnsafeRawBufferPointer($0)) }
         // A space without tuples may lose its number to another of these new spaces, and then needs a place again.
-        guard machine.needsPlace(number) else { return }
+        guard machine.needsSlot(number) else { return }
         newSpaces.insert(space)
         if let failure = machine.refusalOfSpaces(newSpaces.count, for: caller) { throw .failed(failure) }
     }

@@ -21,7 +21,9 @@ public struct InMemoryTupleStore: SharedTupleStore {
     }
 
     private init(_ tuples: InMemoryTuples, as credential: Credential, _ clock: ClusterClock) {
-        (self.tuples, self.credential, self.clock) = (tuples, credential, clock)
+        self.tuples = tuples
+        self.credential = credential
+        self.clock = clock
     }
 
     public func acting(as credential: Credential) -> any TupleStore { Self(tuples, as: credential, clock) }

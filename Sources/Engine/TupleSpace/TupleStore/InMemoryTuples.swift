@@ -285,9 +285,18 @@ extension InMemoryTuples {
         }
     }
 
+    /// The earliest lease time at which something expires, or a time of day comes.
+    private var nextDeadline: UInt64? {
+        let byClock = machine.nextTimeOfDay.map { time in
+            let rest = time - min(time, clock.now)
+            return rest == 0 ? 0 : now + rest
+        }
+        return [machine.nextDeadline, byClock].compactMap { $0 }.min()
+    }
+
     /// Sets a timer for the state machine's next deadline.
     private func setTimer() {
-        guard let deadline = machine.nextDeadline, timerAt.map({ deadline < $0 }) ?? true else { return }
+        guard let deadline = nextDeadline, timerAt.map({ deadline < $0 }) ?? true else { return }
         timerAt = deadline
         let now = now
         wake(afterMilliseconds: deadline > now ? deadline - now : 0)
@@ -305,7 +314,7 @@ extension InMemoryTuples {
     func pass(_ milliseconds: UInt64) {
         skipped += milliseconds
         endSilentSessions()
-        while let deadline = machine.nextDeadline, deadline <= now { applyBatch() }
+        while let deadline = nextDeadline, deadline <= now { applyBatch() }
     }
 
     private func timePassed() {
@@ -315,7 +324,7 @@ extension InMemoryTuples {
             endWatch(id, .noMatch)
         }
         timerAt = nil
-        if let deadline = machine.nextDeadline, deadline <= self.now { applyBatch() } else { setTimer() }
+        if let deadline = nextDeadline, deadline <= self.now { applyBatch() } else { setTimer() }
     }
 }
 

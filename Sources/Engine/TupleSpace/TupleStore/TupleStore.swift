@@ -105,7 +105,8 @@ extension TupleStore {
         while result.tuples.isEmpty, let next = result.next {
             let (tuples, behind, _) = try await readAll(
                 template, from: space, page: page.behind(next), consistency: consistency)
-            (result.tuples, result.next) = (tuples, behind)
+            result.tuples = tuples
+            result.next = behind
         }
         return result
     }

@@ -119,14 +119,14 @@ private struct RegexParser {
     /// - Returns: how many copies the repetition expands to.
     private mutating func bounds() throws(Problem) -> Int {
         let least = try number()
-        var most = least
+        var maximum = least
         var isOpen = false
         if accept(",") {
-            if next == "}" { isOpen = true } else { most = try number() }
+            if next == "}" { isOpen = true } else { maximum = try number() }
         }
         guard accept("}") else { throw problem("a repetition is {n}, {n,} or {n,m}") }
-        guard least <= most else { throw problem("{\(least),\(most)} ends before it begins") }
-        return max(1, isOpen ? least + 1 : most)
+        guard least <= maximum else { throw problem("{\(least),\(maximum)} ends before it begins") }
+        return max(1, isOpen ? least + 1 : maximum)
     }
 
     private mutating func number() throws(Problem) -> Int {

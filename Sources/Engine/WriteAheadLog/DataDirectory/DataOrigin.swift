@@ -10,7 +10,9 @@ public struct DataOrigin: Equatable, Sendable {
     public var later: [UInt8]
 
     public init(cluster: ClusterID, time: UInt64, later: [UInt8] = []) {
-        (self.cluster, self.time, self.later) = (cluster, time, later)
+        self.cluster = cluster
+        self.time = time
+        self.later = later
     }
 }
 

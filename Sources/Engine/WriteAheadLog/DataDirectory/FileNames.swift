@@ -45,7 +45,7 @@ enum FileNames {
             || name == removed
     }
 
-    static func receiving(_ place: SnapshotPlace) -> String { "receiving-" + place.fileName + temporarySuffix }
+    static func receiving(_ position: SnapshotPlace) -> String { "receiving-" + position.fileName + temporarySuffix }
     static func isReceiving(_ name: String) -> Bool { name.hasPrefix("receiving-") }
     static func receivingPlace(_ name: String) -> (index: UInt64, term: UInt64)? {
         guard name.hasPrefix("receiving-"), name.hasSuffix(temporarySuffix) else { return nil }

@@ -9,13 +9,16 @@ public struct LogInspection: Sendable {
         public var batch: UInt64
         /// "hard state", "entry", "truncation", "snapshot mark" or "commit mark".
         public var kind: String
+        /// The two numbers of the record's header. Only entries and snapshot marks have an index and a term there.
         public var index: UInt64
         public var term: UInt64
         public var payloadBytes: Int
+        /// The meaning of those numbers, in words.
+        public var contents: String
+        /// The payload of an entry with commands.
+        public var commands: [UInt8]?
 
-        public var description: String {
-            "\(offset) batch \(batch) \(kind) index \(index) term \(term) \(payloadBytes) bytes"
-        }
+        public var description: String { "\(offset) batch \(batch) \(kind) \(contents)" }
     }
 
     public struct Segment: Sendable, Equatable {
@@ -88,7 +91,7 @@ public struct LogInspection: Sendable {
             let scan = this.bytes.withUnsafeBytes { raw in
                 let salt = SegmentHeader.salt(owner, id: this.id)
                 var scanner = SegmentScanner(raw, salt: salt, firstBatch: header.firstBatch)
-                return scanner.scan(limit: limit, into: &replay) { segment.records.append(Record($0, $1)) }
+                return scanner.scan(limit: limit, into: &replay) { segment.records.append(Record($0, $1, in: raw)) }
             }
             segment.firstBatch = header.firstBatch
             segment.end = scan.end
@@ -134,7 +137,7 @@ public struct LogInspection: Sendable {
 }
 
 extension LogInspection.Record {
-    fileprivate init(_ offset: Int, _ header: RecordHeader) {
+    fileprivate init(_ offset: Int, _ header: RecordHeader, in segment: UnsafeRawBufferPointer) {
         let kind =
             switch header.kind {
             case .hardState: "hard state"
@@ -143,9 +146,20 @@ extension LogInspection.Record {
             case .snapshot: "snapshot mark"
             case .commit: "commit mark"
             }
+        let contents =
+            switch header.kind {
+            case .hardState:
+                "term \(header.term), " + (header.index == 0 ? "no vote" : "voted for node \(NodeID(header.index))")
+            case .entry, .snapshot: "index \(header.index) term \(header.term) \(header.payloadLength) bytes"
+            case .truncation: "from index \(header.index)"
+            case .commit: "of \(header.index) records with \(header.term) bytes"
+            }
+        let hasCommands = header.kind == .entry && header.detail == Entry.Kind.command.rawValue
         self.init(
             offset: offset, batch: header.batch, kind: kind, index: header.index, term: header.term,
-            payloadBytes: header.payloadLength)
+            payloadBytes: header.payloadLength, contents: contents,
+            commands: hasCommands
+                ? Array(segment.dropFirst(offset + RecordHeader.byteCount).prefix(header.payloadLength)) : nil)
     }
 }
 

@@ -22,7 +22,7 @@ struct RecoveryStaging<Files: FileSystem> {
         let term = max(recovered.hardState.term, lastTerm, recovered.snapshot.term).next
         var payload = ByteWriter()
         configuration.encode(into: &payload)
-        let log = history.map { recovered.moved(to: .ofNewHistory(behind: lastIndex, at: $0.now)) } ?? recovered
+        let log = history.map { recovered.moved(to: .ofNewHistory(after: lastIndex, at: $0.now)) } ?? recovered
         let last = lastIndex + (log.snapshot.index - recovered.snapshot.index)
         let change = Entry(index: last.next, term: term, kind: .configuration, payload: payload.take())
         if log.snapshot.index > .zero { try writeSnapshot(log.snapshot, from: recovered.snapshot, store, history) }

@@ -85,7 +85,7 @@ public struct SnapshotRestoration<Files: FileSystem>: Sendable {
         var directory = try open(path, holder)
         defer { directory.close() }
         let configuration = Configuration(members: [own], featureLevel: saved.configuration.featureLevel)
-        let index = LogIndex.ofNewHistory(behind: saved.index, at: now)
+        let index = LogIndex.ofNewHistory(after: saved.index, at: now)
         let metadata = SnapshotMetadata(
             index: index, term: saved.term, configuration: configuration, configurationIndex: index)
         do throws(LogDirectoryError) {

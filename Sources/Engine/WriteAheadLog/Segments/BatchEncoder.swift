@@ -12,14 +12,14 @@ struct BatchEncoder: Sendable {
     private var committed: LogIndex?
 
     /// If a batch needed more memory than this, it is freed afterwards.
-    private static let keptCapacity = 8 << 20
+    private static let retainedCapacity = 8 << 20
     private static let padding: [UInt8] = [0, 0, 0, 0, 0, 0, 0]
 
     /// - Parameters:
     ///   - salt: the salt of the batch's segment.
     ///   - committed: the index up to which the log is known to be committed; nil to leave it out.
     mutating func begin(batch: UInt64, salt: UInt32, committed: LogIndex? = nil) {
-        if bytes.capacity > BatchEncoder.keptCapacity {
+        if bytes.capacity > BatchEncoder.retainedCapacity {
             bytes = []
         } else {
             bytes.removeAll(keepingCapacity: true)

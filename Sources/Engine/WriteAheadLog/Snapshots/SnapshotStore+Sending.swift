@@ -8,13 +8,13 @@ extension SnapshotStore {
     ///
     /// It does not check the checksum of the whole file, in its last four bytes. `verify` does that.
     /// - Throws: `.damaged` if a checksum is wrong.
-    public func range(_ place: SnapshotPlace, offset: UInt64, count: Int) throws(SnapshotError) -> [UInt8] {
-        var reader = try reader(place)
+    public func range(_ position: SnapshotPlace, offset: UInt64, count: Int) throws(SnapshotError) -> [UInt8] {
+        var reader = try reader(position)
         do throws(SnapshotError) {
             try reader.checkChunks(from: offset, count: count)
         } catch .damaged {
             // Perhaps another program cut the file into chunks differently. Then all of it must be checked.
-            try verify(place)
+            try verify(position)
         }
         return try reader.raw(offset, count: count)
     }

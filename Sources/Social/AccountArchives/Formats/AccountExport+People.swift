@@ -4,11 +4,11 @@ extension AccountExport.Post {
     /// Adds the host to the names in mentions, so that they do not mean local users who have the same names.
     mutating func callPeople(at host: String) {
         var text = ""
-        var place = message.startIndex
+        var offset = message.startIndex
         for case .mention(let name) in MessagePart.parts(of: message, upTo: message.utf8.count) {
-            text += message[place..<name.endIndex] + "@" + host
-            place = name.endIndex
+            text += message[offset..<name.endIndex] + "@" + host
+            offset = name.endIndex
         }
-        message = text + message[place...]
+        message = text + message[offset...]
     }
 }

@@ -33,7 +33,7 @@ struct AccountListFile {
             }
         }
 
-        fileprivate var header: String {
+        var header: String {
             switch self {
             case .post, .domain, .severity: "#\(rawValue)"
             default: rawValue.prefix(1).uppercased() + rawValue.dropFirst()
@@ -83,10 +83,10 @@ struct AccountListFile {
 
     /// The row's text in a column, or nil if there is none.
     func text(_ column: Column, _ row: SeparatedText.Row) -> String? {
-        guard let place = columns[column], row.fields.indices.contains(place), !row.fields[place].isEmpty else {
+        guard let index = columns[column], row.fields.indices.contains(index), !row.fields[index].isEmpty else {
             return nil
         }
-        return row.fields[place]
+        return row.fields[index]
     }
 
     /// Whether the row has an account, but in another column than the list's accounts. Then that column has something
@@ -105,8 +105,8 @@ struct AccountListFile {
     private static func columns(_ row: SeparatedText.Row) -> [Column: Int] {
         // The title of somebody's list could be a header, too. But the next field is an account then.
         guard !hasAccount(row) else { return [:] }
-        let found = row.fields.enumerated().compactMap { place, text in
-            Column(rawValue: String(text.lowercased().drop { $0 == "#" })).map { ($0, place) }
+        let found = row.fields.enumerated().compactMap { index, text in
+            Column(rawValue: String(text.lowercased().drop { $0 == "#" })).map { ($0, index) }
         }
         return Dictionary(found) { first, _ in first }
     }

@@ -26,16 +26,37 @@ enum MastodonFile {
             return nil
         }
         var post = AccountExport.Post(time: time, message: note.message)
+        if note.poll == nil, let markdown = note.content.text(note.tags).markdown {
+            var plain = post
+            if let host = HTMLText.host(of: note.author) { plain.callPeople(at: String(host)) }
+            post.plainMessage = plain.message
+            post.message = markdown
+            post.details.isMarkdown = true
+        }
+        if note.poll != nil { leftOut.add("The results of polls, whose options stay as text") }
         post.visibility = visibility
-        // Hometown addresses its local-only posts to the public, and marks them only by this flag.
-        post.details.isMembersOnly = activity["object"]?["localOnly"]?.isTrue == true
+        // Local-only posts are addressed to the public. Hometown marks them by a flag, and glitch-soc by an eye at the end of the text.
+        let last = note.message.unicodeScalars.last { !$0.properties.isWhitespace && $0 != "\u{FE0F}" }
+        post.details.isMembersOnly = activity["object"]?["localOnly"]?.isTrue == true || last == "\u{1F441}"
+        let policy = activity["object"]?["interactionPolicy"]
+        post.quotePolicy = people(allowedBy: policy?["canQuote"])
+        post.details.replyPolicy = people(allowedBy: policy?["canReply"])
         post.id = note.id
         post.answers = note.inReplyTo.map { .init(id: $0, user: "") }
-        (post.details.isSensitive, post.details.language) = (note.isSensitive, note.language)
+        post.details.isSensitive = note.isSensitive
+        post.details.language = note.language
         warn(of: note.warning, &post)
         post.pictures = note.attachments.map { .init(description: $0.description, path: $0.url) }
         if let host = HTMLText.host(of: note.author) { post.callPeople(at: String(host)) }
         return post
+    }
+
+    /// The people who need no approval under a rule. Nobody approves by hand here.
+    private static func people(allowedBy rule: JSON?) -> QuotePolicy {
+        guard let rule else { return .everybody }
+        let people = (rule["automaticApproval"] ?? rule["always"])?.values.compactMap(\.string) ?? []
+        if people.contains(where: { $0.hasSuffix("Public") }) { return .everybody }
+        return people.contains { $0.hasSuffix("/followers") } ? .followers : .nobody
     }
 
     /// Sets the post's warning. Mastodon allows longer ones. If a warning is too long, its full text is also added before the message.
@@ -54,8 +75,26 @@ enum MastodonFile {
         case "summary": export.profile.note = HTMLText.text(of: member.value.string ?? "")
         case "icon": export.avatar = member.value["url"]?.string
         case "image": export.header = member.value["url"]?.string
+        case "manuallyApprovesFollowers": export.personal.preferences.approvesFollowers = member.value.isTrue
+        case "indexable": export.personal.preferences.isIndexable = member.value.isTrue
+        case "discoverable": export.personal.preferences.isDiscoverable = member.value.isTrue
         default: return
         }
+    }
+
+    static func read(filter: JSON, into export: inout AccountExport, _ leftOut: inout SkippedItems) {
+        guard let title = filter["title"]?.string else { return leftOut.add("Damaged entries") }
+        let words = (filter["keywords_attributes"]?.elements ?? []).compactMap { word in
+            word["keyword"]?.string.map {
+                PersonalExport.Filter.Word(text: $0, isWhole: word["whole_word"]?.isTrue == true)
+            }
+        }
+        export.personal.filters.append(
+            .init(
+                title: title, places: (filter["context"]?.ids ?? []).compactMap(PostFilter.Place.init),
+                action: filter["action"]?.string.flatMap(PostFilter.Action.init) ?? .warn,
+                end: filter["expires_at"]?.string.flatMap(WrittenTime.milliseconds), words: words))
+        if filter["statuses"]?.elements.isEmpty == false { leftOut.add("Single posts in filters", title) }
     }
 
     static func read(field: JSON, into profile: inout Profile) {

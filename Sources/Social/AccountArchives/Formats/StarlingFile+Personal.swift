@@ -34,18 +34,19 @@ extension PersonalExport {
             "pins": .array(pins.map { ["id": .string($0.id), "user": .name($0.user)] }),
             "featured_topics": texts(featuredTopics), "recommended": .array(endorsed.map { .name($0) }),
             "collections": .array(collections.map(\.json)), "blocked_servers": texts(blockedHosts),
-            "preferences": [
-                "visibility": .string(preferences.visibility.rawValue), "sensitive": .bool(preferences.isSensitive),
-                "language": .text(preferences.language), "discoverable": .bool(preferences.isDiscoverable),
-                "indexable": .bool(preferences.isIndexable), "hide_follows": .bool(preferences.hidesFollows),
-                "approve_followers": .bool(preferences.approvesFollowers),
-                "quote_policy": .string(preferences.quotePolicy.rawValue),
-                "show_media": .bool(preferences.showsMedia),
-                "show_media_in_replies": .bool(preferences.showsMediaInReplies),
-                "show_featured": .bool(preferences.showsFeatured),
-                "delete_old_posts": autoDeletion?.json ?? .null,
-            ],
+            "preferences": preferencesJSON,
         ]
+    }
+
+    private var preferencesJSON: JSON {
+        let others: JSON = [
+            "visibility": .string(preferences.visibility.rawValue), "language": .text(preferences.language),
+            "approve_followers": .bool(preferences.approvesFollowers),
+            "quote_policy": .string(preferences.quotePolicy.rawValue), "delete_old_posts": autoDeletion?.json ?? .null,
+            "scheme": .text(preferences.scheme?.rawValue),
+            "read_languages": .array(preferences.readLanguages.map { .string($0) }),
+        ]
+        return others.adding(.object(Preferences.flags.map { .init($0.exportKey, .bool(preferences[$0])) }))
     }
 
     /// Reads an element of one of the arrays. Malformed elements are skipped, because the others are useful without them.
@@ -74,16 +75,12 @@ extension PersonalExport {
 
     mutating func read(preferences value: JSON) {
         preferences.visibility = value["visibility"]?.string.flatMap(Visibility.init) ?? .public
-        preferences.isSensitive = value["sensitive"]?.isTrue ?? false
         preferences.language = value["language"]?.string
-        preferences.isDiscoverable = value["discoverable"]?.isTrue ?? true
-        preferences.isIndexable = value["indexable"]?.isTrue ?? true
-        preferences.hidesFollows = value["hide_follows"]?.isTrue ?? false
         preferences.approvesFollowers = value["approve_followers"]?.isTrue ?? false
         preferences.quotePolicy = value["quote_policy"]?.string.flatMap(QuotePolicy.init) ?? .everybody
-        preferences.showsMedia = value["show_media"]?.isTrue ?? true
-        preferences.showsMediaInReplies = value["show_media_in_replies"]?.isTrue ?? true
-        preferences.showsFeatured = value["show_featured"]?.isTrue ?? true
+        preferences.scheme = value["scheme"]?.string.flatMap(ColourScheme.init)
+        preferences.readLanguages = Array((value["read_languages"]?.elements ?? []).compactMap(\.string).prefix(100))
+        for flag in Preferences.flags { preferences[flag] = value[flag.exportKey]?.isTrue ?? flag.defaultValue }
     }
 }
 
@@ -100,7 +97,8 @@ extension PersonalExport.Collection {
         guard let name = value["name"]?.string else { return nil }
         self.init(name: name)
         description = value["description"]?.string ?? ""
-        (language, topic) = (value["language"]?.string, value["topic"]?.string)
+        language = value["language"]?.string
+        topic = value["topic"]?.string
         isSensitive = value["sensitive"]?.isTrue ?? false
         isDiscoverable = value["discoverable"]?.isTrue ?? true
         people = value["people"]?.elements.compactMap(\.name) ?? []

@@ -93,8 +93,8 @@ enum StarlingFile {
         return [
             "end": .string(Timestamp.precise(milliseconds: results.poll.end)), "voters": .count(results.voters),
             "options": .array(
-                results.poll.options.enumerated().map { place, title in
-                    ["title": .string(title), "votes": votes.map { .count($0[place]) } ?? .null]
+                results.poll.options.enumerated().map { index, title in
+                    ["title": .string(title), "votes": votes.map { .count($0[index]) } ?? .null]
                 }),
         ]
     }

@@ -42,7 +42,8 @@ enum TwitterFile {
         let whole = long.whole(post.message, at: time)
         post.callPeople(at: "twitter.com")
         if let whole {
-            (post.beginning, post.message) = (post.message, whole)
+            post.beginning = post.message
+            post.message = whole
             post.callPeople(at: "twitter.com")
         } else if isCut {
             post.beginning = post.message

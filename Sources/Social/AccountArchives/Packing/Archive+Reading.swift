@@ -10,9 +10,9 @@ extension Archive {
 
     func read(_ entry: Entry, _ sink: Sink) throws(BlogError) {
         guard case .zip(let method, let checksum) = entry.packing else {
-            return try Self.copy(entry.place..<(entry.place + entry.packedSize), of: file, sink)
+            return try Self.copy(entry.offset..<(entry.offset + entry.packedSize), of: file, sink)
         }
-        let begin = try Self.zipContent(at: entry.place, in: file)
+        let begin = try Self.zipContent(at: entry.offset, in: file)
         guard entry.packedSize <= file.byteCount - begin else { throw Self.damaged }
         let range = begin..<(begin + entry.packedSize)
         var (count, sum) = (0, CRC32())
@@ -33,8 +33,8 @@ extension Archive {
     }
 
     private static func copy(_ range: Range<Int>, of file: TemporaryFile, _ sink: Sink) throws(BlogError) {
-        for place in stride(from: range.lowerBound, to: range.upperBound, by: pieceBytes) {
-            try sink(file.piece(at: place, upTo: min(pieceBytes, range.upperBound - place))[...])
+        for offset in stride(from: range.lowerBound, to: range.upperBound, by: pieceBytes) {
+            try sink(file.piece(at: offset, upTo: min(pieceBytes, range.upperBound - offset))[...])
         }
     }
 
@@ -51,7 +51,7 @@ extension Archive {
 
 extension TemporaryFile {
     /// Returns fewer bytes only at the end of the file.
-    func piece(at offset: Int, upTo most: Int) throws(BlogError) -> [UInt8] {
-        do throws(InputError) { return try read(at: offset, upTo: most) } catch { throw BlogError(error) }
+    func piece(at offset: Int, upTo maximum: Int) throws(BlogError) -> [UInt8] {
+        do throws(InputError) { return try read(at: offset, upTo: maximum) } catch { throw BlogError(error) }
     }
 }

@@ -11,9 +11,9 @@ extension Archive {
         var entries: [String: Entry] = [:]
         /// The values of a header before the entry's own header.
         var (longName, longSize): (String?, Int?) = (nil, nil)
-        var (place, heads) = (0, 0)
-        while place + block <= file.byteCount {
-            let head = try file.piece(at: place, upTo: block)
+        var (offset, heads) = (0, 0)
+        while offset + block <= file.byteCount {
+            let head = try file.piece(at: offset, upTo: block)
             guard head.contains(where: { $0 != 0 }) else { break }
             heads += 1
             // Each entry may have another header with its long name.
@@ -21,23 +21,23 @@ extension Archive {
             guard isHead(head), let size = longSize ?? number(head[124..<136]) else {
                 throw heads == 1 ? .unreadable("the compressed file is not an archive") : damaged
             }
-            place += block
-            guard size >= 0, size <= file.byteCount - place else { throw damaged }
+            offset += block
+            guard size >= 0, size <= file.byteCount - offset else { throw damaged }
             switch head[156] {
             case UInt8(ascii: "L"):
-                longName = name(try file.piece(at: place, upTo: min(size, 4_096)).prefix { $0 != 0 })
+                longName = name(try file.piece(at: offset, upTo: min(size, 4_096)).prefix { $0 != 0 })
             case UInt8(ascii: "x"):
-                let records = paxRecords(try file.piece(at: place, upTo: min(size, 64 << 10)))
+                let records = paxRecords(try file.piece(at: offset, upTo: min(size, 64 << 10)))
                 longName = records["path"].flatMap { name($0.utf8) } ?? longName
                 longSize = records["size"].flatMap { Int($0) }
             case 0, UInt8(ascii: "0"), UInt8(ascii: "7"):
                 if let name = longName ?? ownName(head) {
-                    entries[name] = Entry(place: place, packedSize: size, size: size, packing: .tar)
+                    entries[name] = Entry(offset: offset, packedSize: size, size: size, packing: .tar)
                 }
                 fallthrough
             default: (longName, longSize) = (nil, nil)
             }
-            place += (size + block - 1) / block * block
+            offset += (size + block - 1) / block * block
         }
         guard entries.count <= entryLimit else { throw tooMany }
         return entries

@@ -11,21 +11,21 @@ extension Archive {
         guard end.count <= entryLimit else { throw tooMany }
         guard end.size <= directoryBytes, end.offset <= file.byteCount else { throw damaged }
         let directory = ZipFields(try file.piece(at: end.offset, upTo: end.size))
-        let most = mostBytes(packed: file.byteCount)
+        let maximum = maximumBytes(packed: file.byteCount)
         var entries: [String: Entry] = [:]
-        var (place, unpacked) = (0, 0)
+        var (offset, unpacked) = (0, 0)
         for _ in 0..<end.count {
-            guard try directory.number(place, 4) == 0x0201_4B50 else { throw damaged }
-            guard try directory.number(place + 8, 2) & 1 == 0 else {
+            guard try directory.number(offset, 4) == 0x0201_4B50 else { throw damaged }
+            guard try directory.number(offset + 8, 2) & 1 == 0 else {
                 throw .unreadable("the archive has a password. Open it, and pack it again without one")
             }
-            let nameEnd = place + 46 + (try directory.number(place + 28, 2))
-            let extraEnd = nameEnd + (try directory.number(place + 30, 2))
-            let entry = try zipEntry(directory, place, extra: nameEnd..<extraEnd)
-            unpacked += min(entry.size, most)
-            guard unpacked <= most, entry.size <= most else { throw tooLarge }
-            if let name = name(try directory.bytes(place + 46, nameEnd)) { entries[name] = entry }
-            place = extraEnd + (try directory.number(place + 32, 2))
+            let nameEnd = offset + 46 + (try directory.number(offset + 28, 2))
+            let extraEnd = nameEnd + (try directory.number(offset + 30, 2))
+            let entry = try zipEntry(directory, offset, extra: nameEnd..<extraEnd)
+            unpacked += min(entry.size, maximum)
+            guard unpacked <= maximum, entry.size <= maximum else { throw tooLarge }
+            if let name = name(try directory.bytes(offset + 46, nameEnd)) { entries[name] = entry }
+            offset = extraEnd + (try directory.number(offset + 32, 2))
         }
         return entries
     }
@@ -48,12 +48,12 @@ extension Archive {
     }
 
     private static func zipEntry(
-        _ directory: ZipFields, _ place: Int, extra: Range<Int>
+        _ directory: ZipFields, _ offset: Int, extra: Range<Int>
     ) throws(BlogError) -> Entry {
         // A number that is too large for its field comes after the name, in this order.
         var numbers = [
-            try directory.number(place + 24, 4), try directory.number(place + 20, 4),
-            try directory.number(place + 42, 4),
+            try directory.number(offset + 24, 4), try directory.number(offset + 20, 4),
+            try directory.number(offset + 42, 4),
         ]
         var field = extra.lowerBound
         while field + 4 <= extra.upperBound {
@@ -68,17 +68,17 @@ extension Archive {
             field = end
         }
         let packing = Entry.Packing.zip(
-            method: try directory.number(place + 10, 2),
-            checksum: UInt32(truncatingIfNeeded: try directory.number(place + 16, 4)))
-        return Entry(place: numbers[2], packedSize: numbers[1], size: numbers[0], packing: packing)
+            method: try directory.number(offset + 10, 2),
+            checksum: UInt32(truncatingIfNeeded: try directory.number(offset + 16, 4)))
+        return Entry(offset: numbers[2], packedSize: numbers[1], size: numbers[0], packing: packing)
     }
 
     /// The place of an entry's content, which comes after another header.
-    static func zipContent(at place: Int, in file: TemporaryFile) throws(BlogError) -> Int {
-        guard place <= file.byteCount else { throw damaged }
-        let head = ZipFields(try file.piece(at: place, upTo: 30))
+    static func zipContent(at offset: Int, in file: TemporaryFile) throws(BlogError) -> Int {
+        guard offset <= file.byteCount else { throw damaged }
+        let head = ZipFields(try file.piece(at: offset, upTo: 30))
         guard try head.number(0, 4) == 0x0403_4B50 else { throw damaged }
-        return place + 30 + (try head.number(26, 2)) + (try head.number(28, 2))
+        return offset + 30 + (try head.number(26, 2)) + (try head.number(28, 2))
     }
 }
 
@@ -93,8 +93,8 @@ private struct ZipFields {
     }
 
     /// Returns a number that is not negative.
-    func number(_ place: Int, _ count: Int) throws(BlogError) -> Int {
-        let number = try bytes(place, place + count).reversed().reduce(0) { $0 << 8 | Int($1) }
+    func number(_ offset: Int, _ count: Int) throws(BlogError) -> Int {
+        let number = try bytes(offset, offset + count).reversed().reduce(0) { $0 << 8 | Int($1) }
         guard number >= 0 else { throw Archive.damaged }
         return number
     }

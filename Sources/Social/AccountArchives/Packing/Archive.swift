@@ -6,13 +6,13 @@ import Localization
 struct Archive: Sendable {
     struct Entry: Sendable {
         enum Packing: Sendable {
-            /// The content is at `place`, and is not packed.
+            /// The content is at `offset`, and is not packed.
             case tar
-            /// The content comes after a header at `place`, and is packed by one of the methods of zip files.
+            /// The content comes after a header at `offset`, and is packed by one of the methods of zip files.
             case zip(method: Int, checksum: UInt32)
         }
 
-        var place: Int
+        var offset: Int
         /// The size in the archive.
         var packedSize: Int
         var size: Int
@@ -41,19 +41,19 @@ struct Archive: Sendable {
 
     static let zipMark = Array("PK\u{3}\u{4}".utf8)
     static let gzipMark: [UInt8] = [0x1F, 0x8B]
-    static let tarMark = (place: 257, text: Array("ustar".utf8))
+    static let tarMark = (offset: 257, text: Array("ustar".utf8))
 
     /// - Parameter beginning: the first bytes of the file. 512 are enough.
     static func isOne(_ beginning: [UInt8]) -> Bool {
         beginning.starts(with: zipMark) || beginning.starts(with: gzipMark)
-            || beginning.dropFirst(tarMark.place).starts(with: tarMark.text)
+            || beginning.dropFirst(tarMark.offset).starts(with: tarMark.text)
     }
 
     // MARK: - Limits
 
     /// The maximum size after unpacking, because a small archive can contain a huge file. Text becomes ten or twenty times smaller, and pictures
     /// hardly do.
-    static func mostBytes(packed: Int) -> Int { min(byteLimit, 100 * packed + 64 << 20) }
+    static func maximumBytes(packed: Int) -> Int { min(byteLimit, 100 * packed + 64 << 20) }
 
     static let tooLarge = BlogError.unreadable(
         "its content is larger than \(byteLimit >> 30) GiB, or more than a hundred times as large as the archive")

@@ -18,7 +18,7 @@ package enum Documents {
         [
             "https://www.w3.org/ns/activitystreams", "https://w3id.org/security/v1",
             [
-                "Hashtag": "as:Hashtag", "sensitive": "as:sensitive",
+                "Hashtag": "as:Hashtag", "loop": "as:loop", "sensitive": "as:sensitive",
                 "manuallyApprovesFollowers": "as:manuallyApprovesFollowers",
                 "alsoKnownAs": ["@id": "as:alsoKnownAs", "@type": "@id"],
                 "movedTo": ["@id": "as:movedTo", "@type": "@id"], "toot": "http://joinmastodon.org/ns#",
@@ -46,7 +46,7 @@ package enum Documents {
     private static func link(_ term: String) -> JSON { ["@id": .string(term), "@type": "@id"] }
 
     /// Reads a document that another instance sent.
-    /// - Returns: nil if it is no JSON object, or exceeds the limits for bytes and depth.
+    /// - Returns: nil if it is not a JSON object, or exceeds the limits for bytes and depth.
     package static func parse(_ bytes: [UInt8]) -> JSON? {
         guard bytes.count <= FederationLimits.documentBytes, let document = try? JSONParser.parse(bytes),
             case .object = document, document.isWithin(FederationLimits.documentDepth)

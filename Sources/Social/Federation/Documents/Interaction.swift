@@ -13,8 +13,7 @@ package enum Interaction: String, Sendable, CaseIterable {
     /// The last part of the address of an approval. A local quote has its own id there, and a local reply `r` and its id.
     /// - Parameter post: the id of the quote or reply.
     package func token(for post: String) -> String {
-        rawValue.lowercased() + "-"
-            + SHA256.hash(post).prefix(16).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        "\(rawValue.lowercased())-\(SHA256.hash(post).hexadecimalDigits.prefix(32))"
     }
 
     /// The document by which `author` approves of `post`, which quotes or replies to `target`. All are ids.
@@ -52,7 +51,8 @@ package struct InteractionRule: Hashable, Sendable {
     package var manual: QuotePolicy
 
     package init(automatic: QuotePolicy, manual: QuotePolicy = .nobody) {
-        (self.automatic, self.manual) = (automatic, manual)
+        self.automatic = automatic
+        self.manual = manual
     }
 
     /// - Parameter named: the ids of the people whom the post addresses. They may always reply.

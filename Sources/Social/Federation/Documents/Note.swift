@@ -63,7 +63,8 @@ package struct Note: Sendable {
             ?? sender ?? id
         guard author.utf8.count <= 1_024 else { return nil }
         audience = Self.audience(addressed, by: author)
-        (tags, hasMoreTags) = (NoteTags(object), NoteTags.exceedLimit(in: object))
+        tags = NoteTags(object)
+        hasMoreTags = NoteTags.exceedLimit(in: object)
         people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.mentions.map(\.id)
         isSensitive = object["sensitive"]?.isTrue ?? false
         content = NoteContent(object, page: url ?? id)
@@ -74,7 +75,8 @@ package struct Note: Sendable {
             content.page != nil && !isSensitive ? "" : isHTML ? HTMLText.text(of: summary) : HTMLText.unescaped(summary)
         if case .object(let languages)? = object["contentMap"], languages.count == 1 { language = languages[0].name }
         language = language ?? object["language"]?["identifier"]?.string
-        (attachments, poll) = (Attachment.all(in: object), NotePoll(object))
+        attachments = Attachment.all(in: object)
+        poll = NotePoll(object)
         inReplyTo = object["inReplyTo"]?.values.first?.id
         vote = inReplyTo != nil && content.source.isEmpty && attachments.isEmpty ? object["name"]?.string : nil
         quote =
@@ -83,7 +85,8 @@ package struct Note: Sendable {
         quoteApproval = object["quoteAuthorization"]?.address
         replyRule = InteractionRule(object["interactionPolicy"]?["canReply"], of: author, besides: people)
         quoteRule = InteractionRule(object["interactionPolicy"]?["canQuote"], of: author)
-        (likes, boosts) = (object["likes"]?.total, object["shares"]?.total)
+        likes = object["likes"]?.total
+        boosts = object["shares"]?.total
     }
 
     /// The form of `<` in our warnings where it could begin a tag.

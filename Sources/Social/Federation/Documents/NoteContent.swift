@@ -40,7 +40,7 @@ package struct NoteContent: Sendable {
     package func text(_ tags: NoteTags = NoteTags()) -> FormattedText {
         let words =
             isMarkdown
-            ? FormattedText(markdown: FormattedText(source.replacing("\r\n", with: "\n")))
+            ? FormattedText(markdown: source.replacing("\r\n", with: "\n"))
             : FormattedText(html: source, mentions: tags.mentions, hashtags: tags.hashtags)
         var text = FormattedText(page == nil && words.text.hasPrefix(title) ? "" : title, as: .heading)
         text.append(paragraph: FormattedText(occasion))

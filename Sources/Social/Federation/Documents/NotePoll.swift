@@ -12,8 +12,12 @@ package struct NotePoll: Hashable, Sendable {
     package var isClosed: Bool
 
     package init(options: [String], votes: [Int], voters: Int, isMultiple: Bool, end: UInt64?, isClosed: Bool) {
-        (self.options, self.votes, self.voters) = (options, votes, voters)
-        (self.isMultiple, self.end, self.isClosed) = (isMultiple, end, isClosed)
+        self.options = options
+        self.votes = votes
+        self.voters = voters
+        self.isMultiple = isMultiple
+        self.end = end
+        self.isClosed = isClosed
     }
 
     init?(_ object: JSON) {

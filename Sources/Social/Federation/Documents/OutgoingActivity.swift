@@ -29,10 +29,27 @@ package struct OutgoingActivity: Sendable {
     /// The ids of the people who are addressed by name, besides the followers.
     package var people: [String] = []
 
-    package init(_ entry: OutboxEntry, _ object: Object) { (self.entry, self.object) = (entry, object) }
+    package init(_ entry: OutboxEntry, _ object: Object) {
+        self.entry = entry
+        self.object = object
+    }
 
     /// The complete document, with its context. It is the same for all recipients and at each try.
     package func json(at site: SiteAddress) -> JSON { JSON.object([Documents.context]).adding(body(at: site)) }
+
+    /// The bytes that inboxes get. An activity that others may pass on has a signature inside.
+    package func bytes(at site: SiteAddress, signedWith key: SigningKey) -> [UInt8] {
+        if entry.action == .forward { return Array((entry.subject ?? "").utf8) }
+        let document = json(at: site)
+        let isPublic = ["to", "cc"].contains { document[$0]?.ids.contains(Documents.everybody[0]) == true }
+        // The deletion of a post for few readers is addressed to the public, too.
+        let isClosed = entry.action == .delete && (entry.isForFollowers || !entry.to.isEmpty)
+        guard isPublic && !isClosed || entry.action == .move else { return document.bytes }
+        let signature = DocumentSignature(
+            creator: SiteAddress.key(of: entry.sender(at: site)),
+            created: JSON.time(TupleID(entry.id).milliseconds).string ?? "")
+        return signature.added(to: document, with: key).bytes
+    }
 
     /// The document without its context.
     func body(at site: SiteAddress) -> JSON { body(of: entry.action, at: site) }
@@ -78,6 +95,7 @@ package struct OutgoingActivity: Sendable {
         case .acceptQuote, .rejectQuote: return response(to: .quote, isAccepted: action == .acceptQuote, at: site)
         case .acceptReply, .rejectReply: return response(to: .reply, isAccepted: action == .acceptReply, at: site)
         case .revokeQuote: return revocation(at: site)
+        case .forward: return [:]
         }
     }
 

@@ -7,7 +7,10 @@ package struct OutgoingNote: Sendable {
         package var word: String
         package var url: String
 
-        package init(_ word: String, url: String) { (self.word, self.url) = (word, url) }
+        package init(_ word: String, url: String) {
+            self.word = word
+            self.url = url
+        }
     }
 
     package struct Picture: Hashable, Sendable {
@@ -25,8 +28,11 @@ package struct OutgoingNote: Sendable {
         package var poster: String?
 
         package init(url: String, mediaType: String, description: String, width: Int, height: Int) {
-            (self.url, self.mediaType, self.description) = (url, mediaType, description)
-            (self.width, self.height) = (width, height)
+            self.url = url
+            self.mediaType = mediaType
+            self.description = description
+            self.width = width
+            self.height = height
         }
     }
 
@@ -68,8 +74,12 @@ package struct OutgoingNote: Sendable {
     package init(
         id: UInt64, author: String, url: String, published: UInt64, audience: Note.Audience, content: String
     ) {
-        (self.id, self.author, self.url, self.published) = (id, author, url, published)
-        (self.audience, self.content) = (audience, content)
+        self.id = id
+        self.author = author
+        self.url = url
+        self.published = published
+        self.audience = audience
+        self.content = content
     }
 
     /// The document. It is a part of an activity, or a document of its own if it gets `Documents.context`.
@@ -114,9 +124,11 @@ package struct OutgoingNote: Sendable {
         // Older versions of GoToSocial forbid whatever a policy leaves out.
         let open = InteractionRule(automatic: .everybody)
         let policy = quoteRule.map { rule -> JSON in
-            .members([
+            // Mastodon forwards no activity with the other rules, because its context lacks them.
+            guard let replyRule, replyRule != open else { return ["canQuote": rule.json(by: author, at: site)] }
+            return .members([
                 "canQuote": rule.json(by: author, at: site),
-                "canReply": (replyRule ?? open).json(by: author, also: mentions.map(\.id), at: site),
+                "canReply": replyRule.json(by: author, also: mentions.map(\.id), at: site),
                 "canLike": open.json(by: author, at: site),
                 "canAnnounce": isForAll ? open.json(by: author, at: site) : .none,
             ])

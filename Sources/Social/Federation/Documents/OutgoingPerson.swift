@@ -29,7 +29,10 @@ package struct OutgoingPerson: Sendable {
     /// The site's public key in PEM.
     package var key: String
 
-    package init(name: String?, key: String) { (self.name, self.key) = (name, key) }
+    package init(name: String?, key: String) {
+        self.name = name
+        self.key = key
+    }
 
     /// The document. It is a part of an activity, or a document of its own if it gets `Documents.context`.
     package func json(at site: SiteAddress) -> JSON {

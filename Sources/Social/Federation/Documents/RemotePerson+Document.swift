@@ -51,6 +51,9 @@ extension RemotePerson {
             }
         avatar = Self.link(document["icon"], type: "image/")
         header = Self.link(document["image"], type: "image/")
+        avatarDescription = Self.description(of: document["icon"])
+        headerDescription = Self.description(of: document["image"])
+        isDiscoverable = document["discoverable"]?.isTrue ?? false
         isBot = ["Service", "Application"].contains { document.types.contains($0) }
         isGroup = document.types.contains("Group")
         isSuspended = document["suspended"]?.isTrue ?? false
@@ -75,6 +78,7 @@ extension RemotePerson {
     private mutating func makeFit() -> Bool {
         func isTooLarge() -> Bool { Value.list(fields).encodedByteCount > FederationLimits.personBytes }
         while isTooLarge(), !emoji.isEmpty { emoji.removeLast() }
+        if isTooLarge() { (avatarDescription, headerDescription) = ("", "") }
         if isTooLarge() { noteSpans = [] }
         while isTooLarge(), !properties.isEmpty { properties.removeLast() }
         if isTooLarge() { header = nil }
@@ -83,6 +87,11 @@ extension RemotePerson {
         while isTooLarge(), !aliases.isEmpty { aliases.removeLast() }
         if isTooLarge() { url = id }
         return !isTooLarge()
+    }
+
+    private static func description(of picture: JSON?) -> String {
+        let text = ["summary", "name"].compactMap { picture?.values.first?[$0]?.string }.first
+        return line(text ?? "", upTo: maximumValueBytes)
     }
 
     /// A text of one line, without control characters.

@@ -65,7 +65,8 @@ struct FullName: Hashable, Sendable, CustomStringConvertible {
             part.allSatisfy { RemoteURL.isLetter($0) || RemoteURL.isDigit($0) || $0 == UInt8(ascii: "_") }
         }
         guard isName, isWritten, user.utf8.count <= Self.maximumBytes, RemoteURL.isHost(host) else { return nil }
-        (self.user, self.host) = (user, host)
+        self.user = user
+        self.host = host
     }
 
     /// Whether the name is that of the same person. Instances ignore upper and lower case in names.

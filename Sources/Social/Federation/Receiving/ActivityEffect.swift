@@ -5,7 +5,7 @@ enum ActivityEffect {
     /// The activity concerns no local user.
     case nothing
     case apply(VerifiedActivity.Kind)
-    /// The activity proves nothing about this object, so it must be fetched from its origin.
+    /// The activity proves nothing about this post or actor, so it must be fetched from its origin.
     case object(String)
     /// The actor claims to have moved to this account, which must confirm that.
     case successor(String)
@@ -43,8 +43,11 @@ struct Interpreter<Known: KnownState> {
         case Interaction.reply.request: return effect(ofRequest: activity, to: .reply)
         case "Add", "Remove": return effect(ofPin: activity, by: person)
         default:
-            guard let kind = kind(of: activity, by: person), !isBlocked(kind, by: person) else { return .nothing }
-            return .apply(kind)
+            guard let kind = kind(of: activity, by: person) else { return .nothing }
+            guard isBlocked(kind, by: person) else { return .apply(kind) }
+            // Without a response, the other instance would show the request for ever.
+            if case .follow(let name) = kind { return .apply(.refusedFollow(name)) }
+            return .nothing
         }
     }
 
@@ -180,7 +183,9 @@ struct Interpreter<Known: KnownState> {
         -> ActivityEffect
     {
         if activity.type == "Update", activity.objectID == activity.actor {
-            return !isForwarded && known.person(id: activity.actor) != nil ? .apply(.changeProfile) : .nothing
+            guard let stored = known.person(id: activity.actor) else { return .nothing }
+            guard isForwarded else { return .apply(.changeProfile) }
+            return activity.version == stored.version || known.refuses(stored) ? .nothing : .object(activity.actor)
         }
         guard let note = activity.note else {
             // The activity has only the id of the note, so the activity itself must concern a local user.
@@ -232,7 +237,7 @@ struct Interpreter<Known: KnownState> {
         // An instance announces the deletion of an account to everybody. The key is already gone, so nothing could be
         // verified about an unknown actor.
         if activity.objectID == activity.actor {
-            return isKnown && !isForwarded ? .apply(.deleteAccount) : .nothing
+            return !isKnown ? .nothing : isForwarded ? .object(activity.actor) : .apply(.deleteAccount)
         }
         guard RemoteURL.areOfOneHost(activity.objectID, activity.actor) else { return .nothing }
         if isForwarded, let person, known.hasApproval(activity.objectID, by: person.name) {
@@ -258,5 +263,5 @@ extension Note {
         "Note", "Question", "Article", "Page", "Document", "Image", "Audio", "Video", "Event",
     ]
     /// Whether everybody may read the note. A note that is fetched rather than delivered must be public or unlisted.
-    var isForAll: Bool { audience == .public || audience == .unlisted }
+    package var isForAll: Bool { audience == .public || audience == .unlisted }
 }

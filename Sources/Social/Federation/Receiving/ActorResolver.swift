@@ -48,7 +48,8 @@ package struct ActorResolver: Sendable {
     ///   - name: a full name such as `bea@b.example`.
     ///   - now: milliseconds since 1970.
     package init(name: String, now: UInt64) {
-        (self.now, keyID) = (now, nil)
+        self.now = now
+        keyID = nil
         question = FullName(name).map { .webFinger($0) }
     }
 
@@ -62,7 +63,8 @@ package struct ActorResolver: Sendable {
     }
 
     init(id: String, keyID: String?, now: UInt64) {
-        (self.now, self.keyID) = (now, keyID)
+        self.now = now
+        self.keyID = keyID
         let document = RemoteURL.document(of: id)
         question = RemoteURL.isValid(document) ? .document(document) : nil
     }

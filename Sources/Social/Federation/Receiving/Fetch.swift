@@ -12,7 +12,10 @@ package struct Fetch: Hashable, Sendable {
     package var url: String
     package var kind: Kind
 
-    package init(_ kind: Kind, _ url: String) { (self.kind, self.url) = (kind, url) }
+    package init(_ kind: Kind, _ url: String) {
+        self.kind = kind
+        self.url = url
+    }
 }
 
 package enum FetchResult: Sendable {

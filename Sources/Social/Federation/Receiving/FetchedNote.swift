@@ -5,7 +5,10 @@ package struct FetchedNote: Sendable {
     /// Whether a relay offered the note.
     package var isRelayed = false
 
-    package init(_ note: Note, by author: RemotePerson) { (self.note, self.author) = (note, author) }
+    package init(_ note: Note, by author: RemotePerson) {
+        self.note = note
+        self.author = author
+    }
 }
 
 /// The new account of an actor who has moved.
@@ -23,6 +26,8 @@ package struct RemoteReport: Sendable {
     package var comment: String
 
     package init(people: [String], posts: [KnownPost], comment: String) {
-        (self.people, self.posts, self.comment) = (people, posts, comment)
+        self.people = people
+        self.posts = posts
+        self.comment = comment
     }
 }

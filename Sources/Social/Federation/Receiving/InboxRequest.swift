@@ -29,6 +29,8 @@ package struct InboxRequest: Sendable {
         case object(String)
         /// The author of such a note.
         case author(ActorResolver, Note)
+        /// An actor whose update or deletion somebody else has forwarded.
+        case claimed(ActorResolver, RemotePerson)
         /// The new account of a person.
         case successor(ActorResolver, of: RemotePerson)
         case done
@@ -61,23 +63,30 @@ package struct InboxRequest: Sendable {
     ///   - date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
     ///   - now: milliseconds since 1970.
     package init(_ request: SignedRequest, at site: SiteAddress, date: UInt64?, now: UInt64) {
-        (self.request, self.site, self.date, self.now) = (request, site, date, now)
+        self.request = request
+        self.site = site
+        self.date = date
+        self.now = now
     }
 
     // MARK: - Retries
 
-    /// The record from which any server can try again; nil unless the pending fetch is for a post or its author.
+    /// The record from which any server can try again; nil unless the pending fetch checks a forwarded activity or a boost.
     package var deferred: DeferredActivity? {
         let object: String? =
             switch stage {
             case .object(let id): id
             case .author(_, let note): note.id
+            case .claimed(_, let person): person.id
             case .signer, .profile, .successor, .done: nil
             }
         guard let object, let activity, let signer else { return nil }
         var deferred = DeferredActivity(digest: digest, signer: signer.id, object: object, tried: now)
-        (deferred.type, deferred.id, deferred.actor) = (activity.type, activity.id, activity.actor)
+        deferred.type = activity.type
+        deferred.id = activity.id
+        deferred.actor = activity.actor
         deferred.isClosed = activity.isClosed
+        deferred.version = activity.version
         return deferred
     }
 
@@ -86,16 +95,31 @@ package struct InboxRequest: Sendable {
         -> (request: InboxRequest, step: Step)
     {
         var inbox = InboxRequest(SignedRequest("POST", "", headers: []), at: site, date: nil, now: now)
-        (inbox.activity, inbox.storedDigest) = (IncomingActivity(deferred), deferred.digest)
-        (inbox.signer, inbox.stage) = (known.person(id: deferred.signer), .object(deferred.object))
-        let step = inbox.fetch(Fetch(.document, deferred.object), known)
+        inbox.activity = IncomingActivity(deferred)
+        inbox.storedDigest = deferred.digest
+        inbox.signer = known.person(id: deferred.signer)
+        let step = inbox.check(deferred.object, known)
         return (inbox, step)
     }
 
     // MARK: - Before any fetch
 
+    /// Takes the place of `begin` while the site does not federate. Other instances never repeat an activity after 404.
+    package mutating func beginWhileOff(_ known: some KnownState) -> Step {
+        guard let signature = request.signature, signature.problem(with: request, date: date, now: now / 1_000) == nil,
+            let activity = Documents.parse(request.body).flatMap({ IncomingActivity($0) }),
+            let owner = known.person(keyID: signature.keyID)
+        else { return .answer(404) }
+        (self.signature, self.activity) = (signature, activity)
+        guard case .apply(let kind)? = effect(of: activity, provenBy: owner, known), kind.onlyEnds else {
+            return .answer(404)
+        }
+        return apply(kind, by: owner)
+    }
+
     package mutating func begin(_ known: some KnownState) -> Step {
-        (isCurrent, isUncertain) = (isUncertain, false)
+        isCurrent = isUncertain
+        isUncertain = false
         guard let signature = request.signature,
             signature.problem(with: request, date: date, now: now / 1_000) == nil
         else { return .answer(401) }
@@ -113,12 +137,14 @@ package struct InboxRequest: Sendable {
             known.allows(inner.actor)
         {
             // A group forwards the edits and deletions of its members in this way.
-            (activity, self.activity) = (inner, inner)
+            activity = inner
+            self.activity = inner
         }
         isForwarded = owner.map { $0.id != activity.actor } ?? (hosts[0] != hosts[1])
         let signer = owner ?? (isForwarded ? nil : known.person(id: activity.actor))
         if let signer, known.refuses(signer) { return .answer(403) }
-        let relay = known.relay(at: hosts[0], signer: signer?.id ?? (isForwarded ? nil : activity.actor))
+        let relay = known.relay(
+            at: hosts[0], signer: signer?.id ?? (isForwarded ? nil : activity.actor), follow: activity.objectID)
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now, relay: relay)
         let person = isForwarded ? known.person(id: activity.actor) : signer
         if case .nothing = interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
@@ -139,34 +165,43 @@ package struct InboxRequest: Sendable {
         return search(ActorResolver(refreshing: signer, now: now), known) { .signer($0) }
     }
 
-    /// A blocked actor can still delete its data. Otherwise, deleted posts would return when the block is lifted. And a
-    /// suspension follows an actor who moves.
+    /// A blocked actor can still end things. Otherwise, deleted posts and ended follows would return when the block is
+    /// lifted. And a suspension follows an actor who moves.
     private mutating func begin(_ activity: IncomingActivity, byBlocked actor: RemotePerson, _ known: some KnownState)
         -> Step
     {
-        guard activity.actor == actor.id, signature?.isValid(for: request, by: actor.key, host: site.host) == true
-        else { return .answer(403) }
-        let effect = Interpreter(site: site, known: known).effect(of: activity, by: actor, isForwarded: false)
+        guard let effect = effect(of: activity, provenBy: actor, known) else { return .answer(403) }
         if case .successor(let id) = effect, !known.isBlocked(host: actor.host) {
             return search(ActorResolver(id: id, now: now), known) { .successor($0, of: actor) }
         }
-        guard activity.type == "Delete",
-            activity.objectID == actor.id || known.post(uri: activity.objectID) != nil,
-            case .apply(let kind) = effect
-        else { return .answer(403) }
+        guard case .apply(let kind) = effect, kind.onlyEnds else { return .answer(403) }
         return apply(kind, by: actor)
+    }
+
+    /// The effect of an activity that the stored key of its actor has signed; nil for any other.
+    private func effect(of activity: IncomingActivity, provenBy actor: RemotePerson, _ known: some KnownState)
+        -> ActivityEffect?
+    {
+        guard activity.actor == actor.id, signature?.isValid(for: request, by: actor.key, host: site.host) == true,
+            // The deletion of an unknown post would leave a record.
+            activity.type != "Delete" || activity.objectID == actor.id || known.post(uri: activity.objectID) != nil
+        else { return nil }
+        return Interpreter(site: site, known: known).effect(of: activity, by: actor, isForwarded: false)
     }
 
     /// Whether the pending fetch checks a deletion or an edit. A copy from some seconds ago would deny it.
     package var needsFreshCopy: Bool {
-        if case .object = stage { ["Delete", "Update"].contains(activity?.type) } else { false }
+        switch stage {
+        case .object, .claimed: ["Delete", "Update"].contains(activity?.type)
+        case .signer, .profile, .author, .successor, .done: false
+        }
     }
 
     /// Whether the signature is verified, and the pending fetch is for a post or its author on another instance than
     /// the sender's. Then the sender must not be made to wait or retry.
     package func isOfThirdInstance(_ fetch: Fetch) -> Bool {
         switch stage {
-        case .object, .author: RemotePerson.host(of: fetch.url) != signer?.host
+        case .object, .author, .claimed: RemotePerson.host(of: fetch.url) != signer?.host
         case .signer, .profile, .successor, .done: false
         }
     }
@@ -204,6 +239,7 @@ package struct InboxRequest: Sendable {
         case .profile(let search, let person, let kind): return resume(profile: search, of: person, kind, result, known)
         case .object(let id): return resume(object: id, result, known)
         case .author(let search, let note): return resume(author: search, of: note, result, known)
+        case .claimed(let search, let person): return resume(claimed: search, about: person, result, known)
         case .successor(let search, let person): return resume(successor: search, of: person, result, known)
         case .done: return .answer(503)
         }
@@ -247,13 +283,11 @@ package struct InboxRequest: Sendable {
         self.signer = signer
         let interpreter = Interpreter(
             site: site, known: known, isCurrent: isCurrent, now: now,
-            relay: known.relay(at: signer.host, signer: signer.id))
+            relay: known.relay(at: signer.host, signer: signer.id, follow: activity.objectID))
         let person = isForwarded ? known.person(id: activity.actor) : signer
         switch interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
         case .nothing: return finish(.answer(202))
-        case .object(let id):
-            stage = .object(id)
-            return fetch(Fetch(.document, id), known)
+        case .object(let id): return check(id, known)
         case .successor(let id):
             // Even if the new account is known, it may have named the old one only now.
             let new = known.person(id: id).map { ActorResolver(refreshing: $0, now: now) }
@@ -276,6 +310,14 @@ package struct InboxRequest: Sendable {
     private mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
         var verified = VerifiedActivity(kind, by: person, id: activity?.id ?? "", digest: digest)
         verified.isClosed = activity?.isClosed ?? false
+        if let activity, !isForwarded, activity.actor == signer?.id, person.id == activity.actor {
+            verified.followers = request.header(FollowerDigest.header).flatMap { FollowerDigest($0, of: person) }
+            // A fetch shows that the activity does not prove its content.
+            if case .object = stage {
+            } else if activity.hasSignature, request.body.count <= FederationLimits.forwardBytes {
+                verified.signedBody = String(validating: request.body, as: UTF8.self)
+            }
+        }
         return finish(.apply(verified))
     }
 
@@ -291,7 +333,10 @@ package struct InboxRequest: Sendable {
             }
         }
         // An activity need not repeat the key. Without it, nothing that the person does could be checked.
-        if changed.key.isEmpty { (changed.keyID, changed.key) = (person.keyID, person.key) }
+        if changed.key.isEmpty {
+            changed.keyID = person.keyID
+            changed.key = person.key
+        }
         return apply(.changeProfile, by: changed)
     }
 
@@ -312,7 +357,38 @@ package struct InboxRequest: Sendable {
         }
     }
 
-    // MARK: - Notes fetched from their origin
+    // MARK: - Claims, which are checked at their origin
+
+    /// The response while an origin does not show what an activity claims. Its cache may have an older copy, so the check is repeated later.
+    private static let unconfirmed = Step.answer(503)
+
+    /// - Parameter id: that of a post, or of the activity's actor.
+    private mutating func check(_ id: String, _ known: some KnownState) -> Step {
+        guard id == activity?.actor, ["Delete", "Update"].contains(activity?.type) else {
+            stage = .object(id)
+            return fetch(Fetch(.document, id), known)
+        }
+        guard let person = known.person(id: id) else { return finish(.answer(202)) }
+        return search(ActorResolver(refreshing: person, now: now), known) { .claimed($0, person) }
+    }
+
+    private mutating func resume(
+        claimed: ActorResolver, about person: RemotePerson, _ result: FetchResult, _ known: some KnownState
+    ) -> Step {
+        var search = claimed
+        switch search.resume(result) {
+        case .fetch(let wanted):
+            stage = .claimed(search, person)
+            return fetch(wanted, known)
+        case .found(let current):
+            guard activity?.type == "Update", activity?.version ?? current.version == current.version else {
+                return finish(Self.unconfirmed)
+            }
+            return known.refuses(current) ? finish(.answer(202)) : apply(.changeProfile, by: current)
+        case .nobody: return search.isGone ? apply(.deleteAccount, by: person) : finish(.answer(202))
+        case .silence: return finish(.answer(503))
+        }
+    }
 
     private mutating func resume(object id: String, _ result: FetchResult, _ known: some KnownState) -> Step {
         guard let activity else { return finish(.answer(202)) }
@@ -327,11 +403,13 @@ package struct InboxRequest: Sendable {
         case .found(let document, let url):
             // The note must come from the host in its id. Many instances redirect to any address that a stranger puts
             // into a URL.
-            guard activity.type != "Delete", document["id"]?.string == id, RemoteURL.areOfOneHost(url, id),
+            guard activity.type != "Delete" else { return finish(Self.unconfirmed) }
+            guard document["id"]?.string == id, RemoteURL.areOfOneHost(url, id),
                 !Note.types.isDisjoint(with: document.types),
                 let note = Note(in: .object([JSON.Member("object", document)])),
                 RemoteURL.areOfOneHost(note.author, id), activity.type != "Announce" || note.isForAll
             else { return finish(.answer(202)) }
+            guard note.updated ?? 0 >= activity.version ?? 0 else { return finish(Self.unconfirmed) }
             guard let author = note.author == signer?.id ? signer : known.person(id: note.author) else {
                 return search(ActorResolver(id: note.author, now: now), known) { .author($0, note) }
             }
@@ -409,6 +487,16 @@ extension VerifiedActivity.Kind {
         switch self {
         case .follow, .post, .like, .boost, .boostNote: true
         case .edit, .delete, .block, .changeProfile, .deleteAccount, .undo, .undoByID, .accept, .reject, .move, .report,
+            .vote, .request, .response, .pin, .relay, .refusedFollow:
+            false
+        }
+    }
+
+    /// Whether the action ends something, and shows nothing new to anybody. Such an action applies in every state.
+    fileprivate var onlyEnds: Bool {
+        switch self {
+        case .delete, .deleteAccount, .undo, .undoByID, .reject, .block, .pin(_, isSet: false): true
+        case .follow, .refusedFollow, .post, .edit, .like, .boost, .boostNote, .changeProfile, .accept, .move, .report,
             .vote, .request, .response, .pin, .relay:
             false
         }

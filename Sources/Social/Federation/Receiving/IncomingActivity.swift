@@ -12,6 +12,7 @@ struct IncomingActivity: Sendable {
     /// Empty for an activity in an `Undo` that does not say its id.
     let objectID: String
     private let document: JSON
+    private var storedVersion: UInt64?
 
     /// - Parameter actor: the person who did it, if this activity is within another one. Then it need not repeat that.
     /// - Returns: nil if a member is missing that all activities need.
@@ -37,13 +38,25 @@ struct IncomingActivity: Sendable {
 
     /// The part of an activity that is still needed once its post is fetched.
     init(_ deferred: DeferredActivity) {
-        (type, id, actor) = (deferred.type, deferred.id, deferred.actor)
-        (object, objectID) = (.string(deferred.object), deferred.object)
+        type = deferred.type
+        id = deferred.id
+        actor = deferred.actor
+        object = .string(deferred.object)
+        objectID = deferred.object
+        storedVersion = deferred.version
         document = deferred.isClosed ? ["to": .string(deferred.actor)] : [:]
     }
 
     /// The note in the activity; nil if there is only its id.
     var note: Note? { object.string == nil ? Note(in: document) : nil }
+
+    /// The version that an `Update` announces: the time of a note's edit, or `RemotePerson.version`. Nil if it has only an id.
+    var version: UInt64? {
+        guard type == "Update", object.string == nil else { return storedVersion }
+        return objectID == actor ? RemotePerson(object, name: "", fetched: 0)?.version : object["updated"]?.time
+    }
+
+    var hasSignature: Bool { document["signature"] != nil }
 
     /// The ids of the people who are addressed.
     var people: [String] { ["to", "cc"].flatMap { document[$0]?.ids ?? [] } }

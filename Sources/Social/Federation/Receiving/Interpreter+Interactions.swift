@@ -44,7 +44,7 @@ extension Interpreter {
         switch activity.type {
         case "Accept", "Reject":
             return !isForwarded && activity.objectID == relay.follow
-                ? .apply(.relay(.responded(isAccepted: activity.type == "Accept"))) : nil
+                ? .apply(.relay(.responded(to: relay.follow, isAccepted: activity.type == "Accept"))) : nil
         case "Follow": return !isForwarded && activity.objectID == site.actor ? .apply(.relay(.follows)) : nil
         case "Announce" where !isForwarded, "Create":
             guard relay.state == .accepted else { return nil }
@@ -59,7 +59,8 @@ extension Interpreter {
 
 /// An activity of a relay to which this site subscribes.
 package enum RelayEvent: Sendable {
-    case responded(isAccepted: Bool)
+    /// The relay accepts or rejects our `Follow` with this id.
+    case responded(to: String, isAccepted: Bool)
     /// The relay follows the instance actor.
     case follows
     /// The relay names a post, which must be fetched from its origin.

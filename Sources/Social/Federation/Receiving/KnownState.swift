@@ -32,20 +32,24 @@ package protocol KnownState: Sendable {
     func refusesReports(from host: String) -> Bool
     /// Whether a stored quote rests on the approval with this id.
     func hasApproval(_ id: String, by name: String) -> Bool
-    /// This site's subscription to the relay on a host.
-    func relay(at host: String) -> Relay?
+    /// This site's subscriptions to relays on a host.
+    func relays(at host: String) -> [Relay]
 }
 
 extension KnownState {
     package func follow(of other: String, by name: String) -> UInt64? { nil }
     package func refusesReports(from host: String) -> Bool { false }
     package func isTaken(_ name: String) -> Bool { false }
-    package func relay(at host: String) -> Relay? { nil }
+    package func relays(at host: String) -> [Relay] { [] }
     package func hasApproval(_ id: String, by name: String) -> Bool { false }
 
-    /// The same, unless the signer is known to be another actor of that host.
-    func relay(at host: String, signer: String?) -> Relay? {
-        relay(at: host).flatMap { signer == nil || $0.actor == nil || $0.actor == signer ? $0 : nil }
+    /// The relay that has sent an activity. One host may have several, such as one for each hashtag.
+    /// - Parameters:
+    ///   - signer: nil if only the host is known.
+    ///   - follow: the id of the activity's object, which may be our `Follow`.
+    package func relay(at host: String, signer: String?, follow: String? = nil) -> Relay? {
+        let possible = relays(at: host).filter { signer == nil || $0.actor == nil || $0.actor == signer }
+        return possible.first { $0.follow == follow } ?? possible.first { $0.actor != nil } ?? possible.first
     }
 
     /// Whether a document may be fetched. Posts and people of this site must never come back as those of another one.
@@ -74,7 +78,9 @@ package struct KnownPost: Hashable, Sendable {
     package var isInLocalThread = false
 
     package init(id: UInt64, author: String, isForAll: Bool) {
-        (self.id, self.author, self.isForAll) = (id, author, isForAll)
+        self.id = id
+        self.author = author
+        self.isForAll = isForAll
     }
 }
 
@@ -83,6 +89,8 @@ package struct VerifiedActivity: Sendable {
     package indirect enum Kind: Sendable {
         /// Follows the local user with this user name.
         case follow(String)
+        /// The actor asks to follow a local user who blocks them.
+        case refusedFollow(String)
         /// - Parameter answers: the post that the note replies to, if this instance knows it.
         case post(Note, answers: KnownPost?)
         case edit(Note)
@@ -125,6 +133,10 @@ package struct VerifiedActivity: Sendable {
     package var id: String
     /// Whether the activity is addressed to some people only. Only the actor's followers see such a boost.
     package var isClosed = false
+    /// The whole activity, if its author has sent it with a signature inside. Only such a one can be passed on.
+    package var signedBody: String?
+    /// What the author's instance says about the author's followers here.
+    package var followers: FollowerDigest?
     /// The SHA-256 of the body: see `SeenActivity`.
     package var digest: [UInt8]
 
@@ -134,6 +146,9 @@ package struct VerifiedActivity: Sendable {
     package var undoableID: String { if case .post(let note, _) = kind { note.id } else { id } }
 
     package init(_ kind: Kind, by person: RemotePerson, id: String, digest: [UInt8]) {
-        (self.kind, self.person, self.id, self.digest) = (kind, person, id, digest)
+        self.kind = kind
+        self.person = person
+        self.id = id
+        self.digest = digest
     }
 }

@@ -24,7 +24,10 @@ package struct AddressSearch: DocumentSearch {
     private var fetches = 0
 
     /// - Parameter now: milliseconds since 1970.
-    package init(_ address: RemoteAddress, now: UInt64) { (self.address, self.now) = (address, now) }
+    package init(_ address: RemoteAddress, now: UInt64) {
+        self.address = address
+        self.now = now
+    }
 
     package mutating func begin(_ known: some KnownState) -> SearchStep<Found> {
         switch address {

@@ -21,7 +21,9 @@ package struct NoteSearch: DocumentSearch {
     private(set) var document: JSON?
 
     package init(_ url: String, now: UInt64, authors: [String: RemotePerson] = [:]) {
-        (self.url, self.now, self.authors) = (url, now, authors)
+        self.url = url
+        self.now = now
+        self.authors = authors
     }
 
     package mutating func begin(_ known: some KnownState) -> SearchStep<FetchedNote> { ask(url, known) }
@@ -46,20 +48,20 @@ package struct NoteSearch: DocumentSearch {
             switch result {
             case .silence: return finish(.silence)
             case .gone, .missing, .notFound, .page: return finish(.nothing)
-            case .found(let document, let place): return read(document, url, from: place, known)
+            case .found(let document, let location): return read(document, url, from: location, known)
             }
         }
     }
 
     private mutating func read(
-        _ document: JSON, _ url: String, from place: String, _ known: some KnownState
+        _ document: JSON, _ url: String, from location: String, _ known: some KnownState
     ) -> SearchStep<FetchedNote> {
         guard !Note.types.isDisjoint(with: document.types), let id = document["id"]?.string else {
             return finish(.nothing)
         }
         // After a redirect to another host, the document proves nothing about the first URL. And a copy of a note
         // proves nothing about its author.
-        guard id == place || id == url && RemoteURL.areOfOneHost(id, place) else {
+        guard id == location || id == url && RemoteURL.areOfOneHost(id, location) else {
             return id == url ? finish(.nothing) : ask(id, known)
         }
         guard let note = Note(in: .object([JSON.Member("object", document)])), note.isForAll,

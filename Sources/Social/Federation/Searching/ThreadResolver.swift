@@ -56,7 +56,8 @@ package struct ThreadResolver: DocumentSearch {
 
     /// - Parameter now: milliseconds since 1970.
     package init(_ place: Place, now: UInt64) {
-        (self.place, self.now) = (place, now)
+        self.place = place
+        self.now = now
         switch place {
         case .above(let id): waiting = [.note(.string(id), from: "")]
         case .below(let id): (waiting, found) = ([.list(id)], [id])

@@ -35,7 +35,10 @@ extension DeliveryScheduler {
             return deletions.steps
         }
         let progress = progress(movesPosition: hasSent)
-        if progress.isComplete { (isChanged, hasSent) = (false, false) }
+        if progress.isComplete {
+            isChanged = false
+            hasSent = false
+        }
         guard !progress.steps.isEmpty else { return [] }
         heard.subtract(progress.heard)
         writing = progress
@@ -60,7 +63,8 @@ extension DeliveryScheduler {
     /// The failed write may still have been committed, so the contents of the space are unknown. The next write
     /// replaces the records in any case.
     private mutating func repeatLater(_ failed: Writing) {
-        (isChanged, hasSent) = (true, true)
+        isChanged = true
+        hasSent = true
         heard.formUnion(failed.heard)
         for entry in failed.deletions { deletions.postpone(entry, by: 1_000) }
         for change in failed.changes {
@@ -161,7 +165,8 @@ extension DeliveryScheduler {
         var writing = Writing(deletions: Array(due))
         for entry in due.compactMap({ entries[$0] }) {
             var deletion = OutboxEntry(.delete, by: entry.person, isByServer: true, object: entry.object)
-            (deletion.to, deletion.isForFollowers) = (entry.to, entry.isForFollowers)
+            deletion.to = entry.to
+            deletion.isForFollowers = entry.isForFollowers
             let template = entry.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             writing.steps += [
                 .take(space: FederationSpaces.out, .init(Template(template))), deletion.step(),

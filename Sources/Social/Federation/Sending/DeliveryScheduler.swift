@@ -4,7 +4,8 @@ import TupleSpace
 /// scheduler at a time. If it dies, the next one starts from the records in `FederationSpaces.hosts`.
 ///
 /// Each instance gets its activities one at a time, in the order of their ids. Only follows between different people,
-/// and the responses to them, may go out together. No memory is kept for an activity that an unreachable instance must
+/// and the responses to them, may go out together. An activity that depends on a recent one waits beside the queue, so
+/// that it holds up no others. No memory is kept for an activity that an unreachable instance must
 /// receive later: the position in its record and `Recipients` determine it.
 package struct DeliveryScheduler: Sendable {
     /// One piece of work for another instance. Each instance has at most one at a time, one more for a late activity,
@@ -48,6 +49,7 @@ package struct DeliveryScheduler: Sendable {
     /// No instance outside `ready` has a task before this time.
     private var alarm: UInt64 = 0
     var deletions = PendingDeletions()
+    private var recent = RecentDeliveries()
 
     /// The activity in the record of `HostRecord.others`.
     var position: UInt64
@@ -142,7 +144,9 @@ package struct DeliveryScheduler: Sendable {
             }
         }
         tasks += follows(for: name, &host)
-        if host.lateAttempt?.isInFlight != true, !host.isSilent, let (entry, time) = nextLate(of: host, at: now) {
+        if host.lateAttempt?.isInFlight != true, !host.isSilent,
+            let (entry, time) = nextLate(of: host, at: now, recipients)
+        {
             if time <= now {
                 tasks.append(Self.begin(entry, &host.lateAttempt, at: name))
             } else {
@@ -178,9 +182,33 @@ package struct DeliveryScheduler: Sendable {
             guard let entry = host.queue.first.flatMap({ entries[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
             let earlier = host.late.last { entries[$0.entry]?.object == entry.object }
-            guard let time = earlier?.nextTry ?? deletions.time(of: entry.object) else { return entry }
+            let pause = host.isSilent ? nil : end(ofPauseBefore: entry, host, at: now, recipients)
+            guard let time = earlier?.nextTry ?? deletions.time(of: entry.object) ?? pause else { return entry }
+            let soon = now + FederationLimits.dependencyMilliseconds
+            if host.late.count >= FederationLimits.latePerHost, !host.isSilent,
+                pause != nil || host.late.contains(where: { $0.failures == 0 && $0.nextTry <= soon })
+            {
+                // There will be room in a moment, so the instance does not count as unreachable.
+                alarm = min(alarm, pause ?? soon)
+                return nil
+            }
             guard postpone(entry.id, of: &host, until: time, at: now) else { return nil }
         }
+    }
+
+    /// Nil if the instance has had time to store all posts on which the activity depends.
+    private func end(
+        ofPauseBefore entry: OutboxEntry, _ host: HostProgress, at now: UInt64, _ recipients: some Recipients
+    ) -> UInt64? {
+        let posts = recipients.prerequisites(of: entry)
+        guard !posts.isEmpty else { return nil }
+        // A post that has failed may never arrive, so nothing waits for it.
+        let isUnsent = host.late.contains { late in
+            late.entry < entry.id && late.failures == 0 && entries[late.entry].map { posts.contains($0.object) } == true
+        }
+        let latest = now + FederationLimits.dependencyMilliseconds
+        let end = isUnsent ? latest : min(latest, recent.time(ofStoring: posts, at: host.record.host))
+        return end > now ? end : nil
     }
 
     /// The next activities for an instance that is behind: one, or several about follows.
@@ -236,13 +264,15 @@ package struct DeliveryScheduler: Sendable {
 
     /// The late activity that is due first, and when. Of several activities about one post, only the oldest can be
     /// sent.
-    private func nextLate(of host: HostProgress, at now: UInt64) -> (OutboxEntry, UInt64)? {
+    private func nextLate(of host: HostProgress, at now: UInt64, _ recipients: some Recipients) -> (
+        OutboxEntry, UInt64
+    )? {
         var objects: Set<UInt64> = []
         let first = host.late.compactMap { record -> (OutboxEntry, UInt64)? in
             guard let entry = entries[record.entry], objects.insert(entry.object).inserted else { return nil }
             // A deletion is certain only after it is recorded, which takes a moment longer.
             let certain = deletions.time(of: entry.object).map { max($0, now + 1_000) } ?? 0
-            return (entry, max(record.nextTry, certain))
+            return (entry, max(record.nextTry, certain, end(ofPauseBefore: entry, host, at: now, recipients) ?? 0))
         }
         return first.min { ($0.1, $0.0.id) < ($1.1, $1.0.id) }
     }
@@ -287,10 +317,14 @@ package struct DeliveryScheduler: Sendable {
     package mutating func finish(_ task: DeliveryTask, _ outcome: Outcome, at now: UInt64) {
         guard var host = hosts[task.host] else { return }
         let id = task.entry.id
+        if case .answered(200..<300, _) = outcome, [.post, .edit, .pin, .unpin].contains(task.entry.action) {
+            recent.add(task.entry.object, to: task.host, at: now)
+        }
         if var attempt = host.attempt, attempt.isInFlight, attempt.entry == id {
             attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
-                (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
+                attempt.needsRefresh = false
+                attempt.isRefreshed = true
                 host.attempt = attempt
             } else {
                 host.attempt = attempt
@@ -299,7 +333,8 @@ package struct DeliveryScheduler: Sendable {
         } else if var attempt = host.lateAttempt, attempt.isInFlight, attempt.entry == id {
             attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
-                (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
+                attempt.needsRefresh = false
+                attempt.isRefreshed = true
                 host.lateAttempt = attempt
             } else {
                 host.lateAttempt = attempt
@@ -340,13 +375,13 @@ package struct DeliveryScheduler: Sendable {
     private mutating func finishLate(
         _ host: inout HostProgress, _ attempt: HostProgress.Attempt, _ outcome: Outcome, at now: UInt64
     ) {
-        guard let place = host.late.firstIndex(where: { $0.entry == attempt.entry }) else {
+        guard let index = host.late.firstIndex(where: { $0.entry == attempt.entry }) else {
             return host.lateAttempt = nil
         }
         let wanted: UInt64
         switch Self.verdict(outcome, attempt) {
         case .settled:
-            host.late.remove(at: place)
+            host.late.remove(at: index)
             return host.lateAttempt = nil
         case .moved:
             host.lateAttempt?.needsRefresh = true
@@ -354,9 +389,9 @@ package struct DeliveryScheduler: Sendable {
         case .pause(let pause): wanted = pause
         case .late: wanted = 0
         }
-        host.late[place].failures = min(host.late[place].failures + 1, 1_000)
-        host.late[place].nextTry =
-            now + HostProgress.pause(host.late[place].failures, wanted: wanted, for: host.record.host)
+        host.late[index].failures = min(host.late[index].failures + 1, 1_000)
+        host.late[index].nextTry =
+            now + HostProgress.pause(host.late[index].failures, wanted: wanted, for: host.record.host)
     }
 
     // MARK: - Time

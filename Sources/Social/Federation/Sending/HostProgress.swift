@@ -1,4 +1,12 @@
 /// The delivery state of one instance: the activities that it has received, and those that are next.
+///
+/// `record.sent` is the position in the outbox up to which the instance needs nothing more in order. `queue` has the activities after it, and
+/// `attempt` is the delivery of the first one. If the queue overflows or a delivery fails, the instance `isBehind`: the queue stops growing, and
+/// the scheduler refills it from the outbox at `record.nextTry`.
+///
+/// There are two exceptions to the order. *Companions* are follows that go out while the first activity is in flight. They stay in the queue,
+/// and move `record.sent` only when they reach its front, so a new scheduler may repeat them, but skips none. *Late* activities have left the
+/// queue to let others overtake them. Each has its own record and retries, and `lateAttempt` delivers one at a time.
 struct HostProgress: Sendable {
     /// The attempt to deliver one activity, until the activity is settled or another one comes first.
     struct Attempt: Sendable {
@@ -38,7 +46,8 @@ struct HostProgress: Sendable {
     init(host: String) { record = HostRecord(host: host) }
 
     init(_ stored: HostRecord) {
-        (record, storedRecord) = (stored, stored)
+        record = stored
+        storedRecord = stored
         isBehind = stored.nextTry != 0
     }
 
@@ -68,8 +77,10 @@ struct HostProgress: Sendable {
     /// No activity up to this one is left for the instance.
     mutating func catchUp(to entry: UInt64) {
         isBehind = false
-        (record.sent, record.nextTry) = (max(record.sent, entry), 0)
-        (record.failures, record.silentSince) = (0, 0)
+        record.sent = max(record.sent, entry)
+        record.nextTry = 0
+        record.failures = 0
+        record.silentSince = 0
         companions = [:]
     }
 
@@ -110,7 +121,8 @@ struct HostProgress: Sendable {
     }
 
     mutating func answer(at now: UInt64) {
-        (record.failures, record.silentSince) = (0, 0)
+        record.failures = 0
+        record.silentSince = 0
         record.nextTry = isBehind ? max(1, now) : 0
     }
 
@@ -132,7 +144,8 @@ struct HostProgress: Sendable {
     /// once a minute.
     mutating func hear() {
         guard isSilent else { return }
-        (record.failures, record.silentSince) = (0, 0)
+        record.failures = 0
+        record.silentSince = 0
         record.nextTry = lastFailure == 0 ? 1 : lastFailure + FederationLimits.firstPause
     }
 

@@ -27,7 +27,9 @@ struct MessageSignature: HTTPSignature {
         guard names.count <= RequestSignature.maximumHeaders, Set(components).count == names.count,
             let keyID = parameters["keyid"].flatMap({ Self.text(of: $0, between: "\"") })
         else { return nil }
-        (self.keyID, self.signature, self.input) = (keyID, Array(signature), input)
+        self.keyID = keyID
+        self.signature = Array(signature)
+        self.input = input
     }
 
     /// Splits `a=1, b="x,y"` at the separators that are not between quotation marks.

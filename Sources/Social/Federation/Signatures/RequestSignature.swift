@@ -10,7 +10,10 @@ package struct SignedRequest: Sendable {
     package var body: [UInt8]
 
     package init(_ method: String, _ target: String, headers: [(name: String, value: String)], body: [UInt8] = []) {
-        (self.method, self.target, self.headers, self.body) = (method, target, headers, body)
+        self.method = method
+        self.target = target
+        self.headers = headers
+        self.body = body
     }
 
     /// The first header with this name, in upper or lower case.
@@ -43,7 +46,8 @@ package struct RequestSignature: HTTPSignature, Hashable {
         else { return nil }
         headers = (parameters["headers"] ?? "date").lowercased().split(separator: " ").map(String.init)
         guard headers.count <= Self.maximumHeaders, Set(headers).count == headers.count else { return nil }
-        (self.keyID, self.signature) = (keyID, Array(signature))
+        self.keyID = keyID
+        self.signature = Array(signature)
         algorithm = parameters["algorithm"]?.lowercased()
         created = parameters["created"].flatMap { UInt64($0) }
         expires = parameters["expires"].flatMap { UInt64($0) }
@@ -51,7 +55,7 @@ package struct RequestSignature: HTTPSignature, Hashable {
 
     /// Reads `name="value",name=123`.
     /// - Returns: nil if the text has another form, or a name twice.
-    private static func parameters(of field: [UInt8]) -> [String: String]? {
+    static func parameters(of field: [UInt8]) -> [String: String]? {
         let (quote, comma) = (UInt8(ascii: "\""), UInt8(ascii: ","))
         let spaces = [UInt8(ascii: " "), UInt8(ascii: "\t")]
         var parameters: [String: String] = [:]
@@ -163,6 +167,7 @@ package struct RequestSignature: HTTPSignature, Hashable {
             request.headers += added
             names.append("digest")
         }
+        if request.header(FollowerDigest.header) != nil { names.append(FollowerDigest.header.lowercased()) }
         let lines = names.map { name in
             let value = name == target ? "\(request.method.lowercased()) \(request.target)" : request.header(name)
             return "\(name): \(value ?? "")"

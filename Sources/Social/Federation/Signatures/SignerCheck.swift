@@ -40,7 +40,10 @@ package struct SignerCheck: Sendable {
     package init(
         _ request: SignedRequest, at site: SiteAddress, date: UInt64?, now: UInt64, remembered: RemotePerson? = nil
     ) {
-        (self.request, self.site, self.date, self.now) = (request, site, date, now)
+        self.request = request
+        self.site = site
+        self.date = date
+        self.now = now
         self.remembered = remembered
     }
 

@@ -13,7 +13,10 @@ package struct SigningKey: Sendable {
     #if TLS
     private let key: _RSA.Signing.PrivateKey
 
-    private init(_ key: _RSA.Signing.PrivateKey) { (self.key, publicKey) = (key, key.publicKey.pemRepresentation) }
+    private init(_ key: _RSA.Signing.PrivateKey) {
+        self.key = key
+        publicKey = key.publicKey.pemRepresentation
+    }
     #endif
 
     /// Makes a new key, which takes some tenths of a second.

@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// An accepted activity whose post could not be fetched from a third instance yet: `("deferred", sender's host, digest, map)` in
+/// An accepted activity that a third instance has not confirmed yet: `("deferred", sender's host, digest, map)` in
 /// `FederationSpaces.hosts`. It has only ids, so a post that is deleted meanwhile leaves no text behind.
 package struct DeferredActivity: Equatable, Sendable {
     package var digest: [UInt8]
@@ -12,12 +12,17 @@ package struct DeferredActivity: Equatable, Sendable {
     var id = ""
     var actor = ""
     var isClosed = false
+    /// See `IncomingActivity.version`.
+    var version: UInt64?
     package var retries = 0
     /// The time of the last attempt, in milliseconds since 1970.
     package var tried: UInt64
 
     package init(digest: [UInt8], signer: String, object: String, tried: UInt64) {
-        (self.digest, self.signer, self.object, self.tried) = (digest, signer, object, tried)
+        self.digest = digest
+        self.signer = signer
+        self.object = object
+        self.tried = tried
     }
 
     package init?(_ fields: [Value]) {
@@ -27,8 +32,12 @@ package struct DeferredActivity: Equatable, Sendable {
             return nil
         }
         self.init(digest: digest, signer: signer, object: object, tried: tried)
-        (type, id, actor) = (map["type"]?.text ?? "", map["id"]?.text ?? "", map["actor"]?.text ?? "")
-        (isClosed, retries) = (map["closed"] != nil, Int(map["retries"]?.id ?? 0))
+        type = map["type"]?.text ?? ""
+        id = map["id"]?.text ?? ""
+        actor = map["actor"]?.text ?? ""
+        isClosed = map["closed"] != nil
+        version = map["version"]?.id
+        retries = Int(map["retries"]?.id ?? 0)
     }
 
     package var isRelayed: Bool { type.isEmpty }
@@ -39,6 +48,7 @@ package struct DeferredActivity: Equatable, Sendable {
             "signer": .string(signer), "object": .string(object), "type": .written(type), "id": .written(id),
             "actor": .written(actor),
             "closed": isClosed ? .bool(true) : nil, "retries": .int(Int64(retries)), "tried": .id(tried),
+            "version": version.map { .id($0) },
         ])
         return [.string("deferred"), .string(sender), .bytes(digest), map]
     }

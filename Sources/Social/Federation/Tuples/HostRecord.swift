@@ -27,8 +27,10 @@ package struct HostRecord: Hashable, Sendable {
             let failures = fields[3].id, let nextTry = fields[4].id, let silentSince = fields[5].id
         else { return nil }
         self.init(host: host)
-        (self.sent, self.failures) = (sent, Int(clamping: failures))
-        (self.nextTry, self.silentSince) = (nextTry, silentSince)
+        self.sent = sent
+        self.failures = Int(clamping: failures)
+        self.nextTry = nextTry
+        self.silentSince = silentSince
     }
 
     package var fields: [Value] {
@@ -52,7 +54,10 @@ package struct LateRecord: Hashable, Sendable {
     package var nextTry: UInt64
 
     package init(host: String, entry: UInt64, failures: Int, nextTry: UInt64) {
-        (self.host, self.entry, self.failures, self.nextTry) = (host, entry, failures, nextTry)
+        self.host = host
+        self.entry = entry
+        self.failures = failures
+        self.nextTry = nextTry
     }
 
     package init?(_ fields: [Value]) {
@@ -82,7 +87,10 @@ package struct SettledRecord: Hashable, Sendable {
     /// When an unreachable instance or a deletion is due, in milliseconds since 1970; 0 if nothing is.
     package var nextTry: UInt64
 
-    package init(entry: UInt64, nextTry: UInt64) { (self.entry, self.nextTry) = (entry, nextTry) }
+    package init(entry: UInt64, nextTry: UInt64) {
+        self.entry = entry
+        self.nextTry = nextTry
+    }
 
     package init?(_ fields: [Value]) {
         guard fields.count == 3, fields[0].text == "settled", let entry = fields[1].id, let nextTry = fields[2].id
@@ -126,7 +134,10 @@ package struct RefusalRecord: Hashable, Sendable {
     package var latest: UInt64
 
     package init(host: String, reason: String, count: Int, latest: UInt64) {
-        (self.host, self.reason, self.count, self.latest) = (host, reason, count, latest)
+        self.host = host
+        self.reason = reason
+        self.count = count
+        self.latest = latest
     }
 
     package init?(_ fields: [Value]) {
@@ -167,7 +178,12 @@ package struct HostRule: Hashable, Sendable {
     /// A host such as `b.example`, or a full name such as `bea@b.example`.
     package var host: String
     package var kind: Kind
+    /// A line for the staff.
     package var comment: String
+    /// A line for everybody, if the site publishes its rules.
+    package var publicComment = ""
+    /// Whether the published rule hides a part of the host's name.
+    package var isObfuscated = false
     /// Whether pictures from that instance are hidden.
     package var refusesPictures = false
     /// Whether reports from that instance are ignored.
@@ -176,7 +192,9 @@ package struct HostRule: Hashable, Sendable {
     package var isListed = false
 
     package init(_ kind: Kind, _ host: String, comment: String = "") {
-        (self.kind, self.host, self.comment) = (kind, host, comment)
+        self.kind = kind
+        self.host = host
+        self.comment = comment
     }
 
     /// Returns nil also for rules of later releases.
@@ -185,16 +203,30 @@ package struct HostRule: Hashable, Sendable {
             let kind = words.first.flatMap({ Kind(rawValue: String($0)) }), let comment = fields[2].text
         else { return nil }
         self.init(kind, host, comment: comment)
-        (refusesPictures, refusesReports) = (words.contains("no-pictures"), words.contains("no-reports"))
+        refusesPictures = words.contains("no-pictures")
+        refusesReports = words.contains("no-reports")
         isListed = words.contains("listed")
+        isObfuscated = words.contains("obfuscated")
+        if words.contains("public-comment"), let end = comment.lastIndex(of: "\n") {
+            (self.comment, publicComment) = (String(comment[..<end]), String(comment[end...].dropFirst()))
+        }
     }
 
     package var fields: [Value] {
         let words = [
             kind.rawValue, refusesPictures ? "no-pictures" : nil, refusesReports ? "no-reports" : nil,
-            isListed ? "listed" : nil,
+            isListed ? "listed" : nil, isObfuscated ? "obfuscated" : nil,
+            publicComment.isEmpty ? nil : "public-comment",
         ]
-        return [.string(host), .string(words.compactMap { $0 }.joined(separator: " ")), .string(comment)]
+        let comments = publicComment.isEmpty ? comment : "\(comment)\n\(publicComment)"
+        return [.string(host), .string(words.compactMap { $0 }.joined(separator: " ")), .string(comments)]
+    }
+
+    /// The host as the site publishes it. An obfuscated one keeps its dots, and a quarter at each end.
+    package var publicHost: String {
+        guard isObfuscated else { return host }
+        let (count, kept) = (host.count, host.count / 4)
+        return String(host.enumerated().map { $0 > kept && $0 < count - kept && $1 != "." ? "*" : $1 })
     }
 
     /// Whether the rule holds for a host, which may be a subdomain.

@@ -43,13 +43,15 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         case revokeQuote = "revoke quote"
         case acceptReply = "accept reply"
         case rejectReply = "reject reply"
+        /// The subject is another actor's signed activity about a reply to `post`. `uri` is the reply's id, unless it was deleted.
+        case forward
 
         /// Whether only servers, and not users, may write such entries. Servers check them first, because a deletion
         /// cannot be undone on other instances.
         package var isForServers: Bool {
             switch self {
             case .deleting, .delete, .accept, .reject, .profile, .deleteAccount, .move, .report, .refresh, .acceptQuote,
-                .rejectQuote, .revokeQuote, .acceptReply, .rejectReply:
+                .rejectQuote, .revokeQuote, .acceptReply, .rejectReply, .forward:
                 true
             case .post, .edit, .boost, .like, .follow, .block, .undoBoost, .undoLike, .undoFollow, .undoBlock, .pin,
                 .unpin, .vote, .requestQuote:
@@ -85,8 +87,11 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     ///   - id: the id of the tuple; 0 for an entry that is not written yet.
     ///   - object: 0 if only the transaction knows it: see `step(object:)`.
     package init(_ action: Action, by person: String, isByServer: Bool = false, id: UInt64 = 0, object: UInt64 = 0) {
-        (self.action, self.person, self.isByServer) = (action, person, isByServer)
-        (self.id, self.object) = (id, object)
+        self.action = action
+        self.person = person
+        self.isByServer = isByServer
+        self.id = id
+        self.object = object
     }
 
     /// Whether this is about one follow: the follow itself, its end, or the response to it.
@@ -107,7 +112,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         to = entries["to"]?.elements.compactMap(\.text) ?? []
         isForFollowers = entries["followers"] == .bool(true)
         subject = entries["subject"]?.text
-        (uri, seal) = (entries["uri"]?.text, entries["seal"]?.id)
+        uri = entries["uri"]?.text
+        seal = entries["seal"]?.id
     }
 
     /// Finds all entries.
@@ -129,8 +135,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package func step(object: Transaction.Field? = nil) -> Transaction.Step {
         var written = fields.map { Transaction.Field.value($0) }
         if let object { written[2] = object }
-        return .write(
-            space: FederationSpaces.out, .init(written), lease: .milliseconds(FederationLimits.outboxMilliseconds))
+        let lease = action == .forward ? FederationLimits.forwardMilliseconds : FederationLimits.outboxMilliseconds
+        return .write(space: FederationSpaces.out, .init(written), lease: .milliseconds(lease))
     }
 }
 
@@ -141,4 +147,10 @@ package protocol Recipients {
     func hosts(for entry: OutboxEntry) -> Set<String>
     /// Whether one instance must receive the activity. This is cheaper than `hosts(for:)`.
     func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool
+    /// The local posts that an instance must have stored before it gets the activity: the parent of a reply, or the post of an edit.
+    func prerequisites(of entry: OutboxEntry) -> [UInt64]
+}
+
+extension Recipients {
+    package func prerequisites(of entry: OutboxEntry) -> [UInt64] { [] }
 }

@@ -8,7 +8,10 @@ package struct ProxiedPicture: Equatable, Sendable {
     package var subject: UInt64
     package var url: String
 
-    package init(_ url: String, of subject: UInt64) { (self.url, self.subject) = (url, subject) }
+    package init(_ url: String, of subject: UInt64) {
+        self.url = url
+        self.subject = subject
+    }
 
     /// - Parameter secret: the cluster's secret.
     package func path(secret: [UInt8]) -> String {
@@ -33,10 +36,7 @@ package struct ProxiedPicture: Equatable, Sendable {
         else {
             return nil
         }
-        // Compare all bytes in any case. Otherwise, the time would reveal how many are right.
-        let (given, right) = (Array(signature.utf8), Array(self.signature(of: content, secret).utf8))
-        let difference = zip(given, right).reduce(given.count ^ right.count) { $0 | Int($1.0 ^ $1.1) }
-        return difference == 0 ? content : nil
+        return ConstantTime.areEqual(signature.utf8, self.signature(of: content, secret).utf8) ? content : nil
     }
 
     private static func signature(of content: String, _ secret: [UInt8]) -> String {

@@ -1,7 +1,7 @@
 import TupleJSON
 import TupleSpace
 
-/// A subscription to a relay, which passes on the public posts of its members: `("relay", host, map)` in the settings.
+/// A subscription to a relay, which passes on the public posts of its members: `("relay", inbox, map)` in the settings.
 package struct Relay: Hashable, Sendable {
     package enum State: String, Sendable {
         case pending, accepted, rejected
@@ -14,12 +14,17 @@ package struct Relay: Hashable, Sendable {
     /// The id and the object of our `Follow`. Mastodon's relays are followed as everybody, and Pleroma's as an actor.
     package private(set) var follow: String
     private var object: String
+    /// The second field of the tuple. Release 0.2.0 wrote the host.
+    private var key: String
 
     /// - Parameter number: differs from that of earlier subscriptions.
     package init?(inbox: String, actor: String?, number: UInt64, at site: SiteAddress) {
         guard RemoteURL.areOfOneHost(inbox, actor ?? inbox) else { return nil }
-        (self.inbox, self.actor) = (inbox, actor)
-        (follow, object) = ("\(site.actor)#relays/\(number)", actor ?? Documents.everybody[0])
+        self.inbox = inbox
+        self.actor = actor
+        key = inbox
+        follow = "\(site.actor)#relays/\(number)"
+        object = actor ?? Documents.everybody[0]
     }
 
     package var host: String { RemotePerson.host(of: inbox) }
@@ -40,15 +45,16 @@ package struct Relay: Hashable, Sendable {
     }
 
     private func activity(_ type: String, _ id: String, _ object: JSON, _ site: SiteAddress) -> JSON {
-        [
-            "id": .string(id), "type": .string(type), "actor": .string(site.actor), "to": [.string(self.object)],
-            "object": object,
-        ]
+        // Activity-Relay takes everything that is addressed to the public for a post.
+        .members([
+            "id": .string(id), "type": .string(type), "actor": .string(site.actor),
+            "to": self.object == Documents.everybody[0] ? .none : .list([self.object]), "object": object,
+        ])
     }
 
     // MARK: - As a tuple
 
-    package var template: Template { Template([.literal(.string("relay")), .literal(.string(host)), .any]) }
+    package var template: Template { Template([.literal(.string("relay")), .literal(.string(key)), .any]) }
 
     package init?(_ fields: [Value]) {
         guard fields.count == 3, fields[0].text == "relay", case .map(let entries) = fields[2],
@@ -56,9 +62,12 @@ package struct Relay: Hashable, Sendable {
             let state = entries["state"]?.text.flatMap(State.init), let follow = entries["follow"]?.text,
             let object = entries["object"]?.text
         else { return nil }
-        (self.inbox, actor, self.state, self.follow, self.object) = (
-            inbox, entries["actor"]?.text, state, follow, object
-        )
+        self.inbox = inbox
+        actor = entries["actor"]?.text
+        self.state = state
+        key = fields[1].text ?? ""
+        self.follow = follow
+        self.object = object
     }
 
     package var fields: [Value] {
@@ -67,6 +76,6 @@ package struct Relay: Hashable, Sendable {
             "follow": .string(follow),
             "object": .string(object),
         ])
-        return [.string("relay"), .string(host), map]
+        return [.string("relay"), .string(key), map]
     }
 }

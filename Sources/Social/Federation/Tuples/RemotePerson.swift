@@ -1,4 +1,5 @@
 import RichText
+import Sodium
 import TupleSpace
 
 /// A remote actor: `(actor id, full name, map)` in `FederationSpaces.people`.
@@ -9,7 +10,10 @@ package struct RemotePerson: Hashable, Sendable {
         package var value: String
         package var spans: [FormattedText.Span] = []
 
-        package init(name: String, value: String) { (self.name, self.value) = (name, value) }
+        package init(name: String, value: String) {
+            self.name = name
+            self.value = value
+        }
     }
 
     /// The results of further fetches, which are made when a local user looks at the profile.
@@ -22,7 +26,9 @@ package struct RemotePerson: Hashable, Sendable {
         package var time: UInt64
 
         package init(totals: [Int], verified: [String], time: UInt64) {
-            (self.totals, self.verified, self.time) = (totals, verified, time)
+            self.totals = totals
+            self.verified = verified
+            self.time = time
         }
     }
 
@@ -62,6 +68,10 @@ package struct RemotePerson: Hashable, Sendable {
     /// The address of the avatar, or nil if there is none. Users see it through our servers: see `ProxiedPicture`.
     package var avatar: String?
     package var header: String?
+    package var avatarDescription = ""
+    package var headerDescription = ""
+    /// Whether the person agrees to be listed in directories.
+    package var isDiscoverable = false
     package var isBot = false
     /// Whether this is a group. It boosts what its members write to it.
     package var isGroup = false
@@ -80,10 +90,23 @@ package struct RemotePerson: Hashable, Sendable {
     /// When the document was fetched, in milliseconds since 1970.
     package var fetched: UInt64 = 0
 
-    package init(id: String, name: String, inbox: String) { (self.id, self.name, self.inbox) = (id, name, inbox) }
+    package init(id: String, name: String, inbox: String) {
+        self.id = id
+        self.name = name
+        self.inbox = inbox
+    }
 
     /// The name that people see and type.
     package var handle: String { newHandle ?? name }
+
+    /// A hash of what people see of the actor. Actors' documents do not say when they were changed.
+    var version: UInt64 {
+        let texts = [
+            displayName, note, avatar ?? "", header ?? "", successor ?? "", key, "\(isSuspended) \(approvesFollowers)",
+        ]
+        let hash = SHA256.hash((texts + properties.flatMap { [$0.name, $0.value] }).joined(separator: "\0"))
+        return hash.prefix(7).reduce(0) { $0 << 8 | UInt64($1) }
+    }
 
     /// The host in the person's id. Rules, limits and deliveries go by this host.
     package var host: String { Self.host(of: id) }
@@ -107,8 +130,10 @@ package struct RemotePerson: Hashable, Sendable {
         else { return nil }
         self.init(id: id, name: name, inbox: inbox)
         sharedInbox = entries["shared"]?.text
-        (keyID, key) = (entries["key id"]?.text ?? "", entries["key"]?.text ?? "")
-        (url, displayName) = (entries["url"]?.text ?? "", entries["name"]?.text ?? "")
+        keyID = entries["key id"]?.text ?? ""
+        key = entries["key"]?.text ?? ""
+        url = entries["url"]?.text ?? ""
+        displayName = entries["name"]?.text ?? ""
         note = entries["note"]?.text ?? ""
         properties = (entries["properties"]?.elements ?? []).compactMap { row in
             let pair = row.elements.compactMap(\.text)
@@ -116,7 +141,7 @@ package struct RemotePerson: Hashable, Sendable {
         }
         let spans = entries["spans"]?.elements.map(\.spans) ?? []
         noteSpans = spans.first
-        for (place, spans) in zip(properties.indices, spans.dropFirst()) { properties[place].spans = spans }
+        for (index, spans) in zip(properties.indices, spans.dropFirst()) { properties[index].spans = spans }
         emoji = entries["emoji"]?.pairs.map { CustomEmoji($0, url: $1) } ?? []
         (followers, following, featured) = (
             entries["followers"]?.text, entries["following"]?.text, entries["featured"]?.text
@@ -127,6 +152,9 @@ package struct RemotePerson: Hashable, Sendable {
                 verified: entries["verified"]?.elements.compactMap(\.text) ?? [], time: time)
         }
         (avatar, header) = (entries["avatar"]?.text, entries["header"]?.text)
+        avatarDescription = entries["avatar text"]?.text ?? ""
+        headerDescription = entries["header text"]?.text ?? ""
+        isDiscoverable = entries["discoverable"] == .bool(true)
         (isBot, isIndexable) = (entries["bot"] == .bool(true), entries["indexable"] == .bool(true))
         (isGroup, created) = (entries["group"] == .bool(true), entries["created"]?.id)
         approvesFollowers = entries["approves"] == .bool(true)
@@ -146,6 +174,8 @@ package struct RemotePerson: Hashable, Sendable {
                 "properties": properties.isEmpty
                     ? nil : .list(properties.map { .list([.string($0.name), .string($0.value)]) }),
                 "avatar": avatar.map { .string($0) }, "header": header.map { .string($0) },
+                "avatar text": .written(avatarDescription), "header text": .written(headerDescription),
+                "discoverable": isDiscoverable ? .bool(true) : nil,
                 "bot": isBot ? .bool(true) : nil, "indexable": isIndexable ? .bool(true) : nil,
                 "group": isGroup ? .bool(true) : nil, "created": created.map { .id($0) },
                 "approves": approvesFollowers ? .bool(true) : nil, "outbox": outbox.map { .string($0) },
@@ -176,7 +206,9 @@ package struct RemoteFollow: Hashable, Sendable {
     package var id: String
 
     package init(of followed: String, by follower: String, id: String) {
-        (self.followed, self.follower, self.id) = (followed, follower, id)
+        self.followed = followed
+        self.follower = follower
+        self.id = id
     }
 
     package init?(_ fields: [Value]) {

@@ -7,9 +7,9 @@ struct MembersTable: Sendable {
     private(set) var posts = IDList()
     /// A post's own topic is its first word here.
     private(set) var topics = TopicTable()
-    private(set) var access = SiteAccess.open
-    /// The id of the tuple with `access`.
-    private var accessID: UInt64 = 0
+    private var choice = Latest<SiteAccess>()
+
+    var access: SiteAccess { choice.value ?? .open }
 
     mutating func insert(_ post: UInt64, under words: [String]) {
         posts.insert(post)
@@ -22,7 +22,7 @@ struct MembersTable: Sendable {
     }
 
     mutating func set(_ new: SiteAccess, _ id: UInt64, isPresent: Bool) {
-        if isPresent { (access, accessID) = (new, id) } else if accessID == id { access = .open }
+        choice.apply(new, id, isPresent: isPresent)
     }
 }
 
@@ -61,7 +61,7 @@ extension BlogIndex.State {
         return ids.prefix(limit)
     }
 
-    func topic(named name: String, for reader: AccountName?) -> TopicTable.Topic? {
+    func topic(named name: String, for reader: Reader?) -> TopicTable.Topic? {
         topics[name] ?? (reader == nil ? nil : members.topics[name])
     }
 
@@ -73,9 +73,9 @@ extension BlogIndex.State {
     }
 
     /// The numbers of a listed post's topics for `topic(numbered:)`, its own topic first. Topics without public posts have negative numbers.
-    func topicNumbers(of id: UInt64, at place: PostTable.Place) -> [Int32] {
-        guard place.topic == PostTable.noTopic else { return topics.numbers(of: id, postedTo: place.topic) }
-        return members.topics.numbers(of: id, postedTo: place.topic).dropFirst().map {
+    func topicNumbers(of id: UInt64, at header: PostTable.Place) -> [Int32] {
+        guard header.topic == PostTable.noTopic else { return topics.numbers(of: id, postedTo: header.topic) }
+        return members.topics.numbers(of: id, postedTo: header.topic).dropFirst().map {
             topics.number(ofKey: members.topics.key(of: $0)) ?? ~$0
         }
     }

@@ -11,16 +11,20 @@ package enum SiteAccess: String, Sendable, CaseIterable {
     /// Visitors see only the site's name, rules and sign-in.
     case closed
 
-    private static let kind = "access"
-    static let template = Template([.literal(.string(kind)), .type(.string)])
+    static let layout = RecordLayout<ChoiceColumn>(
+        "access", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+    static let copyLayout = RecordLayout<ChoiceColumn>(
+        "access", in: BlogSpaces.accounts, onAccountDeletion: .unaffected,
+        afterRestore: .custom("follows `access` in the settings"))
+    static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let choice = fields[1].text else { return nil }
+        guard Self.layout.matches(fields), let choice = fields[1].text else { return nil }
         // A choice of a later release must not open the site.
         self = Self(rawValue: choice) ?? .closed
     }
 
-    var fields: [Value] { [.string(Self.kind), .string(rawValue)] }
+    var fields: [Value] { [Self.layout.tag, .string(rawValue)] }
 
     /// The steps that replace the former choice.
     var steps: [Transaction.Step] {

@@ -4,6 +4,12 @@ import TupleSpace
 
 /// A user's account. Its id is the tuple's, and tells when the account was made.
 package struct Account: Equatable, Sendable, Identifiable {
+    enum Column: CaseIterable { case key, name, role, standing, profile }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.accounts,
+        onAccountDeletion: .keep(because: "nobody else may get the name; the profile is erased"),
+        afterRestore: .fromLatestState)
+
     package enum Role: String, Sendable, CaseIterable, Comparable {
         case user, moderator, admin
 
@@ -68,13 +74,20 @@ package struct Account: Equatable, Sendable, Identifiable {
     }
 
     /// Finds the account with this name.
-    static func template(named name: AccountName) -> Template { .strings(name.key, nil, nil, nil, nil) }
+    static func template(named name: AccountName) -> Template { layout.template([.key: .string(name.key)]) }
 
     /// Finds the account only while it is active.
     /// - Parameter role: the role that it must have; nil for any.
     static func template(of account: Account, as role: Role?) -> Template {
-        .strings(account.name.key, account.name.text, role?.rawValue, Standing.active.rawValue, nil)
+        layout.template([
+            .key: .string(account.name.key), .name: .name(account.name), .role: role.map { .string($0.rawValue) },
+            .standing: .string(Standing.active.rawValue),
+        ])
     }
+
+    static let activeAdmins = layout.template([
+        .role: .string(Role.admin.rawValue), .standing: .string(Standing.active.rawValue),
+    ])
 
     var fields: [Value] {
         [
@@ -166,17 +179,18 @@ package struct Profile: Equatable, Sendable {
     }
 
     func problem() -> Phrase? {
-        func check(_ text: String, _ what: Phrase, _ limit: Int) -> Phrase? {
+        func check(_ text: String, _ what: Phrase, _ limit: Int, length: Int? = nil) -> Phrase? {
+            let length = length ?? text.count
             if text.unicodeScalars.contains(where: { PostRules.isControl($0) && $0 != "\n" }) {
                 return Phrase("\(what) has no control characters")
             }
-            guard text.count <= limit, text.utf8.count <= limit * 20 else {
-                return Phrase("\(what) has at most \(limit) characters; this one has \(text.count)")
+            guard length <= limit, text.utf8.count <= limit * 20 else {
+                return Phrase("\(what) has at most \(limit) characters; this one has \(length)")
             }
             return nil
         }
         if let problem = check(displayName, Phrase("a display name"), Self.nameLength)
-            ?? check(note, Phrase("a bio"), Self.noteLength)
+            ?? check(note, Phrase("a bio"), Self.noteLength, length: PostRules.length(of: note))
         {
             return problem
         }

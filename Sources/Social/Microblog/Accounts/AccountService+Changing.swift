@@ -74,11 +74,23 @@ extension AccountService {
         _ role: Account.Role, of name: AccountName, by user: SignedInUser
     ) async throws -> (account: Account, ended: Revocation) {
         try user.checkIsNot(name)
+        guard user.role == .admin else { throw BlogError.needs(.admin) }
+        guard let former = try await database.currentAccount(name) else { throw BlogError.noAccount }
+        try await database.check(user)
+        let apps = try await sessions.endApplications(of: former, beforeRole: role)
         let account = try await change(name, as: user, atLeast: .admin, federating: { _ in .nothing }) { account in
             account.role = role
             return .auditEntry("role", user.name, account.name, role.rawValue)
         }
-        return (account, try await sessions.endKeys(of: account.name))
+        return (account, try await endTokens(of: former, withRole: role, endedApps: apps))
+    }
+
+    /// Ends what must not work with a new role.
+    /// - Parameter endedApps: the number of apps that were signed out before the change.
+    private func endTokens(of former: Account, withRole role: Account.Role, endedApps: Int) async throws -> Revocation {
+        var ended = try await sessions.endKeys(of: former.name)
+        ended.sessions += endedApps + (try await sessions.endApplications(of: former, beforeRole: role))
+        return ended
     }
 
     /// Suspends an account, which ends all its sessions, or restores it.
@@ -120,6 +132,7 @@ extension AccountService {
         var changed = account
         if let role { changed.role = role }
         if let standing { changed.standing = standing }
+        let apps = try await sessions.endApplications(of: account, beforeRole: changed.role)
         let steps: [Transaction.Step] = [
             .replace(.guard, with: changed.fields),
             reason.isEmpty
@@ -135,6 +148,7 @@ extension AccountService {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
         guard changed.standing == .active else { return (changed, try await sessions.endSessions(of: account.name)) }
-        return (changed, role == nil ? Revocation() : try await sessions.endKeys(of: account.name))
+        guard let role else { return (changed, Revocation()) }
+        return (changed, try await endTokens(of: account, withRole: role, endedApps: apps))
     }
 }

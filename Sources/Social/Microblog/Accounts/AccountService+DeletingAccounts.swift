@@ -16,11 +16,11 @@ extension AccountService {
             throw BlogError(.notAllowed, "You are the only admin. Make somebody else an admin first.")
         }
         // A transaction cannot find the same tuple twice. It has already found the user's own account, so this one is another admin's.
-        let other = Template.strings(nil, nil, Account.Role.admin.rawValue, Account.Standing.active.rawValue, nil)
-        let steps = [proof.step] + (isAdmin ? [.read(space: BlogSpaces.accounts, .init(other))] : [])
+        let steps = [proof.step] + (isAdmin ? [.read(space: BlogSpaces.accounts, .init(Account.activeAdmins))] : [])
         _ = try await change(name, as: user, atLeast: .user, asking: steps, federating: { .deleteAccount(name, $0) }) {
             account in
-            (account.standing, account.profile) = (.deleted, Profile())
+            account.standing = .deleted
+            account.profile = Profile()
             return .auditEntry("account", name, name, "\(account.role.rawValue), \(account.standing.rawValue)")
         }
         try await forget(name)
@@ -31,7 +31,8 @@ extension AccountService {
         try user.checkIsNot(name)
         let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) {
             account in
-            (account.standing, account.profile) = (.deleted, Profile())
+            account.standing = .deleted
+            account.profile = Profile()
             return .auditEntry("delete account", user.name, account.name)
         }
         try await forget(account.name)
@@ -52,7 +53,8 @@ extension AccountService {
             let account = try await change(
                 name, as: admin, atLeast: .admin, asking: [proof.step], federating: { .deleteAccount(name, $0) }
             ) { account in
-                (account.standing, account.profile) = (.deleted, Profile())
+                account.standing = .deleted
+                account.profile = Profile()
                 return .auditEntry("delete account", admin.name, account.name)
             }
             try await sessions.endSessions(of: account.name)
@@ -65,14 +67,15 @@ extension AccountService {
     package func deleteAccount(_ name: AccountName, byOperator who: AccountName) async throws -> Account {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         if account.role == .admin {
-            let admins = Template.strings(nil, nil, Account.Role.admin.rawValue, Account.Standing.active.rawValue, nil)
-            let found = try await server.readAll(admins, from: BlogSpaces.accounts, page: Page(limit: 2)).tuples
+            let found = try await server.readAll(Account.activeAdmins, from: BlogSpaces.accounts, page: Page(limit: 2))
+                .tuples
             guard found.contains(where: { $0.id != account.id }) else {
                 throw BlogError(.notAllowed, "\(account.name) is the only admin. Make somebody else an admin first.")
             }
         }
         var deleted = account
-        (deleted.standing, deleted.profile) = (.deleted, Profile())
+        deleted.standing = .deleted
+        deleted.profile = Profile()
         let known = Template(exactly: account.fields)
         let steps: [Transaction.Step] = [
             .replace(.guard, with: deleted.fields), .auditEntry("delete account", who, account.name),
@@ -107,7 +110,6 @@ extension AccountService {
     }
 
     func finishDeletion(of account: Account) async throws {
-        // The password is deleted last. While it exists, the deletion is incomplete.
         let password = try await server.read(
             SessionService.credential(of: account.name), from: BlogSpaces.credentials, timeout: .none,
             consistency: .local)
@@ -128,102 +130,39 @@ extension AccountService {
                 federating: .nothing))
     }
 
-    /// This may run repeatedly, and at several servers at once. Other people's replies and mentions stay, and so do
-    /// reported posts until a moderator has resolved the report.
+    /// Carries out the `DeletionRule` of every kind of record. This may run repeatedly, and at several servers at once.
     private func forget(_ name: AccountName) async throws {
         try await sessions.endSessions(of: name)
-        let own = TemplateField.literal(.name(name))
-        func any(_ count: Int) -> [TemplateField] { Array(repeating: .any, count: count) }
-        func kind(_ name: String) -> TemplateField { .literal(.string(name)) }
-        // Ask the index for these: the tuple of a bookmark does not name the author of the post.
-        for bookmark in index.read({ $0.bookmarks(ofPostsBy: name) }) {
-            try await database.takeAll(bookmark.template, bookmark.space)
+        // Until the site federates, the spaces of federation may belong to programs.
+        let federates = index.read { $0.federation.setting != nil }
+        let shapes = Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
+        for shape in shapes {
+            if case .custom(_, let rule) = shape.onAccountDeletion { try await rule(name, self) }
         }
-        for poll in index.read({ $0.polls(by: name) }) {
-            try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
+        // The password goes last. While it exists, `finishDeletion` knows that the deletion is incomplete.
+        let password = SessionService.credential(of: name)
+        let removals = shapes.flatMap { $0.removals(of: name) } + OwnedLayout.templates(ownedBy: name)
+        for (template, space) in removals where template != password {
+            // Most kinds have no tuple, and a local count costs the cluster nothing. This server has applied the end of the sessions.
+            guard try await server.count(template, in: space, consistency: .local).count > 0 else { continue }
+            try await database.takeAll(template, space)
         }
-        try await database.takeAll(Template([own] + any(2)), BlogSpaces.posts)
-        // Posts that were deleted a moment ago have six fields.
-        for arity in 5...6 { try await database.takeAll(Template([own] + any(arity - 1)), BlogSpaces.limited) }
-        for (space, arities) in Fact.arities {
-            for arity in arities { try await database.takeAll(Template([.any, own] + any(arity - 2)), space) }
-        }
-        for mark in ["boost", "favourite"] {
-            try await database.takeAll(Template([kind(mark)] + any(2) + [own]), BlogSpaces.relations)
-        }
-        try await database.takeAll(Template([kind("follow"), .any, own]), BlogSpaces.relations)
-        if index.read({ $0.federation.setting != nil }) {
-            for ends in [[.any, own], [own, .any]] as [[TemplateField]] {
-                try await database.takeAll(Template(ends + [.any, kind("follow")]), FederationSpaces.people)
-            }
-        }
-        for relation in ["mute", "block"] {
-            try await database.takeAll(Template([kind(relation), .any, own]), BlogSpaces.own)
-        }
-        try await database.takeAll(
-            PersonalRecord.template(.endorsement, by: nil, of: .name(name), more: 0), BlogSpaces.relations)
-        let saidOfThem: [PersonalRecord.Kind: Int] = [
-            .note: 1, .followOptions: 1, .acceptedNotifications: 0, .refusedNotifications: 1, .formerFollower: 0,
-            .approvedFollower: 0,
-        ]
-        for (kind, more) in saidOfThem {
-            try await database.takeAll(
-                PersonalRecord.template(kind, by: nil, of: .name(name), more: more), BlogSpaces.own)
-        }
-        try await database.takeAll(
-            Template([kind(PersonalRecord.Kind.listMember.rawValue), .any, .any, own]), BlogSpaces.own)
-        try await database.takeAll(
-            Template([kind(PersonalRecord.Kind.collected.rawValue), .any, .any, own]), BlogSpaces.relations)
-        for right in [TopicRight.poster, TopicRight.reader] {
-            try await database.takeAll(Template([kind(right), .any, own]), BlogSpaces.topics)
-        }
-        for arity in 3...4 {
-            try await database.takeAll(Invitation.template(arity, host: name), BlogSpaces.invitations)
-        }
-        try await MailQueue(database: database).forget(name)
-        try await OldLinks(database: database).forget(name)
-        try await database.takeAll(RefusedPost.template(by: name), BlogSpaces.settings)
-        try await hideReporter(name)
-        // The last template finds the resolved reports about the user.
-        for template in [Decision.template(about: name), ModeratorNote.template(about: name), Template([own] + any(5))]
-        {
-            try await database.takeAll(template, BlogSpaces.reports)
-        }
-        try await database.takeAll(ModerationService.assignments(to: name), BlogSpaces.reports)
-        // Delete the log of the user's sign-ins. Entries about moderation stay as long as all others.
-        try await database.takeAll(Template([kind("sign-in"), own] + any(2)), BlogSpaces.audit)
-        try await database.takeAll(Template([own] + any(5)), BlogSpaces.media)
-        try await database.takeAll(SessionService.passwordLink(of: name), BlogSpaces.credentials)
-        try await database.takeAll(SessionService.dataTicket(of: name), BlogSpaces.credentials)
-        try await sessions.secondFactors.deleteAll(of: name)
-        try await database.takeAll(SessionService.credential(of: name), BlogSpaces.credentials)
+        try await database.takeAll(password, BlogSpaces.credentials)
     }
 
-    /// Reports stay until moderators have resolved them, but no longer name this reporter.
-    private func hideReporter(_ name: AccountName) async throws {
+    /// Replaces a reporter's name by a pseudonym in the tuples of one layout.
+    func hideReporter<Column>(_ name: AccountName, in layout: RecordLayout<Column>, _ column: Column) async throws {
         let pseudonym = Report.pseudonym(of: name, try await database.clusterSecret())
-        // Copies of reported posts have four fields, open reports five, and resolved ones six.
-        for arity in 4...6 {
-            let template = Template([.any, .literal(.name(name))] + Array(repeating: .any, count: arity - 2))
-            while true {
-                let found = try await server.readOn(template, from: BlogSpaces.reports, page: Page(limit: 100)).tuples
-                if found.isEmpty { break }
-                for stored in found {
-                    var fields = stored.tuple.fields
-                    fields[1] = .name(pseudonym)
-                    let result = try await server.replace(stored.id, in: BlogSpaces.reports, with: Tuple(fields))
-                    if let result { await index.wait(for: result.position) }
-                }
+        let template = layout.template([column: .name(name)])
+        while true {
+            let found = try await server.readOn(template, from: layout.space, page: Page(limit: 100)).tuples
+            if found.isEmpty { return }
+            for stored in found {
+                guard var row = layout.row(stored) else { continue }
+                row[column] = .name(pseudonym)
+                let result = try await server.replace(stored.id, in: layout.space, with: Tuple(row.fields))
+                if let result { await index.wait(for: result.position) }
             }
-        }
-    }
-}
-
-extension BlogIndex.State {
-    /// Other people's bookmarks of a user's posts.
-    fileprivate func bookmarks(ofPostsBy name: AccountName) -> [Fact] {
-        people.flatMap { person in
-            person.bookmarked.filter { author(ofPost: $0) == name }.map { .bookmark(by: person.name, post: $0) }
         }
     }
 }

@@ -16,7 +16,7 @@ extension AccountService {
     package func pin(_ id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
         let pin = PersonalRecord(.pin, by: user.name, [.id(id.rawValue)])
         guard isSet else { return try await database.set(pin, false, as: user, federating: .pin(id, false)) }
-        let status = try await timelines.status(id, for: user.name)
+        let status = try await timelines.status(id, for: user.reader)
         guard case .post(let post) = status.content else {
             throw BlogError(.invalid, "Validation failed: A boost cannot be pinned")
         }
@@ -51,7 +51,7 @@ extension AccountService {
     }
 
     /// Pinned posts that the reader may see, the last pinned first.
-    package func pinned(by name: AccountName, for reader: AccountName?) async throws -> [Status] {
+    package func pinned(by name: AccountName, for reader: Reader?) async throws -> [Status] {
         let ids = index.read { state in
             let pins = state.seesProfile(of: name, reader) ? state.personal[name]?.pins : nil
             return state.newestFirst(pins).filter { state.author(ofPost: $0) == name }
@@ -63,12 +63,13 @@ extension AccountService {
     // MARK: - Hashtags
 
     /// Leaves out topics that the reader must not know of.
-    package func featuredTopics(of name: AccountName, for reader: AccountName?) -> [FeaturedTopic] {
+    package func featuredTopics(of name: AccountName, for reader: Reader?) -> [FeaturedTopic] {
         index.read { state in
             guard state.seesProfile(of: name, reader) else { return [] }
             let topics = (state.personal[name]?.featuredTopics ?? [:]).sorted { $0.value < $1.value }
             return topics.compactMap { key, id in
-                name == reader || state.isVisible(key, to: reader) ? state.featuredTopic(id, key, of: name) : nil
+                name == reader.name || state.isVisible(key, to: reader.name)
+                    ? state.featuredTopic(id, key, of: name) : nil
             }
         }
     }
@@ -84,7 +85,7 @@ extension AccountService {
         guard PostRules.problem(topic: topic) == nil else {
             throw BlogError(.invalid, "Validation failed: Tag is invalid")
         }
-        let known = featuredTopics(of: user.name, for: user.name)
+        let known = featuredTopics(of: user.name, for: user.reader)
         if let there = known.first(where: { TopicTable.key($0.name) == TopicTable.key(topic) }) { return there }
         guard known.count < BlogLimits.featuredTopics else {
             throw BlogError(
@@ -111,10 +112,8 @@ extension AccountService {
             var (counts, rest) = ([Int32: Int](), 500)
             state.person(name)?.posts.forEach(newestFirst: true) { id in
                 // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
-                if let place = state.posts[id], place.topic != PostTable.noTopic || state.members.access == .closed,
-                    let topic = state.topicNumbers(of: id, at: place).first
-                {
-                    counts[topic, default: 0] += 1
+                if let header = state.posts[id], header.topic != PostTable.noTopic || state.members.access == .closed {
+                    for topic in Set(state.hashtagNumbers(of: id, at: header)) { counts[topic, default: 0] += 1 }
                 }
                 rest -= 1
                 return rest > 0
@@ -122,8 +121,8 @@ extension AccountService {
             let featured = state.personal[name]?.featuredTopics ?? [:]
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
                 .map { state.topic(numbered: $0.key) }
-                .filter { featured[$0.key] == nil }.prefix(limit)
-                .map { state.summary(of: $0, for: name, now: now) }
+                .filter { featured[$0.key] == nil && $0.name != Post.noTopic }.prefix(limit)
+                .map { state.summary(of: $0, for: .member(name), now: now) }
         }
     }
 
@@ -144,7 +143,7 @@ extension AccountService {
     }
 
     package func accounts(
-        endorsedBy name: AccountName, _ page: StatusPage, for reader: AccountName?
+        endorsedBy name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
         timelines.accounts(page, where: { $0.isSeen(by: reader) }) { state in
             guard state.seesProfile(of: name, reader) else { return nil }

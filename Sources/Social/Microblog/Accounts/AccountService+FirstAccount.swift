@@ -4,7 +4,7 @@ import TupleSpace
 
 /// The first account. Before it exists, anybody may write anything under any name. None of that may count afterwards.
 extension AccountService {
-    fileprivate static let mark = Template([.literal(.string("set-up")), .any])
+    fileprivate static let mark = SetupMark.layout.template()
 
     /// Whether there are accounts.
     package func hasAccounts() async throws -> Bool {
@@ -33,8 +33,9 @@ extension AccountService {
             let steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
                     .absent(space: BlogSpaces.settings, .init(Self.mark)),
-                    .write([.string("set-up"), .name(name)], to: BlogSpaces.settings),
-                    .write([.string("sign-up"), .string(SignUpRule.invitation.rawValue)], to: BlogSpaces.settings),
+                    .write(SetupMark.layout.fields(.name(name)), to: BlogSpaces.settings),
+                    .write(
+                        SignUpSetting.layout.fields(.string(SignUpRule.invitation.rawValue)), to: BlogSpaces.settings),
                 ]
             let founder = try await create(name, password, .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
@@ -47,7 +48,7 @@ extension AccountService {
         }
     }
 
-    private static let turn = Template([.literal(.string("setting-up")), .any, .any])
+    private static let turn = SetupTurn.layout.template()
     private static let turnMilliseconds: UInt64 = 60_000
 
     /// Steps that fail once a setup has begun. So the setup deletes everything that their transaction writes to the spaces that it empties.
@@ -70,7 +71,7 @@ extension AccountService {
         transaction.add(.absent(space: BlogSpaces.settings, .init(Self.turn)))
         let turn = transaction.add(
             .write(
-                ["setting-up", "", ""].map { .string($0) }, to: BlogSpaces.settings,
+                SetupTurn.layout.fields(.string(""), .string("")), to: BlogSpaces.settings,
                 lease: .milliseconds(Self.turnMilliseconds)))
         do {
             return try await database.commit(transaction).id(of: turn)

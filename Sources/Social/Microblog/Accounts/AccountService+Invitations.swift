@@ -10,7 +10,7 @@ extension AccountService {
 
     /// - Returns: the invitation with its code.
     package func invite(
-        _ wish: Invitation, days: Int = Invitation.usualDays, by user: SignedInUser
+        _ wish: Invitation, days: Int = Invitation.defaultDays, by user: SignedInUser
     ) async throws -> Invitation {
         let invitation = try new(wish, days: days, by: user.name)
         let own = try await invitations(madeBy: user.name)
@@ -23,7 +23,7 @@ extension AccountService {
     }
 
     package func invite(
-        _ wish: Invitation, days: Int = Invitation.usualDays, byOperator name: AccountName
+        _ wish: Invitation, days: Int = Invitation.defaultDays, byOperator name: AccountName
     ) async throws -> Invitation {
         let invitation = try new(wish, days: days, by: name)
         let steps = Self.steps(of: invitation, days: days, by: name)
@@ -34,7 +34,11 @@ extension AccountService {
     private func new(_ wish: Invitation, days: Int, by name: AccountName) throws(BlogError) -> Invitation {
         try wish.check(days: days)
         var invitation = wish
-        (invitation.code, invitation.host, invitation.used) = (Secret(prefix: "").text, name, 0)
+        let code = Secret(prefix: "")
+        invitation.code = code.text
+        invitation.digest = code.digest.text
+        invitation.host = name
+        invitation.used = 0
         invitation.end = clock.now + UInt64(days) * Invitation.day
         return invitation
     }
@@ -74,12 +78,11 @@ extension AccountService {
     package func takeBack(invitation id: TupleID, by user: SignedInUser) async throws {
         let isOver = BlogError(.notFound, "This invitation has already ended.")
         guard let invitation = try await invitations(for: user).first(where: { $0.id == id }) else { throw isOver }
-        let found = try await server.readAll(
-            Invitation.template(invitation.code == nil ? 3 : 4), from: BlogSpaces.invitations, page: Page(only: id))
-        guard let fields = found.tuples.first?.tuple.fields, let digest = fields[0].text else { throw isOver }
+        // The digest alone finds it, because its count changes when somebody uses it.
+        let current = Invitation.template(4, digest: invitation.digest)
+        let isCurrent = try await server.count(current, in: BlogSpaces.invitations).count > 0
+        let template = isCurrent ? current : Invitation.template(3, digest: invitation.digest)
         do {
-            // Find the invitation by its digest alone, because its count changes when somebody uses it.
-            let template = Invitation.template(fields.count, digest: digest)
             try await database.commit(
                 BlogTransaction(
                     for: user, atLeast: .moderator,

@@ -3,8 +3,11 @@ import TupleSpace
 extension AccountService {
     package func preferences(of name: AccountName) -> Preferences { index.read { $0.preferences(of: name) } }
 
-    package func set(_ new: Preferences, as user: SignedInUser) async throws {
+    package func set(_ chosen: Preferences, as user: SignedInUser) async throws {
         let former = preferences(of: user.name)
+        var new = chosen
+        // Imported preferences do not derive from the stored ones.
+        new.unknownEntries = former.unknownEntries
         guard new != former else { return }
         if let language = new.language { try PostDetails.check(language: language) }
         if new.approvesFollowers != former.approvesFollowers {

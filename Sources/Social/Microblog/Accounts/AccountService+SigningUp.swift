@@ -11,9 +11,9 @@ package enum SignUpRule: String, Sendable, CaseIterable {
 extension AccountService {
     package func signUpRule() async throws -> SignUpRule {
         let found = try await server.read(
-            Template([.literal(.string("sign-up")), .any]), from: BlogSpaces.settings, timeout: .none,
+            SignUpSetting.layout.template(), from: BlogSpaces.settings, timeout: .none,
             consistency: .local)
-        return found.tuple?.tuple.fields[1].text.flatMap(SignUpRule.init) ?? .closed
+        return SignUpSetting.layout.row(found.tuple)?[.choice].text.flatMap(SignUpRule.init) ?? .closed
     }
 
     /// - Parameter invitation: the invitation's code; nil if everybody may sign up.
@@ -135,8 +135,8 @@ extension AccountService {
 
     private static func change(to rule: SignUpRule, by who: AccountName) -> [Transaction.Step] {
         [
-            .takeIfAny(space: BlogSpaces.settings, .init(Template([.literal(.string("sign-up")), .any]))),
-            .write([.string("sign-up"), .string(rule.rawValue)], to: BlogSpaces.settings),
+            .takeIfAny(space: BlogSpaces.settings, .init(SignUpSetting.layout.template())),
+            .write(SignUpSetting.layout.fields(.string(rule.rawValue)), to: BlogSpaces.settings),
             .auditEntry("sign-up rule", who, rule.rawValue),
         ]
     }

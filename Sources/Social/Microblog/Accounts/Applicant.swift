@@ -12,7 +12,9 @@ package struct Applicant: Sendable, Identifiable {
     var session: SessionRecord?
 
     package init(name: AccountName, displayName: String = "", reason: String) {
-        (self.name, self.displayName, self.reason) = (name, displayName, reason)
+        self.name = name
+        self.displayName = displayName
+        self.reason = reason
     }
 
     /// The future account, with the applicant's id.
@@ -22,14 +24,21 @@ package struct Applicant: Sendable, Identifiable {
         return account
     }
 
-    private static let tag = "sign-up"
+    enum Column: CaseIterable { case key, map }
+    static let layout = RecordLayout<Column>(
+        "sign-up", in: BlogSpaces.reports, onAccountDeletion: .keep(because: "an applicant has no account yet"),
+        afterRestore: .ifInLatestState)
+    enum PasswordColumn: CaseIterable { case key, hash }
+    static let passwordLayout = RecordLayout<PasswordColumn>(
+        "sign-up", in: BlogSpaces.credentials, onAccountDeletion: .keep(because: "an applicant has no account yet"),
+        afterRestore: .ifInLatestState)
 
     /// Finds the applicant in `BlogSpaces.reports`, and their password in `BlogSpaces.credentials`.
-    static func template(named name: AccountName?) -> Template { .strings(tag, name?.key, nil) }
+    static func template(named name: AccountName?) -> Template { layout.template([.key: name.map { .string($0.key) }]) }
 
     init?(_ stored: StoredTuple) {
         let fields = stored.tuple.fields
-        guard fields.count == 3, fields[0].text == Self.tag, let entries = fields[2].entries,
+        guard Self.layout.matches(fields), let entries = fields[2].entries,
             let name = entries["name"]?.name
         else { return nil }
         self.init(name: name, displayName: entries["display name"]?.text ?? "", reason: entries["reason"]?.text ?? "")
@@ -44,10 +53,10 @@ package struct Applicant: Sendable, Identifiable {
             "name": .name(name), "display name": .string(displayName), "reason": .string(reason),
             "session": session.map { .list($0.fields) },
         ])
-        return [.string(Self.tag), .string(name.key), map]
+        return [Self.layout.tag, .string(name.key), map]
     }
 
-    func credential(_ hash: PasswordHash) -> [Value] { [.string(Self.tag), .string(name.key), .list(hash.fields)] }
+    func credential(_ hash: PasswordHash) -> [Value] { [Self.layout.tag, .string(name.key), .list(hash.fields)] }
 }
 
 extension SessionService {

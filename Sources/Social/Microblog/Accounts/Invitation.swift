@@ -2,21 +2,29 @@ import Localization
 import TupleSpace
 
 /// An invitation for sites where not everybody may sign up: a link for a number of people, until a date. `(digest, role, host, map)`. Earlier
-/// releases wrote no map: their invitations are for one person within a week, and only the digests of their codes are known.
+/// releases wrote no map: their invitations are for one person within a week.
 package struct Invitation: Equatable, Sendable, Identifiable {
+    enum Column: CaseIterable { case digest, role, host, map }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.invitations, onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+    enum FormerColumn: CaseIterable { case digest, role, host }
+    static let formerLayout = RecordLayout<FormerColumn>(
+        nil, in: BlogSpaces.invitations, onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+
     package static let placeLimit = 1_000
     package static let dayLimit = 365
     package static let noteLength = 100
     /// The number of invitations that one user may have at a time.
     package static let limit = 100
-    package static let usualDays = 7
+    package static let defaultDays = 7
 
     package var id = TupleID(0)
     package var role = Account.Role.user
     /// The user who made the invitation.
     package var host: AccountName = ""
-    /// The code for sign-up; nil if only its digest is known.
+    /// The code for sign-up. Only its digest is stored, so this is nil unless the invitation is new, or from release 0.2.0.
     package var code: String?
+    var digest = ""
     /// The number of people who may use the invitation.
     package var places = 1
     /// The number of people who have used it.
@@ -29,7 +37,9 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     package var isUsedUp: Bool { used >= places }
 
     package init(as role: Account.Role = .user, places: Int = 1, note: String = "") {
-        (self.role, self.places, self.note) = (role, places, PostRules.plain(title: note))
+        self.role = role
+        self.places = places
+        self.note = PostRules.plain(title: note)
     }
 
     init?(_ stored: StoredTuple, _ clock: ClusterClock) {
@@ -37,14 +47,19 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         guard (3...4).contains(fields.count), let role = fields[1].text.flatMap(Account.Role.init),
             let host = fields[2].name
         else { return nil }
-        (id, self.role, self.host) = (stored.id, role, host)
+        id = stored.id
+        self.role = role
+        self.host = host
+        digest = fields[0].text ?? ""
         guard fields.count == 4 else {
-            end = clock.time(of: stored.id) + UInt64(Self.usualDays) * Self.day
+            end = clock.time(of: stored.id) + UInt64(Self.defaultDays) * Self.day
             return
         }
         guard let entries = fields[3].entries else { return nil }
-        (code, note) = (entries["code"]?.text, entries["note"]?.text ?? "")
-        (places, used) = (entries["places"]?.int ?? 1, entries["used"]?.int ?? 0)
+        code = entries["code"]?.text
+        note = entries["note"]?.text ?? ""
+        places = entries["places"]?.int ?? 1
+        used = entries["used"]?.int ?? 0
         end = entries["end"]?.id ?? 0
     }
 
@@ -56,13 +71,12 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         return Template(fields + (arity == 4 ? [.type(.map)] : []))
     }
 
-    /// The fields of the invitation's tuple. The code must be known.
+    /// The fields of the invitation's tuple.
     var fields: [Value] {
-        let code = code ?? ""
-        return [
-            .string(Secret.digest(code).text), .string(role.rawValue), .name(host),
+        [
+            .string(digest), .string(role.rawValue), .name(host),
             .map([
-                "code": .string(code), "places": .int(Int64(places)), "used": .int(Int64(used)),
+                "places": .int(Int64(places)), "used": .int(Int64(used)),
                 "note": note.isEmpty ? nil : .string(note), "end": .id(end),
             ]),
         ]

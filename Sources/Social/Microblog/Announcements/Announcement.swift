@@ -9,11 +9,12 @@ package struct Announcement: Equatable, Sendable {
     package var updated: UInt64
     package var end: UInt64?
 
-    private static let kind = "announcement"
-    static let template = Template([.literal(.string(kind)), .type(.map)])
+    static let layout = RecordLayout<MapColumn>(
+        "announcement", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [.string(Self.kind), .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }])]
+        [Self.layout.tag, .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }])]
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
@@ -23,7 +24,7 @@ package struct Announcement: Equatable, Sendable {
 extension Announcement {
     init?(_ stored: StoredTuple) {
         let fields = stored.tuple.fields
-        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
+        guard Self.layout.matches(fields), let entries = fields[1].entries,
             let text = entries["text"]?.text
         else { return nil }
         self.init(id: stored.id, text: text, updated: entries["updated"]?.id ?? 0, end: entries["end"]?.id)

@@ -21,7 +21,7 @@ package struct AnnouncementService: BlogService {
 
     /// The current announcements, oldest first.
     /// - Parameter reader: nil for the view that all members share.
-    package func current(for reader: AccountName?) -> [ShownAnnouncement] {
+    package func current(for reader: Reader?) -> [ShownAnnouncement] {
         index.read { state in
             state.announcements.all.values.filter { $0.isCurrent(at: clock.now) }.sorted { $0.id < $1.id }
                 .map { state.shown($0, to: reader) }
@@ -122,9 +122,8 @@ package struct AnnouncementService: BlogService {
         try await change(id, "delete announcement", by: admin) { former, transaction in
             transaction.add(.take(space: BlogSpaces.settings, .init(exactly: former.fields)))
         }
-        for (kind, more) in [(PersonalRecord.Kind.announcementRead, 0), (.announcementReaction, 1)] {
-            let records = PersonalRecord.template(kind, by: nil, of: .id(id.rawValue), more: more)
-            try await database.takeAll(records, BlogSpaces.own)
+        for kind in [PersonalRecord.Kind.announcementRead, .announcementReaction] {
+            try await database.takeAll(kind.template(about: .id(id.rawValue)), kind.space)
         }
     }
 

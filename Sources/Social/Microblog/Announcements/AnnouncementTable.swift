@@ -8,10 +8,14 @@ struct AnnouncementTable: Sendable {
     /// Members may write any records in their own name, so the table ignores further emoji.
     private static let emojiLimit = 8 * BlogLimits.announcementReactions
 
-    var all: [UInt64: Announcement] = [:]
+    private(set) var all: [UInt64: Announcement] = [:]
     private(set) var readers: [UInt64: Members] = [:]
     /// By announcement and emoji. `first` orders the emoji.
     private(set) var reactions: [UInt64: [String: (first: UInt64, members: Members)]] = [:]
+
+    mutating func change(_ announcement: Announcement, isPresent: Bool) {
+        all[announcement.id.rawValue] = isPresent ? announcement : nil
+    }
 
     mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         if record.kind == .announcementRead, record.values.count == 1, let target = record.values[0].id {
@@ -45,15 +49,16 @@ extension BlogIndex.State {
             && name.unicodeScalars.allSatisfy { $0.properties.canonicalCombiningClass == .notReordered }
     }
 
-    func shown(_ announcement: Announcement, to reader: AccountName?) -> ShownAnnouncement {
+    func shown(_ announcement: Announcement, to reader: Reader?) -> ShownAnnouncement {
         let id = announcement.id.rawValue
         let reactions = (announcements.reactions[id] ?? [:]).filter { isEmoji($0.key) }
             .sorted { $0.value.first < $1.value.first }.prefix(BlogLimits.announcementReactions)
         return ShownAnnouncement(
-            announcement: announcement, isRead: reader.flatMap { announcements.readers[id]?[$0] } != nil,
+            announcement: announcement, isRead: reader.name.flatMap { announcements.readers[id]?[$0] } != nil,
             reactions: reactions.map { name, reaction in
                 ShownAnnouncement.Reaction(
-                    name: name, count: reaction.members.count, isOwn: reader.flatMap { reaction.members[$0] } != nil,
+                    name: name, count: reaction.members.count,
+                    isOwn: reader.name.flatMap { reaction.members[$0] } != nil,
                     picture: media.emoji[name].map { "/media/\($0)" })
             })
     }

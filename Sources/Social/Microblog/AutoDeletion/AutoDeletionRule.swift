@@ -31,7 +31,10 @@ struct ConfirmedRule: Sendable {
         rule.keepsPinned = entries["keep pinned"] != .bool(false)
         rule.keepsBookmarked = entries["keep bookmarked"] != .bool(false)
         rule.keepsDirect = entries["keep direct"] != .bool(false)
-        (self.id, self.record, self.rule, restored) = (TupleID(id), record, rule, entries["restored"]?.id ?? 0)
+        self.id = TupleID(id)
+        self.record = record
+        self.rule = rule
+        restored = entries["restored"]?.id ?? 0
     }
 
     static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: UInt64) -> PersonalRecord {
@@ -45,7 +48,7 @@ struct ConfirmedRule: Sendable {
 }
 
 extension BlogIndex.State {
-    var lastRestore: UInt64 { settings.origin?.origin.restored ?? 0 }
+    var lastRestore: UInt64 { settings.origin.value?.restored ?? 0 }
 
     mutating func change(autoDeletion record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         guard let rule = ConfirmedRule(record, id: id), isPresent || autoDeletions[record.by]?.id == rule.id else {

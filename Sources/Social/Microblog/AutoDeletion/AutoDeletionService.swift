@@ -31,7 +31,7 @@ package struct AutoDeletionService: BlogService {
     /// - Parameter rule: nil turns automatic deletion off.
     package func set(_ rule: AutoDeletionRule?, as user: SignedInUser) async throws {
         if let rule { try check(rule) }
-        let former = Template.strings(PersonalRecord.Kind.autoDeletion.rawValue, user.name.text, nil)
+        let former = PersonalRecord.Kind.autoDeletion.template(by: user.name)
         // Programs may have written several rules, and none of them may come back when the index is rebuilt.
         try await database.check(user)
         try await database.takeAll(former, BlogSpaces.own)

@@ -13,8 +13,7 @@ struct AutoDeletionWorker: BlogService {
     /// The pauses after a full round and after any other, in milliseconds.
     private static let pauses: (busy: UInt64, idle: UInt64) = (60_000, 600_000)
     private static let lease = Duration.seconds(60)
-    private static let horizonKind = "auto-deletion time"
-    private static let horizon = Template.strings(horizonKind, nil)
+    private static let horizon = AutoDeletionHorizon.layout.template()
 
     private struct ClockJump: Error, CustomStringConvertible {
         let description =
@@ -30,13 +29,15 @@ struct AutoDeletionWorker: BlogService {
     /// Does a round if one is due. A site without rules writes nothing.
     func round() async throws {
         guard index.isCurrent, let now = clock.certainNow, !rules(at: now).isEmpty else { return }
-        let claim = Claim([.string("auto-deletion")], in: BlogSpaces.settings, of: database)
+        let claim = Claim(.autoDeletion, of: database)
         guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }
         try await database.catchUp(.local)
         let rules = rules(at: now)
         let stored = try await server.read(Self.horizon, from: BlogSpaces.settings, timeout: .none, consistency: .local)
         // A user who confirms a rule sees its effect at that time, so the time needs no further proof.
-        let horizon = max(stored.tuple?.tuple.fields[1].id ?? 0, rules.map { clock.time(of: $0.id) }.min() ?? 0)
+        let horizon = max(
+            AutoDeletionHorizon.layout.row(stored.tuple)?[.time].id ?? 0, rules.map { clock.time(of: $0.id) }.min() ?? 0
+        )
         if now > horizon + 86_400_000 { log.record(ClockJump(), failingTo: "delete old posts on time") }
         let isFull = await claim.extended(by: Self.lease) {
             var left = BlogLimits.autoDeletionsPerMinute
@@ -51,7 +52,7 @@ struct AutoDeletionWorker: BlogService {
             rememberedFor: .milliseconds(pause),
             [
                 .takeIfAny(space: BlogSpaces.settings, .init(Self.horizon)),
-                .write([.string(Self.horizonKind), .id(next)], to: BlogSpaces.settings),
+                .write(AutoDeletionHorizon.layout.fields(.id(next)), to: BlogSpaces.settings),
             ])
     }
 

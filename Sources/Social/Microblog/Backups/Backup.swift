@@ -3,6 +3,11 @@ import TupleSpace
 /// The time and place of the last backup, kept as `("backup", map)` in the settings. If the backup is gone, the tuple becomes `("lost backup", map)`
 /// until there is a new one.
 package struct Backup: Equatable, Sendable {
+    static let layout = RecordLayout<MapColumn>(
+        "backup", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+    static let lostLayout = RecordLayout<MapColumn>(
+        "lost backup", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+
     /// The server that checks whether the backup still exists.
     package struct Keeper: Equatable, Sendable {
         /// The server's id. A server that replaces it has another id, also under the same name.
@@ -15,7 +20,9 @@ package struct Backup: Equatable, Sendable {
         package var canCheck = true
 
         package init(member: String, place: String? = nil, mountPoint: String? = nil) {
-            (self.member, self.place, self.mountPoint) = (member, place, mountPoint)
+            self.member = member
+            self.place = place
+            self.mountPoint = mountPoint
         }
     }
 
@@ -28,20 +35,23 @@ package struct Backup: Equatable, Sendable {
     package var keeper: Keeper?
 
     package init(file: String, machine: String, keeper: Keeper? = nil) {
-        (self.file, self.machine, self.keeper) = (file, machine, keeper)
+        self.file = file
+        self.machine = machine
+        self.keeper = keeper
     }
 
     init?(_ fields: [Value]) {
         guard let entries = fields.last?.entries else { return nil }
-        (file, machine) = (entries["file"]?.text ?? "", entries["machine"]?.text ?? "")
+        file = entries["file"]?.text ?? ""
+        machine = entries["machine"]?.text ?? ""
         time = entries["time"]?.id ?? 0
         guard let member = entries["member"]?.text else { return }
         keeper = Keeper(member: member, place: entries["place"]?.text, mountPoint: entries["mount"]?.text)
         keeper?.canCheck = entries["unchecked"] != .bool(true)
     }
 
-    var fields: [Value] { [.string("backup"), map] }
-    fileprivate var lostFields: [Value] { [.string("lost backup"), map] }
+    var fields: [Value] { Self.layout.fields(map) }
+    fileprivate var lostFields: [Value] { Self.lostLayout.fields(map) }
 
     private var map: Value {
         let (member, place, mount) = (keeper?.member, keeper?.place, keeper?.mountPoint)
@@ -53,15 +63,18 @@ package struct Backup: Equatable, Sendable {
         ])
     }
 
-    fileprivate static let template = Template([.literal(.string("backup")), .type(.map)])
-    fileprivate static let lostTemplate = Template([.literal(.string("lost backup")), .type(.map)])
+    fileprivate static let template = layout.template(last: .map)
+    fileprivate static let lostTemplate = lostLayout.template(last: .map)
 }
 
 /// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
 package struct BackupProblem: Equatable, Sendable {
+    static let layout = RecordLayout<MapColumn>(
+        "backup problem", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+
     package var text: String
 
-    fileprivate static let template = Template([.literal(.string("backup problem")), .type(.map)])
+    fileprivate static let template = layout.template(last: .map)
 }
 
 extension SiteService {
@@ -124,7 +137,7 @@ extension SiteService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(
-                [.string("backup problem"), .map(["text": .string(String(problem.text.prefix(500)))])],
+                BackupProblem.layout.fields(.map(["text": .string(String(problem.text.prefix(500)))])),
                 to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))

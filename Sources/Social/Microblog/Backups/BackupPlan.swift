@@ -3,22 +3,29 @@ import TupleSpace
 
 /// How admins want the nightly backups. Kept as `("backup plan", map)` in the settings.
 package struct BackupPlan: Equatable, Sendable {
-    package static let keptRange = 2...60
+    static let layout = RecordLayout<MapColumn>(
+        "backup plan", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+
+    package static let retentionRange = 2...60
 
     package var isNightly: Bool
     /// The number of backups that stay. Older ones are deleted.
     package var kept: Int
 
-    package init(isNightly: Bool, kept: Int = 7) { (self.isNightly, self.kept) = (isNightly, kept) }
+    package init(isNightly: Bool, kept: Int = 7) {
+        self.isNightly = isNightly
+        self.kept = kept
+    }
 
-    static let template = Template([.literal(.string("backup plan")), .type(.map)])
+    static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [.string("backup plan"), .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))])]
+        [Self.layout.tag, .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))])]
     }
 
     init?(_ fields: [Value]) {
-        guard let entries = fields.last?.entries, let kept = entries["kept"]?.int, Self.keptRange.contains(kept) else {
+        guard let entries = fields.last?.entries, let kept = entries["kept"]?.int, Self.retentionRange.contains(kept)
+        else {
             return nil
         }
         self.init(isNightly: entries["nightly"] == .bool(true), kept: kept)

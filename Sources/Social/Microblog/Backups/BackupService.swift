@@ -46,8 +46,11 @@ package final class BackupService: BlogService {
     init(
         database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, timeout: Duration = .seconds(15)
     ) {
-        (self.database, self.site, self.store, self.timeout) = (database, site, store, timeout)
-        claim = Claim([.string("backup")], in: BlogSpaces.settings, of: database)
+        self.database = database
+        self.site = site
+        self.store = store
+        self.timeout = timeout
+        claim = Claim(.backup, of: database)
         watch = store.map { BackupWatch(site: site, store: $0) }
     }
 
@@ -82,9 +85,11 @@ package final class BackupService: BlogService {
     package func saved() async throws -> [SavedBackup] {
         guard let store else { return [] }
         let listing = Task { try await store.backups() }
-        guard let backups = try await listing.value(within: timeout) else {
-            throw BlogError(.outOfOrder, "\(store.place) does not answer")
+        let found: [SavedBackup]?
+        do { found = try await listing.value(within: timeout) } catch {
+            throw BlogError(.outOfOrder, "The backups in \(store.place) cannot be read: \("\(error)")")
         }
+        guard let backups = found else { throw BlogError(.outOfOrder, "\(store.place) does not answer") }
         return backups
     }
 
@@ -97,8 +102,8 @@ package final class BackupService: BlogService {
     }
 
     package func set(_ plan: BackupPlan, by user: SignedInUser) async throws {
-        guard BackupPlan.keptRange.contains(plan.kept) else {
-            let range = BackupPlan.keptRange
+        guard BackupPlan.retentionRange.contains(plan.kept) else {
+            let range = BackupPlan.retentionRange
             throw BlogError(.invalid, "You can keep \(range.lowerBound) to \(range.upperBound) backups.")
         }
         try await database.commit(

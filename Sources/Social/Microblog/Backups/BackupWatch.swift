@@ -24,7 +24,10 @@ final class BackupWatch: Sendable {
     private let store: any SiteBackups
     private let state = Mutex(State())
 
-    init(site: SiteService, store: any SiteBackups) { (self.site, self.store) = (site, store) }
+    init(site: SiteService, store: any SiteBackups) {
+        self.site = site
+        self.store = store
+    }
 
     /// Looks for the last backup, and corrects its record. If the disk or the cluster does not answer in time, the record stays as it is.
     func check(within timeout: Duration) async {

@@ -11,7 +11,9 @@ package struct SavedBackup: Equatable, Sendable {
     package var byteCount: Int
 
     package init(name: String, time: UInt64, byteCount: Int) {
-        (self.name, self.time, self.byteCount) = (name, time, byteCount)
+        self.name = name
+        self.time = time
+        self.byteCount = byteCount
     }
 
     private static let (prefix, suffix, format) = ("starling-", ".snapshot", "%Y-%m-%d-%H%M%S")
@@ -32,8 +34,12 @@ package struct SavedBackup: Equatable, Sendable {
         let numbers = text.split(separator: "-").compactMap { Int32($0) }
         guard numbers.count == 4, text.utf8.count == "2026-12-21-030000".utf8.count else { return nil }
         var parts = tm()
-        (parts.tm_year, parts.tm_mon, parts.tm_mday) = (numbers[0] - 1_900, numbers[1] - 1, numbers[2])
-        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[3] / 10_000, numbers[3] / 100 % 100, numbers[3] % 100)
+        parts.tm_year = numbers[0] - 1_900
+        parts.tm_mon = numbers[1] - 1
+        parts.tm_mday = numbers[2]
+        parts.tm_hour = numbers[3] / 10_000
+        parts.tm_min = numbers[3] / 100 % 100
+        parts.tm_sec = numbers[3] % 100
         return UInt64(max(0, timegm(&parts))) * 1_000
     }
 }
@@ -51,7 +57,9 @@ package struct BackupReport: Equatable, Sendable {
     package var damaged: [String: String] = [:]
 
     package init(_ backup: SavedBackup, file: String, machine: String) {
-        (self.backup, self.file, self.machine) = (backup, file, machine)
+        self.backup = backup
+        self.file = file
+        self.machine = machine
     }
 }
 
@@ -94,6 +102,10 @@ package protocol SiteBackups: Sendable {
     func restore(_ name: String) async throws
     /// Ends this server, and starts it again.
     func restart()
+    /// This server's name in its cluster.
+    var serverName: String { get }
+    /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
+    func setAwaitsRestore(_ awaits: Bool)
     /// Logs a warning for operators.
     func warn(_ sentence: String)
 

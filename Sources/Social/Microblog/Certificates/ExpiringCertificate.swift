@@ -11,26 +11,33 @@ package struct ExpiringCertificate: Equatable, Sendable {
     /// Why the servers could not renew the certificate; empty if they have not tried.
     package var problem = ""
 
-    private static let kind = "certificate expires"
-    static let all = Template([.literal(.string(kind)), .type(.string), .type(.map)])
+    enum Column: CaseIterable { case server, map }
+    static let layout = RecordLayout<Column>(
+        "certificate expires", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    static let all = Template([.literal(layout.tag), .type(.string), .type(.map)])
 
-    package init(server: String, time: UInt64) { (self.server, self.time) = (server, time) }
+    package init(server: String, time: UInt64) {
+        self.server = server
+        self.time = time
+    }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == Self.kind, let server = fields[1].text,
+        guard Self.layout.matches(fields), let server = fields[1].text,
             let entries = fields[2].entries, let time = entries["time"]?.id
         else { return nil }
-        (self.server, self.time) = (server, time)
-        (file, problem) = (entries["file"]?.text, entries["problem"]?.text ?? "")
+        self.server = server
+        self.time = time
+        file = entries["file"]?.text
+        problem = entries["problem"]?.text ?? ""
     }
 
     static func template(of server: String) -> Template {
-        Template([.literal(.string(kind)), .literal(.string(server)), .type(.map)])
+        Template([.literal(layout.tag), .literal(.string(server)), .type(.map)])
     }
 
     var fields: [Value] {
         [
-            .string(Self.kind), .string(server),
+            Self.layout.tag, .string(server),
             .map([
                 "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
                 "time": .id(time),

@@ -58,10 +58,12 @@ package struct OrderAttempts: Equatable, Sendable {
 
     // MARK: - The tuple
 
-    private static let kind = "certificate order"
+    enum Column: CaseIterable { case host, map }
+    static let layout = RecordLayout<Column>(
+        "certificate order", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == Self.kind, let entries = fields[2].entries else { return nil }
+        guard Self.layout.matches(fields), let entries = fields[2].entries else { return nil }
         if case .list(let list)? = entries["times"] { times = list.compactMap(\.id) }
         if case .list(let list)? = entries["issued"] { issued = list.compactMap(\.id) }
         problem = entries["problem"]?.text ?? ""
@@ -69,12 +71,12 @@ package struct OrderAttempts: Equatable, Sendable {
     }
 
     static func template(for name: String) -> Template {
-        Template([.literal(.string(kind)), .literal(.string(name)), .type(.map)])
+        Template([.literal(layout.tag), .literal(.string(name)), .type(.map)])
     }
 
     func fields(for name: String) -> [Value] {
         [
-            .string(Self.kind), .string(name),
+            Self.layout.tag, .string(name),
             .map([
                 "issued": .list(issued.map { .id($0) }), "notBefore": .id(notBefore),
                 "problem": .string(String(problem.prefix(500))), "times": .list(times.map { .id($0) }),

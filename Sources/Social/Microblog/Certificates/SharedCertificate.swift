@@ -12,7 +12,8 @@ package struct SharedCertificate: Equatable, Sendable {
         package var secretKey: [UInt8]
 
         package init(publicKey: [UInt8], secretKey: [UInt8]) {
-            (self.publicKey, self.secretKey) = (publicKey, secretKey)
+            self.publicKey = publicKey
+            self.secretKey = secretKey
         }
 
         /// The key that this server has in common with another one, for certificates only.
@@ -32,7 +33,7 @@ package struct SharedCertificate: Equatable, Sendable {
     /// The public key of the server that has sealed the copies.
     private let sealer: [UInt8]
     private let copies: [Copy]
-    /// Whether somebody who is no member any more could read the private key before the copies were made.
+    /// Whether somebody who is not a member any more could read the private key before the copies were made.
     private var wasExposed = false
 
     /// - Parameters:
@@ -82,10 +83,12 @@ package struct SharedCertificate: Equatable, Sendable {
 
     // MARK: - The tuple
 
-    private static let kind = "certificate"
+    enum Column: CaseIterable { case host, map }
+    static let layout = RecordLayout<Column>(
+        "certificate", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == Self.kind, let entries = fields[2].entries,
+        guard Self.layout.matches(fields), let entries = fields[2].entries,
             let sealer = entries["from"]?.bytes, case .list(let list)? = entries["for"]
         else { return nil }
         self.sealer = sealer
@@ -100,7 +103,7 @@ package struct SharedCertificate: Equatable, Sendable {
 
     /// - Parameter name: the host name for which the certificate is.
     static func template(for name: String) -> Template {
-        Template([.literal(.string(kind)), .literal(.string(name)), .type(.map)])
+        Template([.literal(layout.tag), .literal(.string(name)), .type(.map)])
     }
 
     func fields(for name: String) -> [Value] {
@@ -109,6 +112,6 @@ package struct SharedCertificate: Equatable, Sendable {
         let entries: KeyValuePairs<String, Value?> = [
             "for": .list(list), "from": .bytes(sealer), "exposed": wasExposed ? .bool(true) : nil,
         ]
-        return [.string(Self.kind), .string(name), .map(entries)]
+        return [Self.layout.tag, .string(name), .map(entries)]
     }
 }

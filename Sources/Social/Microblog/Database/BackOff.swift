@@ -8,7 +8,9 @@ package struct BackOff: Sendable {
 
     /// The longest pause is short by default, so that work continues soon after the cluster has recovered.
     package init(from first: Duration = .milliseconds(100), upTo longest: Duration = .seconds(2)) {
-        (self.first, self.longest, pause) = (first, longest, first)
+        self.first = first
+        self.longest = longest
+        pause = first
     }
 
     /// The pause after another failure. It is up to a quarter shorter, at random, so that work that failed together does not return together.

@@ -1,18 +1,35 @@
 import TupleSpace
 
 package struct AuditRecord: Sendable, Identifiable {
+    enum Column: CaseIterable { case what, who, about, detail }
+    static let layout: RecordLayout<Column> = RecordLayout<Column>(
+        nil, in: BlogSpaces.audit, onAccountDeletion: signIns, afterRestore: .fromBackup)
+
     package var id: TupleID
     package var what: String
     package var who: AccountName
     package var about: String
     package var detail: String
 
+    private static let signIns = DeletionRule<Column>.custom("sign-ins go; other entries stay for their year") {
+        name, accounts in
+        try await accounts.database.takeAll(AuditRecord.template(what: "sign-in", who: name), BlogSpaces.audit)
+    }
+
+    fileprivate static func template(what: String? = nil, who: AccountName? = nil, about: AccountName? = nil)
+        -> Template
+    {
+        layout.template([.what: what.map { .string($0) }, .who: who.map { .name($0) }, .about: about.map { .name($0) }])
+    }
+
     fileprivate init?(_ stored: StoredTuple) {
         let fields = stored.tuple.fields.compactMap(\.text)
         guard fields.count == 4 else { return nil }
-        (id, what, who, about, detail) = (
-            stored.id, fields[0], AccountName(fields[1]), fields[2], fields[3]
-        )
+        id = stored.id
+        what = fields[0]
+        who = AccountName(fields[1])
+        about = fields[2]
+        detail = fields[3]
     }
 
     fileprivate var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
@@ -28,12 +45,12 @@ package struct AuditRecord: Sendable, Identifiable {
 extension BlogDatabase {
     /// The newest first.
     package func audit(limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
-        try await records(Template.strings(nil, nil, nil, nil), limit, before)
+        try await records(AuditRecord.template(), limit, before)
     }
 
     /// Entries about a user, newest first.
     package func audit(about name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
-        try await records(Template.strings(nil, nil, name.text, nil), limit, before).filter(\.isAboutSomebody)
+        try await records(AuditRecord.template(about: name), limit, before).filter(\.isAboutSomebody)
     }
 
     /// The same, without entries about reports unless `user` handles reports about `name`.
@@ -45,7 +62,7 @@ extension BlogDatabase {
 
     /// Entries about a user and those of the user's own actions.
     package func audit(of name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
-        let own = try await records(Template.strings(nil, name.text, nil, nil), limit, before)
+        let own = try await records(AuditRecord.template(who: name), limit, before)
         let about = try await audit(about: name, limit: limit, before: before).filter { $0.who != name }
         return Array((own + about).sorted { $0.id > $1.id }.prefix(limit))
     }
@@ -76,7 +93,7 @@ extension BlogDatabase {
         var newest: [String: AuditRecord] = [:]
         // An operator's change replaces the reason, as above.
         for what in ["suspend", "account"] {
-            let found = try await readAll(Template.strings(what, nil, nil, nil), from: BlogSpaces.audit)
+            let found = try await readAll(AuditRecord.template(what: what), from: BlogSpaces.audit)
             for record in found.compactMap(AuditRecord.init) {
                 let key = AccountName(record.about).key
                 if newest[key].map({ $0.id < record.id }) ?? true { newest[key] = record }

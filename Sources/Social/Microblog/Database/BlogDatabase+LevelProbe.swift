@@ -6,7 +6,7 @@ extension BlogDatabase {
     ///
     /// Only that level can delay a tuple for years. The second step always fails, so nothing is written.
     package func confirmFeatureLevel9() async throws {
-        let probe: [Value] = [.string("level probe")]
+        let probe = LevelProbe.layout.fields()
         let time = clock.now + Limits.appearanceMilliseconds / 2
         let steps: [Transaction.Step] = [
             .writeHidden(

@@ -3,7 +3,7 @@ import TupleSpace
 
 /// The space for posts that not every client may receive. It opens as soon as all servers hide such posts from other users.
 extension BlogDatabase {
-    private static let mark = Template([.literal(.string("limited")), .literal(.string("closed"))])
+    private static let mark = LimitedSpaceMark.layout.template([.choice: .string("closed")])
 
     /// Keeps users from writing tuples that servers would take for posts. Servers of any version obey this policy.
     func closeLimited() async throws {
@@ -43,7 +43,7 @@ extension BlogDatabase {
     private func clearLimited() async throws {
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.settings, .init(Self.mark)),
-            .write(["limited", "closed"].map { .string($0) }, to: BlogSpaces.settings),
+            .write(LimitedSpaceMark.layout.fields(.string("closed")), to: BlogSpaces.settings),
         ]
         do throws(Failure) {
             try await submit(BlogTransaction(steps))

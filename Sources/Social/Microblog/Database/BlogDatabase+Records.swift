@@ -169,11 +169,4 @@ extension PersonalRecord {
 
     var written: Transaction.Step { .write(fields, to: kind.space) }
 
-    /// Finds all records of a kind about one person, post or word, whatever their other fields.
-    /// - Parameter more: the number of fields after that.
-    static func template(_ kind: Kind, by name: AccountName?, of what: Value, more: Int) -> Template {
-        let owner = name.map { TemplateField.literal(.name($0)) } ?? .any
-        return Template(
-            [.literal(.string(kind.rawValue)), owner, .literal(what)] + Array(repeating: .any, count: more))
-    }
 }

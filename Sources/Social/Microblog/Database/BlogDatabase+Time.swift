@@ -6,6 +6,6 @@ extension BlogDatabase {
 
     /// An id above all existing ones. This costs the cluster a write, but leaves no tuple.
     func nextID() async throws -> TupleID {
-        try await server.write(Tuple([.string("time")]), to: BlogSpaces.settings, lease: 0).id
+        try await server.write(Tuple(TimeProbe.layout.fields()), to: BlogSpaces.settings, lease: 0).id
     }
 }

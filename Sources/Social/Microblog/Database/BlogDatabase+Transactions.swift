@@ -55,7 +55,7 @@ extension BlogDatabase {
     }
 
     private static func session(of user: SignedInUser) -> Template {
-        .strings(user.session.digest.text, user.name.text, nil, nil, nil, nil)
+        SessionRecord.template(digest: user.session.digest, of: user.name)
     }
 
     /// Checks with the whole cluster that the user is still signed in.

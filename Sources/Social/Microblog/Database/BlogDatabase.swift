@@ -23,7 +23,8 @@ package final class BlogDatabase: Sendable {
         featureLevel: @escaping @Sendable () -> UInt32 = { FeatureLevels.highest }
     ) {
         self.featureLevel = featureLevel
-        (self.store, self.index) = (store, index)
+        self.store = store
+        self.index = index
         self.sendsRequests = sendsRequests
         self.log = log
         clock = store.clock
@@ -36,16 +37,16 @@ package final class BlogDatabase: Sendable {
 
     // MARK: - The cluster's own secret
 
-    private static let secret = Template([.literal(.string("secret")), .type(.bytes)])
+    private static let secret = ClusterSecret.layout.template(last: .bytes)
 
-    /// A secret that all servers share. Data that is signed with it does not have to be stored.
+    /// The site's first secret. It signs what gives nobody access, such as the ids of apps, so it stays when `currentSecret` is replaced.
     ///
     /// Anybody can read the secret before there are accounts, so the first account replaces it. The index learns of the new one.
     package func clusterSecret() async throws -> [UInt8] {
-        if let known = index.read({ $0.settings.secret }) { return known }
+        if let known = index.readIfPresent({ $0.settings.secret }) { return known }
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.settings, .init(Self.secret)),
-            .write([.string("secret"), .bytes(Secret.bytes())], to: BlogSpaces.settings),
+            .write(ClusterSecret.layout.fields(.bytes(Secret.bytes())), to: BlogSpaces.settings),
         ]
         do {
             try await commit(BlogTransaction(steps))
@@ -54,7 +55,7 @@ package final class BlogDatabase: Sendable {
         }
         let found = try await server.read(
             Self.secret, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
-        guard let bytes = found.tuple?.tuple.fields[1].bytes else {
+        guard let bytes = ClusterSecret.layout.row(found.tuple)?[.bytes].bytes else {
             throw BlogError(.notReady, "The cluster’s secret is missing.")
         }
         return bytes
@@ -64,7 +65,7 @@ package final class BlogDatabase: Sendable {
     static func renewSecret() -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(secret)),
-            .write([.string("secret"), .bytes(Secret.bytes())], to: BlogSpaces.settings),
+            .write(ClusterSecret.layout.fields(.bytes(Secret.bytes())), to: BlogSpaces.settings),
         ]
     }
 

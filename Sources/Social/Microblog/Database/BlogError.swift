@@ -28,7 +28,10 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     package internal(set) var canAppeal = false
     package var description: String { phrase.description }
 
-    package init(_ kind: Kind, _ phrase: Phrase) { (self.kind, self.phrase) = (kind, phrase) }
+    package init(_ kind: Kind, _ phrase: Phrase) {
+        self.kind = kind
+        self.phrase = phrase
+    }
 
     static let signedOut = BlogError(.signedOut, "You are signed out. Sign in and try again.")
     package static let wrongPassword = BlogError(.notAllowed, "The user name or the password is wrong.")

@@ -59,6 +59,11 @@ enum BlogPolicies {
             take: Rule([[.fieldIsCaller(0), .role(TokenRecord.adminRole), server]]))
     }
 
+    /// Whether servers set this policy, as opposed to an admin.
+    static func isBuiltIn(_ policy: Policy?, of space: String) -> Bool {
+        (all + former + [(BlogSpaces.limited, limited)]).contains { $0.space == space && $0.policy == policy }
+    }
+
     /// The policies of programs up to feature level 5, where they differ from today's. `AccountService.renewPolicies` replaces them.
     static let former: [(space: String, policy: Policy)] = [
         (BlogSpaces.posts, posts(of: .field(1))),

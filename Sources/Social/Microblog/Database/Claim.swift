@@ -22,9 +22,11 @@ package struct Claim: Sendable {
     /// Tells this server's claim from that of another server, which may claim the work once this claim has expired.
     private let claimant = UInt64.random(in: 0...UInt64(Int64.max))
 
-    /// - Parameter space: where only servers may write.
-    init(_ key: [Value], in space: String, of database: BlogDatabase) {
-        (self.key, self.space, self.database) = (key, space, database)
+    /// - Parameter values: tell this piece of work from others of its kind.
+    init(_ kind: ClaimKind, _ values: Value..., of database: BlogDatabase) {
+        key = kind.key(values)
+        space = kind.space
+        self.database = database
     }
 
     private func fields(_ state: State) -> [Value] { key + [.string(state.rawValue), .id(claimant)] }
@@ -35,7 +37,7 @@ package struct Claim: Sendable {
     /// The state as this server knows it.
     package func state() async throws(Failure) -> State {
         let found = try await database.server.read(template, from: space, timeout: .none, consistency: .local)
-        return found.tuple?.tuple.fields[key.count].text.flatMap(State.init) ?? .free
+        return found.tuple?.tuple.fields.dropLast().last?.text.flatMap(State.init) ?? .free
     }
 
     /// Claims the work for this server.

@@ -14,7 +14,7 @@ indirect enum LocalAction: Equatable, Sendable {
     /// `newVersion` is set if the transaction writes a limited post, whose audience may have changed.
     case edit(TupleID, newVersion: Post?)
     /// Moderators delete posts of others, too, so this names the author.
-    case delete(TupleID, by: AccountName)
+    case delete(TupleID, by: AccountName, canUndo: Bool)
     /// The deletion of a post is undone.
     case restore(TupleID, by: AccountName)
     /// A fact such as a like, boost, follow or block, and the step that writes it.

@@ -53,10 +53,12 @@ package struct PersonalRecord: Hashable, Sendable {
         case approvedFollower = "approved-follower"
         /// `(user)`: this user's follow must wait for approval, because a rule limited the user.
         case heldFollower = "held-follower"
-        /// `(instance or handle, rule, [followers, followed])` and `(instance or handle, post)`: see `FederationNotice`.
+        /// `(instance or handle, rule, [followers, followed])` and `(instance or handle, post)`: see `AccountNotice`.
         case severed, undelivered
-        /// `("chosen", month)`: see `FederationNotice`.
+        /// `("chosen", month)`: see `AccountNotice`.
         case overQuota = "over-quota"
+        /// `(event, key, detail)`: see `AccountNotice`.
+        case notice
         /// `(id)`: the owner no longer approves followers. The servers still have to accept the remote followers whose
         /// follows have a higher id.
         case acceptingFollowers = "accepting-followers"
@@ -81,14 +83,6 @@ package struct PersonalRecord: Hashable, Sendable {
         /// `(number, last read post, last removed post)`: a conversation of direct posts.
         case conversation
 
-        var space: String {
-            switch self {
-            case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .alias, .successor, .closedBoost,
-                .approval:
-                BlogSpaces.relations
-            default: BlogSpaces.own
-            }
-        }
     }
 
     package var kind: Kind
@@ -97,7 +91,9 @@ package struct PersonalRecord: Hashable, Sendable {
     package var values: [Value]
 
     package init(_ kind: Kind, by name: AccountName, _ values: [Value]) {
-        (self.kind, by, self.values) = (kind, name, values)
+        self.kind = kind
+        by = name
+        self.values = values
     }
 
     init?(_ fields: [Value]) {

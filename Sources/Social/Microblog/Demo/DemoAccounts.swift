@@ -23,7 +23,7 @@ package struct DemoAccounts: BlogService {
         let newAccount = Account(id: TupleID(0), name: name, profile: profile)
         let newSession = SessionRecord(digest: digest, name: name, kind: .browser, application: "Demo")
         let anyAccount = Account.template(named: name)
-        let anySession = Template.strings(digest.text, nil, nil, nil, nil, nil)
+        let anySession = SessionRecord.template(digest: digest)
         guard
             let account = try await add(newAccount.fields, to: BlogSpaces.accounts, unless: anyAccount)
                 .flatMap(Account.init),

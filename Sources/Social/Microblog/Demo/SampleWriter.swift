@@ -8,12 +8,15 @@ extension Microblog {
         var users: [String: SignedInUser] = [:]
         for person in sample.people {
             var profile = Profile()
-            (profile.displayName, profile.note) = (person.displayName, person.bio)
+            profile.displayName = person.displayName
+            profile.note = person.bio
             guard let user = try await demoAccounts.signIn(AccountName(person.user), profile: profile) else { return 0 }
             users[person.user] = user
         }
         // The welcome post comes last, also in the sample of earlier releases.
-        let welcome = Template.strings(sample.threads.last?.user, "welcome", nil)
+        let welcome = Post.layout.template([
+            .author: sample.threads.last.map { .string($0.user) }, .topic: .string("welcome"),
+        ])
         guard try await database.server.count(welcome, in: BlogSpaces.posts).count == 0 else { return 0 }
         return try await SampleWriter(microblog: self, users: users).write(sample)
     }
@@ -71,7 +74,7 @@ private struct SampleWriter {
 
     private func vote(_ choice: Int, in id: TupleID, as voter: SignedInUser) async throws {
         // An interrupted attempt may have voted already.
-        let poll = try await microblog.timelines.status(id, for: voter.name).original.post.poll
+        let poll = try await microblog.timelines.status(id, for: .member(voter.name)).original.post.poll
         guard let poll, poll.isOpenToReader, !poll.isOver(at: microblog.clock.now) else { return }
         _ = try await microblog.posts.vote([choice], in: id, as: voter)
     }

@@ -33,11 +33,11 @@ extension Account {
 
     /// The fields of the profile. `verified` tells when the linked page was seen to link back, in milliseconds since 1970.
     package var formattedFields: [(name: String, value: FormattedText, verified: UInt64?)] {
-        shownProfile.fields.enumerated().map { place, field in
+        shownProfile.fields.enumerated().map { offset, field in
             guard let remote, remote.noteSpans != nil else {
                 return (field.name, FormattedText(plain: field.value), profile.verified[field.value])
             }
-            let row = remote.properties[place]
+            let row = remote.properties[offset]
             let isVerified = row.verifiableLink != nil && remote.survey?.verified.contains(row.value) == true
             return (row.name, FormattedText(row.value, spans: row.spans), isVerified ? remote.survey?.time : nil)
         }
@@ -46,7 +46,9 @@ extension Account {
     /// Hides a remote user's avatar and header, because a rule refuses them.
     mutating func hideRemotePictures() {
         guard var remoteData else { return }
-        (remoteData.avatar, remoteData.header, remoteData.emoji) = (nil, nil, [])
+        remoteData.avatar = nil
+        remoteData.header = nil
+        remoteData.emoji = []
         self.remoteData = remoteData
     }
 
@@ -96,19 +98,19 @@ enum RemoteText {
     ///   - here: this site.
     ///   - host: the host in the author's name.
     static func withNames(_ text: String, here: SiteAddress?, from host: some StringProtocol) -> String {
-        var (plain, place) = ("", text.startIndex)
+        var (plain, offset) = ("", text.startIndex)
         for part in MessagePart.parts(of: text) {
             switch part {
             case .handle(let name, let there) where here?.owns(there) == true:
-                plain += text[place..<name.endIndex]
-                place = there.endIndex
+                plain += text[offset..<name.endIndex]
+                offset = there.endIndex
             case .mention(let name):
-                plain += "\(text[place..<name.endIndex])@\(host)"
-                place = name.endIndex
+                plain += "\(text[offset..<name.endIndex])@\(host)"
+                offset = name.endIndex
             default: continue
             }
         }
-        return plain + text[place...]
+        return plain + text[offset...]
     }
 
     /// The text without control characters, and no longer than this. A text that is cut ends with `…`.

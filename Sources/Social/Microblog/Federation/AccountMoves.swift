@@ -29,7 +29,8 @@ extension FederationService {
                 .init(name: alias.name, arrived: followers.count { $0.value > alias.tuple && $0.key.isRemote })
             }
             let successor = state.successorRecord(of: name)
-            (moving.successor, moving.successorID) = (successor?.values.first?.name, successor?.values.last?.text)
+            moving.successor = successor?.values.first?.name
+            moving.successorID = successor?.values.last?.text
             return moving
         }
     }
@@ -52,7 +53,7 @@ extension FederationService {
     }
 
     package func removeAlias(_ name: AccountName, as user: SignedInUser) async throws {
-        let template = PersonalRecord.template(.alias, by: user.name, of: .name(name), more: 1)
+        let template = PersonalRecord.Kind.alias.template(by: user.name, about: .name(name))
         try await database.commit(
             BlogTransaction(
                 as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], federating: .nothing))
@@ -78,18 +79,16 @@ extension FederationService {
         let written = transaction.add(record.written)
         transaction.federate(.move(written))
         // The instances of people who block the user can then block the new account, too.
-        let blocks = try await database.readAll(.strings("block", nil, user.name.text), from: BlogSpaces.own)
+        let blocks = try await database.readAll(FactKind.block.template(about: .name(user.name)), from: BlogSpaces.own)
         var notice = OutboxEntry(.move, by: user.name.text, isByServer: true)
-        notice.to = blocks.compactMap(\.tuple.fields[1].name).filter(\.isRemote).prefix(BlogLimits.follows).map(\.text)
+        notice.to = blocks.compactMap(OwnedLayout.owner).filter(\.isRemote).prefix(BlogLimits.follows).map(\.text)
         if !notice.to.isEmpty { transaction.add(notice.step(object: written.id)) }
         try await database.commit(transaction)
     }
 
     /// The profile no longer leads to the new account. The followers who have left stay there.
     package func cancelMove(as user: SignedInUser) async throws {
-        let template = Template([
-            .literal(.string(PersonalRecord.Kind.successor.rawValue)), .literal(.name(user.name)), .any, .any,
-        ])
+        let template = PersonalRecord.Kind.successor.template(by: user.name)
         do {
             try await database.commit(
                 BlogTransaction(
@@ -137,6 +136,29 @@ extension FederationService {
         }
     }
 
+    /// Fetches the remote posts among an import's bookmarks.
+    /// - Returns: the same list, with local ids in place of the addresses that were found.
+    func find(posts: [AccountExport.Reference]) async -> [AccountExport.Reference] {
+        guard setting?.state == .on, let finder = memory.finder, let site = ownAddress else { return posts }
+        let end = ContinuousClock.now + Self.searchTime
+        return await withTaskGroup(of: (Int, RemoteFinding).self) { group in
+            var (found, running) = (posts, 0)
+            func take(_ result: (index: Int, finding: RemoteFinding)?) {
+                if let result, case .post(let id) = result.finding { found[result.index].id = id.description }
+            }
+            for (index, reference) in posts.enumerated() where reference.id.hasPrefix("https://") {
+                if let known = post(uri: reference.id) {
+                    found[index].id = String(known.id)
+                } else if let address = RemoteAddress(reference.id, at: site), ContinuousClock.now < end {
+                    if running < Self.searchesAtOnce { running += 1 } else { take(await group.next()) }
+                    group.addTask { (index, await finder.find(address)) }
+                }
+            }
+            for await result in group { take(result) }
+            return found
+        }
+    }
+
     /// The user name of a local user whom a file from another instance lists by full name.
     func localName(of name: AccountName) -> AccountName? {
         guard let host = name.host?.lowercased(), ownAddress?.owns(host) == true else { return nil }
@@ -158,7 +180,9 @@ extension InboxService {
         let new: AccountName
         switch successor {
         case .local(let name):
-            guard federation.isLocalUser(name), let site = index.read(\.federation.site) else { return false }
+            guard index.read({ $0.isActiveLocal(AccountName(name)) }), let site = index.read(\.federation.site) else {
+                return false
+            }
             (new, old.successor) = (AccountName(name), site.person(name))
         case .remote(let fetched):
             let person = federation.identify(fetched)
@@ -248,7 +272,7 @@ extension BlogIndex.State {
         }
         guard let personal = personal[follower] else { return }
         if let options = personal.followOptions[old]?.followOptions {
-            let template = PersonalRecord.template(.followOptions, by: follower, of: .name(new), more: 1)
+            let template = PersonalRecord.Kind.followOptions.template(by: follower, about: .name(new))
             transaction.add(.takeIfAny(space: BlogSpaces.own, .init(template)))
             transaction.add(options.record(of: new, by: follower, newsSince: nil).written)
         }

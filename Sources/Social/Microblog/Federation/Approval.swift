@@ -16,7 +16,10 @@ struct Approval: Sendable {
     /// The id of the document that proves the approval; empty if the author refused.
     var id: String
 
-    init(_ id: String, _ key: Key) { (self.id, self.key) = (id, key) }
+    init(_ id: String, _ key: Key) {
+        self.id = id
+        self.key = key
+    }
 
     init?(_ record: PersonalRecord) {
         guard record.kind == .approval, record.values.count == 3, let post = record.values[0].id,
@@ -55,15 +58,20 @@ struct Approval: Sendable {
 
 /// A local author's approval of a remote quote or reply: `("granted", author, post, token, id of the quote or reply)` in `BlogSpaces.relations`.
 enum GrantedApproval {
+    enum Column: CaseIterable { case author, post, token, activity }
+    static let layout = RecordLayout<Column>(
+        "granted", in: BlogSpaces.relations, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        afterRestore: .ifInLatestState)
+
     private static func key(_ token: String, _ post: UInt64, _ author: AccountName) -> [Value] {
-        [.string("granted"), .name(author), .id(post), .string(token)]
+        [layout.tag, .name(author), .id(post), .string(token)]
     }
 
     static func template(_ token: String, about post: UInt64, by author: AccountName) -> Template {
         Template(key(token, post, author).map { .literal($0) } + [.any])
     }
 
-    static func template(by author: String) -> Template { .strings("granted", author, nil, nil, nil) }
+    static func template(by author: String) -> Template { layout.template([.author: .string(author)]) }
 
     /// The steps that give or withdraw an approval.
     static func steps(

@@ -22,7 +22,7 @@ struct FederationIndex: Sendable {
     /// The setting, and the id of its tuple. The id tells whether a removed tuple was the present setting.
     private(set) var setting: (id: UInt64, setting: FederationSetting)?
     /// The cluster's key as it is stored.
-    private(set) var key: (id: UInt64, sealed: [UInt8])?
+    private(set) var sealedKey = Latest<[UInt8]>()
     private(set) var people: [AccountName: Known] = [:]
     /// The keys in `people` by their handles in lower case. An account keeps a handle that has passed to another one.
     private var handles: [String: Set<AccountName>] = [:]
@@ -47,15 +47,15 @@ struct FederationIndex: Sendable {
     private(set) var rules = HostRules()
     private(set) var posts = RemotePostTable()
     var timeline = RemoteTimeline()
-    var approvals: [Approval.Key: String] = [:]
+    private(set) var approvals: [Approval.Key: String] = [:]
     /// The authors of these approvals, by id.
-    var approvers: [String: AccountName] = [:]
+    private(set) var approvers: [String: AccountName] = [:]
     /// By host.
     private(set) var relays: [String: Relay] = [:]
     /// The handles of remote users that local posts mention.
     private(set) var mentions: [UInt64: [AccountName]] = [:]
     /// By post, the remote actors who boosted it for their followers only.
-    var closedBoosts: [UInt64: Set<AccountName>] = [:]
+    private(set) var closedBoosts: [UInt64: Set<AccountName>] = [:]
 
     /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
     /// there were policies.
@@ -114,7 +114,8 @@ struct FederationIndex: Sendable {
     func preferences(of name: AccountName) -> Preferences {
         var preferences = Preferences()
         guard !people.isEmpty, setting != nil, let person = people[name]?.account.remote else { return preferences }
-        (preferences.isDiscoverable, preferences.isIndexable) = (false, person.isIndexable)
+        preferences.isDiscoverable = false
+        preferences.isIndexable = person.isIndexable
         return preferences
     }
 
@@ -151,23 +152,20 @@ struct FederationIndex: Sendable {
             }
             return true
         }
-        if let relay = Relay(fields) { relays[relay.host] = isPresent ? relay : nil }
-        guard let sealed = Self.sealedKey(fields) else { return false }
-        if isPresent { key = (id, sealed) } else if key?.id == id { key = nil }
+        if let relay = Relay(fields) { relays[relay.inbox] = isPresent ? relay : nil }
+        guard let sealed = Self.sealedKey(in: fields) else { return false }
+        sealedKey.apply(sealed, id, isPresent: isPresent)
         return true
     }
 
-    /// The key in `("federation key", bytes)`.
-    static func sealedKey(_ fields: [Value]) -> [UInt8]? {
-        fields.count == 2 && fields[0].text == "federation key" ? fields[1].bytes : nil
-    }
+    static func sealedKey(in fields: [Value]) -> [UInt8]? { FederationKey.layout.row(fields)?[.sealed].bytes }
 
     /// - Parameter secret: signs the addresses of pictures.
     mutating func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
         if space == FederationSpaces.rules {
             if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
-            if fields.count == 2, let review = fields[0].text.flatMap(AccountReview.init), let name = fields[1].name,
+            if let (review, name) = AccountReview.read(fields),
                 setting != nil
             {
                 if isPresent || suspensions.reviews[name] == review {
@@ -186,6 +184,16 @@ struct FederationIndex: Sendable {
         } else if let person = RemotePerson(fields) {
             if isPresent { add(person, id, secret) } else { remove(person, id) }
         }
+    }
+
+    mutating func change(_ approval: Approval, isPresent: Bool) {
+        approvals[approval.key] = isPresent ? approval.id : nil
+        approvers[approval.id] = isPresent ? approval.key.author : nil
+    }
+
+    mutating func change(closedBoost record: PersonalRecord, isPresent: Bool) {
+        guard record.by.isRemote, let post = record.values[0].id else { return }
+        closedBoosts.set(record.by, in: post, isPresent: isPresent)
     }
 
     private mutating func change(_ follow: RemoteFollow, _ id: UInt64, isPresent: Bool) {

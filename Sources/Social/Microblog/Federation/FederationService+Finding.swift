@@ -58,7 +58,7 @@ extension FederationService {
         if let known = known(at: address) {
             switch known {
             case .person(let name): Task { await refresh(name, for: user) }
-            case .post(let id) where !index.read({ $0.canRead(id.rawValue, user.name) }):
+            case .post(let id) where !index.read({ $0.canRead(id.rawValue, user.reader) }):
                 throw Self.nothing(at: address)
             default: break
             }
@@ -87,7 +87,7 @@ extension FederationService {
     func check(recipientsOf draft: Draft, by user: SignedInUser) async throws {
         guard draft.visibility.isClosed, memory.finder != nil else { return }
         var mayWait = draft.visibility == .direct
-        for case .handle(let name, let host) in MessagePart.parts(of: draft.message) {
+        for case .handle(let name, let host) in draft.details.parts(of: draft.message) {
             let handle = "\(name)@\(host)"
             let known = index.read { $0.federation.account(handle: AccountName(handle))?.remote }
             let isFormer = known.map { $0.handle.lowercased() != handle.lowercased() } ?? false
@@ -139,7 +139,7 @@ extension FederationService {
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
         let posts = index.read { state -> [UInt64] in
             let id = state.boosts[post.rawValue]?.post ?? post.rawValue
-            guard state.canRead(id, user.name), state.isPresent(id) else { return [] }
+            guard state.canRead(id, user.reader), state.isPresent(id) else { return [] }
             // Further posts may be missing above the first one that is stored.
             let first = state.ancestors(of: id, upTo: BlogIndex.State.threadLimit).first ?? id
             return Set([first, id]).filter { state.federation.posts[$0] != nil }.sorted()

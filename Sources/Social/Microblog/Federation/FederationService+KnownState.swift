@@ -6,13 +6,16 @@ extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
     package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
     package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
-    package func relay(at host: String) -> Relay? { index.read { $0.federation.relays[host] } }
+    package func relays(at host: String) -> [Relay] {
+        index.read { $0.federation.relays.values.filter { $0.host == host } }.sorted { $0.inbox < $1.inbox }
+    }
     package func hasApproval(_ id: String, by name: String) -> Bool {
         index.read { $0.federation.approvers[id] }?.text == name
     }
     package func isTaken(_ name: String) -> Bool { person(AccountName(name)) != nil }
 
-    package func isLocalUser(_ name: String) -> Bool { index.read { $0.isActiveLocal(AccountName(name)) } }
+    /// Suspended members count, so that their messages are there when the suspension ends.
+    package func isLocalUser(_ name: String) -> Bool { index.read { $0.isLocal(AccountName(name)) } }
 
     package func post(uri: String) -> KnownPost? {
         index.read { state in

@@ -81,25 +81,18 @@ extension FederationService {
 
     /// Deletes the posts, likes and follows of a remote account.
     func deleteData(of name: AccountName) async throws {
-        let own = TemplateField.literal(.name(name))
-        func any(_ count: Int) -> [TemplateField] { Array(repeating: .any, count: count) }
-        for stored in try await database.readAll(Template([own] + any(4)), from: BlogSpaces.limited) {
+        for stored in try await database.readAll(
+            LimitedPost.layout.template([.author: .name(name)]), from: BlogSpaces.limited)
+        {
             guard let post = Post(stored, in: BlogSpaces.limited) else { continue }
             try await database.take(
-                database.facts(about: post.id.rawValue).filter { $0.stored.tuple.fields[1].name != name })
+                database.facts(about: post.id.rawValue).filter { OwnedLayout.owner(of: $0.stored) != name })
         }
-        // Deleted posts have one more field.
-        var templates = (5...6).map { (Template([own] + any($0 - 1)), BlogSpaces.limited) }
-        for (space, arities) in Fact.arities {
-            templates += arities.map { (Template([.any, own] + any($0 - 2)), space) }
+        let posts = [LimitedPost.layout.shape, LimitedPost.deletedLayout.shape].flatMap { $0.removals(of: name) }
+        let follows = [FactKind.follow.shape, RemoteFollow.layout.shape].flatMap { $0.removals(of: name) }
+        for (template, space) in posts + OwnedLayout.templates(ownedBy: name) + follows {
+            try await database.takeAll(template, space)
         }
-        let follow = TemplateField.literal(.string("follow"))
-        templates += [
-            (Template([follow, .any, own]), BlogSpaces.relations),
-            (Template([own, .any, .any, follow]), FederationSpaces.people),
-            (Template([.any, own, .any, follow]), FederationSpaces.people),
-        ]
-        for (template, space) in templates { try await database.takeAll(template, space) }
     }
 
     /// Runs a transaction of the server, and waits until this server's index has its effects. They are not federated.

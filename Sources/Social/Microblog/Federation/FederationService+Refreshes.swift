@@ -14,21 +14,42 @@ extension FederationService {
         memory.stalePosts.withLock { $0.formUnion(posts) }
     }
 
+    /// Notes that polls have ended. After a start, these include polls that ended earlier, because the site may have been down then.
+    func sendTotalsSoon(of polls: [UInt64: UInt64]) {
+        memory.endedPolls.withLock { $0.merge(polls) { $1 } }
+    }
+
     func sendRefreshes() async throws {
-        for post in memory.stalePosts.withLock({ $0 }) where database.hasFeatureLevel9 {
-            let mark = [Value.bytes(SHA256.hash("totals \(post)"))]
-            let recent = try await server.read(
-                Template(exactly: mark), from: FederationSpaces.marks, timeout: .none, consistency: .local)
-            guard recent.tuple == nil else { continue }
-            memory.stalePosts.withLock { _ = $0.remove(post) }
-            let steps = index.read { $0.steps(toRefresh: post) }
-            guard !steps.isEmpty else { continue }
-            try await database.commitUnlessChanged(
-                BlogTransaction(
-                    [
-                        .absent(space: FederationSpaces.marks, .init(exactly: mark)),
-                        .write(mark, to: FederationSpaces.marks, lease: Self.pause),
-                    ] + steps))
+        guard database.hasFeatureLevel9 else { return }
+        for (post, end) in memory.endedPolls.withLock({ $0 }) {
+            let digest = SHA256.hash("final totals \(post) \(end)")
+            if try await !isMarked(digest) {
+                try await refresh(post, marking: digest, for: .milliseconds(BlogLimits.finalTotalsMilliseconds))
+            }
+            memory.endedPolls.withLock { if $0[post] == end { $0[post] = nil } }
         }
+        for post in memory.stalePosts.withLock({ $0 }) {
+            let digest = SHA256.hash("totals \(post)")
+            guard try await !isMarked(digest) else { continue }
+            memory.stalePosts.withLock { _ = $0.remove(post) }
+            try await refresh(post, marking: digest, for: Self.pause)
+        }
+    }
+
+    private func isMarked(_ digest: [UInt8]) async throws -> Bool {
+        try await server.read(
+            FederationMark.template(digest), from: FederationSpaces.marks, timeout: .none, consistency: .local
+        ).tuple != nil
+    }
+
+    /// The mark keeps other servers from sending the same.
+    private func refresh(_ post: UInt64, marking digest: [UInt8], for lease: Timeout) async throws {
+        let steps = index.read { $0.steps(toRefresh: post) }
+        guard !steps.isEmpty else { return }
+        let mark: [Transaction.Step] = [
+            .absent(space: FederationSpaces.marks, .init(FederationMark.template(digest))),
+            .write(FederationMark.layout.fields(.bytes(digest)), to: FederationSpaces.marks, lease: lease),
+        ]
+        try await database.commitUnlessChanged(BlogTransaction(mark + steps))
     }
 }

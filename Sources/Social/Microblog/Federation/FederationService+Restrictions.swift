@@ -3,14 +3,23 @@ import TupleSpace
 
 /// Passes blocks, mutes, notes and rules on to another account of the same person.
 extension FederationService {
-    enum Restriction: String, CaseIterable { case block, mute, note }
+    enum Restriction: CaseIterable {
+        case block, mute, note
+
+        fileprivate var stored: any OwnedKind {
+            switch self {
+            case .block: FactKind.block
+            case .mute: FactKind.mute
+            case .note: PersonalRecord.Kind.note
+            }
+        }
+    }
 
     /// Copies what local users have set for one account. Hundreds may have, so this takes several transactions, and can
     /// be repeated after a failure.
     func copy(_ kind: Restriction, of old: AccountName, to new: AccountName) async throws {
-        let template =
-            kind == .note ? Template.strings(kind.rawValue, nil, old.text, nil) : .strings(kind.rawValue, nil, old.text)
-        let names = Set(try await database.readAll(template, from: BlogSpaces.own).compactMap(\.tuple.fields[1].name))
+        let template = kind.stored.template(about: .name(old))
+        let names = Set(try await database.readAll(template, from: BlogSpaces.own).compactMap(OwnedLayout.owner))
         for batch in names.subtracting([new]).sorted().batches(of: 100) {
             var transaction = BlogTransaction(federating: .nothing)
             index.read { state in

@@ -8,7 +8,7 @@ import TupleSpace
 package struct FederationService: BlogService {
     let database: BlogDatabase
     /// Tells how remote instances reach this server; nil in commands.
-    let place: @Sendable () async -> FederationPlace?
+    let place: @Sendable () async -> FederationEndpoint?
     let memory = FederationMemory()
 
     /// The setting as this server's index has it; nil if federation was never turned on.
@@ -18,7 +18,7 @@ package struct FederationService: BlogService {
     package func state() async -> FederationState { await place().map(state(in:)) ?? .off }
 
     /// The state of federation for a server in this place.
-    func state(in place: FederationPlace) -> FederationState {
+    func state(in place: FederationEndpoint) -> FederationState {
         guard let (id, setting) = index.read({ $0.federation.setting }), let site = setting.site else {
             // Other instances would take a wrong "off" as permanent.
             return index.isComplete ? .off : .paused(.starting)
@@ -54,20 +54,21 @@ package struct FederationService: BlogService {
 
     /// The cluster's key; nil until a server has made it, and in builds without TLS.
     package func signingKey() async throws -> SigningKey? {
-        var sealed = index.read { $0.federation.key?.sealed }
+        var sealed = index.read { $0.federation.sealedKey.value }
         if sealed == nil {
             let found = try await server.read(
                 Self.keyTemplate, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-            sealed = found.tuple.flatMap { FederationIndex.sealedKey($0.tuple.fields) }
+            sealed = found.tuple.flatMap { FederationIndex.sealedKey(in: $0.tuple.fields) }
         }
         guard let sealed else { return nil }
         if let known = memory.key, known.sealed == sealed { return known.key }
-        guard let key = SigningKey(sealed: sealed, try await database.clusterSecret()) else { return nil }
+        let secrets = try await database.allSecrets()
+        guard let key = secrets.lazy.compactMap({ SigningKey(sealed: sealed, $0) }).first else { return nil }
         memory.key = (sealed, key)
         return key
     }
 
-    static let keyTemplate = Template([.literal(.string("federation key")), .type(.bytes)])
+    static let keyTemplate = FederationKey.layout.template(last: .bytes)
 }
 
 /// The state that the service keeps in memory.
@@ -85,6 +86,8 @@ final class FederationMemory: Sendable {
     let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
     /// The posts that this server has yet to send again.
     let stalePosts = Mutex<Set<UInt64>>([])
+    /// The ends of polls whose final totals may not have been sent, by post.
+    let endedPolls = Mutex<[UInt64: UInt64]>([:])
     /// The searches of local users.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.

@@ -36,21 +36,35 @@ package struct FederationSetting: Equatable, Sendable {
 
     package var site: SiteAddress? { SiteAddress(address, accountDomain: accountDomain) }
 
-    private static let kind = "federation"
-    static let template = Template([.literal(.string(kind)), .type(.map)])
+    static let layout = RecordLayout<MapColumn>(
+        "federation", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        afterRestore: .custom("backup, with the stricter choices of the latest state"))
+    static let template = layout.template(last: .map)
 
     package init(_ state: State, at address: String, cluster: String? = nil) {
-        (self.state, self.address, self.cluster) = (state, address, cluster)
+        self.state = state
+        self.address = address
+        self.cluster = cluster
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
+        guard Self.layout.matches(fields), let entries = fields[1].entries,
             let state = entries["state"]?.text.flatMap(State.init), let address = entries["address"]?.text
         else { return nil }
         self.init(state, at: address, cluster: entries["cluster"]?.text)
-        (isOnlyForAllowed, wantsSignatures) = (entries["allowed"] == .bool(true), entries["signed"] == .bool(true))
+        isOnlyForAllowed = entries["allowed"] == .bool(true)
+        wantsSignatures = entries["signed"] == .bool(true)
         publishesRules = entries["published"] == .bool(true)
         accountDomain = entries["domain"]?.text
+    }
+
+    /// This setting, with the other one's choice wherever that lets fewer instances in, or tells less.
+    func narrowed(by other: FederationSetting) -> FederationSetting {
+        var narrowed = self
+        narrowed.isOnlyForAllowed = isOnlyForAllowed || other.isOnlyForAllowed
+        narrowed.wantsSignatures = wantsSignatures || other.wantsSignatures
+        narrowed.publishesRules = publishesRules && other.publishesRules
+        return narrowed
     }
 
     /// Whether this setting came into a cluster with the data of another one.
@@ -58,7 +72,7 @@ package struct FederationSetting: Equatable, Sendable {
 
     var fields: [Value] {
         [
-            .string(Self.kind),
+            Self.layout.tag,
             .map([
                 "state": .string(state.rawValue), "address": .string(address), "cluster": cluster.map { .string($0) },
                 "allowed": isOnlyForAllowed ? .bool(true) : nil, "signed": wantsSignatures ? .bool(true) : nil,
@@ -69,13 +83,16 @@ package struct FederationSetting: Equatable, Sendable {
 }
 
 /// How other instances would reach this server.
-package struct FederationPlace: Equatable, Sendable {
+package struct FederationEndpoint: Equatable, Sendable {
     /// The address that the operator configured, such as `https://blog.example`; nil if there is none.
     package var address: String?
     /// The id of the server's cluster.
     package var cluster: String
 
-    package init(address: String?, cluster: String) { (self.address, self.cluster) = (address, cluster) }
+    package init(address: String?, cluster: String) {
+        self.address = address
+        self.cluster = cluster
+    }
 }
 
 /// A reason why a server does not federate. `FederationAdmin.sentence(for:)` has the words for people.

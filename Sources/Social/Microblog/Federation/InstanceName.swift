@@ -36,7 +36,8 @@ enum InstanceName {
         guard !domain.utf8.allSatisfy({ $0 < 0x80 }) else { return String(domain) }
         guard domain.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "-" || $0 == "." }) else { return "" }
         var components = URLComponents()
-        (components.scheme, components.host) = ("https", String(domain))
+        components.scheme = "https"
+        components.host = String(domain)
         return components.encodedHost?.lowercased() ?? ""
     }
 

@@ -18,23 +18,29 @@ package struct RemoteOrigin: Hashable, Sendable {
     /// The numbers by the post's own instance. They change without an edit.
     var likes = 0
     var boosts = 0
+    /// When these two last changed, in milliseconds since 1970; nil if they never have.
+    var reacted: UInt64?
     /// The number of voters, followed by the votes for each option, and when they arrived, in milliseconds since 1970.
     var totals: [Int] = []
     var counted: UInt64?
 
     init(uri: String, url: String? = nil, updated: UInt64? = nil) {
-        (self.uri, self.url, self.updated) = (uri, url == uri ? nil : url, updated)
+        self.uri = uri
+        self.url = url == uri ? nil : url
+        self.updated = updated
     }
 
     /// Returns nil for a local post.
     init?(_ entries: [Value.MapEntry]) {
         guard let uri = entries["uri"]?.text else { return nil }
         self.init(uri: uri, url: entries["url"]?.text, updated: entries["updated"]?.id)
-        (likes, boosts, isRelayed) = (
-            entries["likes"]?.int ?? 0, entries["boosts"]?.int ?? 0, entries["relayed"] == .bool(true)
-        )
+        likes = entries["likes"]?.int ?? 0
+        boosts = entries["boosts"]?.int ?? 0
+        reacted = entries["reacted"]?.id
+        isRelayed = entries["relayed"] == .bool(true)
         if case .list(let list)? = entries["totals"] {
-            (totals, counted) = (list.compactMap(\.int), entries["counted"]?.id)
+            totals = list.compactMap(\.int)
+            counted = entries["counted"]?.id
         }
         (answers, written) = (entries["answers"]?.text, entries["written"]?.id)
     }
@@ -45,6 +51,7 @@ package struct RemoteOrigin: Hashable, Sendable {
             "answers": answers.map { .string($0) }, "written": written.map { .id($0) },
             "relayed": isRelayed ? .bool(true) : nil,
             "likes": likes == 0 ? nil : .int(Int64(likes)), "boosts": boosts == 0 ? nil : .int(Int64(boosts)),
+            "reacted": reacted.map { .id($0) },
             "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }), "counted": counted.map { .id($0) },
         ]).entries ?? []
     }

@@ -27,8 +27,4 @@ extension BlogIndex.State {
         hasTopic(id, key) ? shows(id, under: key) : remotePosts(under: key)?.contains(id) ?? false
     }
 
-    /// Whether a post is a remote reply to somebody else. The federated timeline leaves these out.
-    func isRemoteReply(_ id: UInt64) -> Bool {
-        federation.posts[id] != nil && (parent(of: id).map { $0.author != author(ofPost: id) } ?? lacksParent(id))
-    }
 }

@@ -6,10 +6,10 @@ extension AccountExport {
             first, _ in first
         }
         personal.endorsed = personal.endorsed.map(change)
-        for place in personal.lists.indices { personal.lists[place].people = personal.lists[place].people.map(change) }
-        for place in personal.collections.indices {
-            personal.collections[place].people = personal.collections[place].people.map(change)
+        for index in personal.lists.indices { personal.lists[index].people = personal.lists[index].people.map(change) }
+        for index in personal.collections.indices {
+            personal.collections[index].people = personal.collections[index].people.map(change)
         }
-        for place in personal.notes.indices { personal.notes[place].user = change(personal.notes[place].user) }
+        for index in personal.notes.indices { personal.notes[index].user = change(personal.notes[index].user) }
     }
 }

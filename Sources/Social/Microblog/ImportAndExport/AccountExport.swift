@@ -13,7 +13,10 @@ package struct AccountExport: Equatable, Sendable {
         package var message: String
         /// The shortened text, if the file has only that for a long post. It equals `message` if the full text was not found.
         package var beginning: String?
+        /// The text without its formatting, if `message` is Markdown. Release 0.2.0 imported this.
+        package var plainMessage: String?
         package var visibility = Visibility.public
+        package var quotePolicy = QuotePolicy.everybody
         /// The people who could read the post because it mentioned them.
         package var audience: [AccountName] = []
         /// The details do not contain the images. See `pictures`.
@@ -30,7 +33,9 @@ package struct AccountExport: Equatable, Sendable {
         package var quotes: Reference?
 
         package init(time: UInt64?, topic: String? = nil, message: String) {
-            (self.time, self.topic, self.message) = (time, topic, message)
+            self.time = time
+            self.topic = topic
+            self.message = message
         }
     }
 
@@ -44,16 +49,22 @@ package struct AccountExport: Equatable, Sendable {
         package var id: TupleID?
 
         package init(description: String, path: String? = nil, id: TupleID? = nil) {
-            (self.description, self.path, self.id) = (description, path, id)
+            self.description = description
+            self.path = path
+            self.id = id
         }
     }
 
     /// A post and its author. The name is empty if the author is unknown.
     package struct Reference: Equatable, Sendable {
+        /// A bookmark of a remote post may have its address here.
         package var id: String
         package var user: AccountName
 
-        package init(id: String, user: AccountName) { (self.id, self.user) = (id, user) }
+        package init(id: String, user: AccountName) {
+            self.id = id
+            self.user = user
+        }
     }
 
     /// The domain in the handles of the site that made the export; nil if that site never federated. Names without a
@@ -90,14 +101,20 @@ package struct AccountExport: Equatable, Sendable {
 
     package init() {}
 
+    /// Keeps all posts from visitors and other instances.
+    package mutating func limitToMembers() {
+        for index in posts.indices { posts[index].details.isMembersOnly = true }
+        for index in scheduled.indices { scheduled[index].details.isMembersOnly = true }
+    }
+
     /// Narrows the visibility of all posts that more people could read than this allows.
     package mutating func limit(to visibility: Visibility) {
         let openers = Visibility.allCases.prefix { $0 != visibility }
-        for place in posts.indices where openers.contains(posts[place].visibility) {
-            posts[place].visibility = visibility
+        for index in posts.indices where openers.contains(posts[index].visibility) {
+            posts[index].visibility = visibility
         }
-        for place in scheduled.indices where openers.contains(scheduled[place].visibility) {
-            scheduled[place].visibility = visibility
+        for index in scheduled.indices where openers.contains(scheduled[index].visibility) {
+            scheduled[index].visibility = visibility
         }
     }
 }
@@ -123,12 +140,12 @@ package struct SkippedItems: Equatable, Sendable {
 
     package mutating func add(_ phrase: Phrase, _ example: String? = nil, count: Int = 1) {
         let known = reasons.firstIndex { $0.phrase == phrase }
-        let place = known ?? min(reasons.count, Self.reasonLimit)
-        if place == reasons.count {
-            reasons.append(.init(phrase: place < Self.reasonLimit ? phrase : Phrase("Other reasons")))
+        let index = known ?? min(reasons.count, Self.reasonLimit)
+        if index == reasons.count {
+            reasons.append(.init(phrase: index < Self.reasonLimit ? phrase : Phrase("Other reasons")))
         }
-        reasons[place].count += count
-        if let example, reasons[place].examples.count < Self.exampleLimit { reasons[place].examples.append(example) }
+        reasons[index].count += count
+        if let example, reasons[index].examples.count < Self.exampleLimit { reasons[index].examples.append(example) }
     }
 
     package mutating func add(_ others: SkippedItems) {

@@ -30,7 +30,12 @@ struct ImportPlan {
         // A post with the same text and time is the same post. Files of earlier releases have no ids, and their posts got the day's own time when
         // they were imported. For these, the same text is enough.
         var others: [(number: Int, post: AccountExport.Post)] = []
-        for (number, post) in posts.enumerated() {
+        for (number, var post) in posts.enumerated() {
+            // Formatting cannot reach from one part of a thread into the next.
+            if let plain = post.plainMessage, splitter.split(post.message).count > 1 {
+                leftOut.add("The formatting of posts that were too long")
+                (post.message, post.plainMessage, post.details.isMarkdown) = (plain, nil, false)
+            }
             // The post had only pictures at the other service.
             let isEmpty = !post.pictures.isEmpty && post.message.allSatisfy(\.isWhitespace)
             let message = isEmpty ? PostRules.wordlessMessage : post.message
@@ -41,6 +46,7 @@ struct ImportPlan {
             let hasTime = post.time != nil && !post.id.isEmpty
             if !hasTime, isKnown(post, here.take(post.message)) { continue }
             if isHereWithoutPictures(post, &here) || isHereInPart(post, &here) { continue }
+            if isHereWithoutFormatting(post, &here) { continue }
             if post.message == post.beginning { leftOut.add("The rest of long posts, which is not in this file") }
             for part in parts(of: post, number) {
                 let known = hasTime ? here.take(part.message, at: part.time) : here.take(part.message)
@@ -73,13 +79,13 @@ struct ImportPlan {
         }
         // Each part replies to the one before it, as in a thread.
         var previous: AccountExport.Post?
-        return splitter.split(message).enumerated().map { place, text in
+        return splitter.split(message).enumerated().map { index, text in
             var part = post
             part.message = text
-            part.pictures = place == 0 ? pictures : []
+            part.pictures = index == 0 ? pictures : []
             if let previous {
-                part.id = " \(number) \(place)"
-                part.time = post.time.map { $0 + UInt64(place) }
+                part.id = " \(number) \(index)"
+                part.time = post.time.map { $0 + UInt64(index) }
                 part.answers = .init(id: previous.id, user: "")
             } else if part.id.isEmpty {
                 part.id = " \(number)"
@@ -105,14 +111,21 @@ struct ImportPlan {
         guard hasPictures, post.pictures.contains(where: { $0.path != nil }) else { return false }
         let parts = splitter.split(Self.message(post.message, describing: post.pictures))
         var before = here
-        for (place, text) in parts.enumerated() {
-            guard let id = before.take(text, at: post.time.map { $0 + UInt64(place) }) else { return false }
-            if place == 0 { _ = isKnown(post, id) }
+        for (index, text) in parts.enumerated() {
+            guard let id = before.take(text, at: post.time.map { $0 + UInt64(index) }) else { return false }
+            if index == 0 { _ = isKnown(post, id) }
         }
         guard !parts.isEmpty else { return false }
         here = before
         leftOut.add("Pictures of posts that were already here without them")
         return true
+    }
+
+    private mutating func isHereWithoutFormatting(_ post: AccountExport.Post, _ here: inout KnownMessages) -> Bool {
+        guard let plain = post.plainMessage else { return false }
+        return [[], post.pictures, post.pictures.filter { $0.path == nil }].contains { pictures in
+            isKnown(post, here.take(Self.message(plain, describing: pictures), at: post.time))
+        }
     }
 
     /// Whether only the beginning of a long post is here. Single files contain no more, and earlier releases imported no more from an archive.
@@ -178,11 +191,11 @@ private struct KnownMessages {
     /// Compares times by the second, because other services do not export more.
     mutating func take(_ message: String, at time: UInt64?) -> TupleID? {
         let message = Self.key(PostRules.plain(message: message))
-        guard let time, let place = ids[message]?.lastIndex(where: { corrections.time(of: $0) / 1_000 == time / 1_000 })
+        guard let time, let index = ids[message]?.lastIndex(where: { corrections.time(of: $0) / 1_000 == time / 1_000 })
         else {
             return nil
         }
-        return ids[message]?.remove(at: place)
+        return ids[message]?.remove(at: index)
     }
 
     mutating func take(wholeOf beginning: String, at time: UInt64?) -> TupleID? {

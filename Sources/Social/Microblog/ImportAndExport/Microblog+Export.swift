@@ -20,7 +20,7 @@ extension Microblog {
         export.personal.decisions = try await database.decisions(about: user.name)
         index.read { state in
             guard let person = state.person(user.name) else { return }
-            let canRead = state.canRead(user.name)
+            let canRead = state.canRead(.member(user.name))
             func posts(_ marks: IDList) -> [AccountExport.Reference] {
                 var posts: [AccountExport.Reference] = []
                 marks.forEach(newestFirst: false) { mark in
@@ -78,7 +78,7 @@ extension Microblog {
         return index.read { state in
             posts.map { post in
                 var exported = AccountExport.Post(
-                    post, state.status(post, for: name).original.post, at: clock.time(of: post.id))
+                    post, state.status(post, for: .member(name)).original.post, at: clock.time(of: post.id))
                 // Another instance may show the topic to everybody.
                 if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
                 return exported
@@ -92,9 +92,11 @@ extension AccountExport.Post {
         // The content lacks the address of a quoted post that its author has withdrawn.
         self.init(time: time, topic: post.topic, message: content.message)
         id = post.id.description
-        (visibility, audience) = (post.visibility, post.limited?.audience ?? [])
+        visibility = post.visibility
+        audience = post.limited?.audience ?? []
         details = content.details
-        (details.images, details.poll) = ([], nil)
+        details.images = []
+        details.poll = nil
         poll = content.poll
         pictures = content.details.images.map { .init(description: $0.description, id: $0.id) }
         answers = content.parent.map { .init(id: $0.post.description, user: $0.account.name) }
@@ -107,8 +109,11 @@ extension AccountExport.Post {
         let draft = later.draft
         let words = draft.quoted?.added(to: draft.message) ?? draft.message
         self.init(time: later.time, topic: draft.topic, message: draft.details.message(words))
-        (id, visibility, details) = (later.id.description, draft.visibility, draft.details)
-        (details.images, details.poll) = ([], nil)
+        id = later.id.description
+        visibility = draft.visibility
+        details = draft.details
+        details.images = []
+        details.poll = nil
         pictures = draft.details.images.map { .init(description: $0.description, id: $0.id) }
     }
 }
@@ -118,7 +123,8 @@ extension BlogIndex.State {
     fileprivate func votes(by name: AccountName) -> [AccountExport.Vote] {
         let records = (person(name)?.records[.vote] ?? [:]).sorted { $0.key < $1.key }
         return records.compactMap { id, record in
-            guard let vote = Vote(record, id: id), let author = author(ofPost: vote.post), canRead(name)(vote.post),
+            guard let vote = Vote(record, id: id), let author = author(ofPost: vote.post),
+                canRead(.member(name))(vote.post),
                 let poll = details(of: vote.post)?.poll
             else { return nil }
             let own = results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }

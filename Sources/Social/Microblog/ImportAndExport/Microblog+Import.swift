@@ -48,6 +48,7 @@ extension Microblog {
         }
         export.mapNames(key)
         known.mapNames(key)
+        export.bookmarks = await federation.find(posts: export.bookmarks)
         let marks = newMarks(export, known, of: user.name, &result.leftOut)
         if let archive {
             // Refuse the import now if the quota or the free space is too small. Posts without their pictures would not
@@ -55,6 +56,8 @@ extension Microblog {
             let pictures = plan.rounds.joined().flatMap(\.pictures) + export.scheduled.flatMap(\.pictures)
             try self.pictures.checkRoom(forArchive: archive.byteCount(of: pictures), of: user)
         }
+        // The posts must never have more readers than they had, so this comes first, and a failure ends the import.
+        try await accounts.set(known.personal.preferences.narrowed(by: export.personal.preferences), as: user)
         let total = plan.count + marks.count
         var done = 0
         for round in plan.rounds {
@@ -152,6 +155,7 @@ extension Microblog {
         var draft = Draft(message: post.message, topic: post.topic, answers: answered)
         draft.details = post.details
         draft.visibility = post.visibility
+        draft.quotePolicy = post.quotePolicy
         // A post with a time notifies nobody, so set one even if the file has none.
         draft.written = post.time ?? clock.now
         return draft
@@ -222,7 +226,7 @@ extension Microblog {
             (export.blocked, .block, known.blocked),
         ] {
             // Somebody can be on several lists.
-            var there = Set(there)
+            var (there, seen) = (Set(there), Set<AccountName>())
             for name in names {
                 guard let account = accounts.account(named: federation.localName(of: name.plain) ?? name.plain) else {
                     if relation == .block, let site = federation.ownAddress,
@@ -239,7 +243,12 @@ extension Microblog {
                     }
                     continue
                 }
-                guard there.insert(account.name).inserted else { continue }
+                // The file with the lists has no options, and may have been imported first.
+                let known = known.followOptions[account.name] ?? FollowOptions()
+                let hasNewOptions = relation == .follow && known.adding(export.followOptions[name] ?? known) != known
+                guard seen.insert(account.name).inserted, !there.contains(account.name) || hasNewOptions else {
+                    continue
+                }
                 if relation == .follow, blocked.contains(account.name) {
                     leftOut.add("Follows of people you block", name.text)
                     continue
@@ -257,9 +266,9 @@ extension Microblog {
         for post in export.bookmarks where !bookmarks.contains(post.id) {
             let id = UInt64(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
-            let author = id.flatMap { id in index.read { $0.canRead(name)(id) ? $0.author(ofPost: id) : nil } }
+            let author = id.flatMap { id in index.read { $0.canRead(.member(name))(id) ? $0.author(ofPost: id) : nil } }
             guard let id, let author, ["", author].contains(post.user) else {
-                leftOut.add("Bookmarks of posts that are not here")
+                leftOut.add("Bookmarks of posts that are not here", id == nil ? post.id : nil)
                 continue
             }
             marks.append(.bookmark(TupleID(id)))
@@ -273,6 +282,8 @@ extension Microblog {
             guard name != user.name else { throw BlogError(.invalid, "This is your own account.") }
             let all = relationships.followOptions(of: user.name, about: name).adding(options)
             try await relationships.follow(name, all, as: user)
+            // The file with the lists may have made the follow already.
+            try await relationships.setFollowOptions(all, about: name, as: user)
         case .relation(.mute, let name, let options?):
             let seconds = options.mutedUntil.map { ($0 - min($0, clock.now)) / 1_000 + 1 }
             try await relationships.mute(name, hearsThem: options.hearsMuted, seconds: seconds, as: user)

@@ -1,6 +1,7 @@
 import InputFiles
 import Localization
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// The pictures in an archive that is being imported.

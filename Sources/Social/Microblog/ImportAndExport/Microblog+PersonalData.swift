@@ -17,10 +17,10 @@ extension Microblog {
         export.pins = (personal?.pins ?? [:]).sorted { $0.value < $1.value }.map {
             .init(id: String($0.key), user: name)
         }
-        export.featuredTopics = accounts.featuredTopics(of: name, for: name).map(\.name)
+        export.featuredTopics = accounts.featuredTopics(of: name, for: .member(name)).map(\.name)
         export.endorsed = (personal?.endorsed ?? [:]).keys.sorted()
         export.blockedHosts = relationships.hosts(blockedBy: name).sorted()
-        export.collections = relationships.collections(of: name, for: name).map(PersonalExport.Collection.init)
+        export.collections = relationships.collections(of: name, for: .member(name)).map(PersonalExport.Collection.init)
         export.preferences = accounts.preferences(of: name)
         export.autoDeletion = autoDeletion.rule(of: name)
         return export
@@ -63,7 +63,7 @@ extension Microblog {
         for host in new.blockedHosts where !known.blockedHosts.contains(host) {
             try await attempt("Instances you block") { try await relationships.block(host: host, true, as: user) }
         }
-        if known.preferences == Preferences(), new.preferences != Preferences() {
+        if known.preferences == Preferences().narrowed(by: new.preferences), new.preferences != known.preferences {
             try await attempt("Preferences") { try await accounts.set(new.preferences, as: user) }
         }
     }
@@ -73,7 +73,8 @@ extension Microblog {
         var there = relationships.lists(of: user.name).first { $0.title == list.title }
         if there == nil {
             var new = UserList(title: list.title)
-            (new.replies, new.isExclusive) = (list.replies, list.isExclusive)
+            new.replies = list.replies
+            new.isExclusive = list.isExclusive
             there = try await relationships.add(new, as: user)
         }
         guard let id = there?.id else { return }
@@ -81,7 +82,7 @@ extension Microblog {
             let members = state.personal[user.name]?.members[id.rawValue] ?? [:]
             guard let person = state.person(user.name) else { return [AccountName]() }
             let people = Set(list.people.compactMap { state.account($0.plain)?.name })
-            return people.filter { members[$0] == nil && state.isOnList($0, of: person) }
+            return people.filter { members[$0] == nil && state.mayBeOnList($0, of: person) }
         }
         if !people.isEmpty { try await relationships.add(people, toList: id, as: user) }
     }

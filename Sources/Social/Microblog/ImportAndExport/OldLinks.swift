@@ -8,13 +8,19 @@ import TupleSpace
 package struct OldLinks: BlogService {
     let database: BlogDatabase
 
-    /// `("old link", account key, old id, new id)` in the settings.
+    enum Column: CaseIterable { case key, oldID, post }
+    static let layout = RecordLayout<Column>(
+        "old link", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
+    enum TrustColumn: CaseIterable { case key, choice }
+    static let trustLayout = RecordLayout<TrustColumn>(
+        "old links", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
+
     private static func links(of name: AccountName?, from old: UInt64? = nil) -> Template {
-        .strings("old link", name?.key, old.map { String($0) }, nil)
+        layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string(String($0)) }])
     }
 
     private static func trust(in name: AccountName) -> [Value] {
-        [.string("old links"), .string(name.key), .string("trusted")]
+        trustLayout.fields(.string(name.key), .string("trusted"))
     }
 
     /// Records the old addresses of imported posts. A post has at most one, and those of deleted posts are dropped.
@@ -33,15 +39,15 @@ package struct OldLinks: BlogService {
         guard !found.isEmpty else { return }
         var (steps, known): ([Transaction.Step], Set<Value>) = ([], [])
         for stored in try await database.readAll(Self.links(of: user.name), from: BlogSpaces.settings) {
-            let fields = stored.tuple.fields
-            if index.read({ $0.isPresent(fields[3].id ?? 0) }) {
-                known.formUnion(fields[2...])
+            guard let link = Self.layout.row(stored) else { continue }
+            if index.read({ $0.isPresent(link[.post].id ?? 0) }) {
+                known.formUnion([link[.oldID], link[.post]])
             } else {
-                steps.append(.takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)))
+                steps.append(.takeIfAny(space: BlogSpaces.settings, .init(exactly: link.fields)))
             }
         }
         for (old, new) in found where known.insert(old).inserted && known.insert(new).inserted {
-            steps.append(.write([.string("old link"), .string(user.name.key), old, new], to: BlogSpaces.settings))
+            steps.append(.write(Self.layout.fields(.string(user.name.key), old, new), to: BlogSpaces.settings))
         }
         let size = database.hasFeatureLevel9 ? Limits.steps / 2 : Limits.fewSteps
         for start in stride(from: 0, to: steps.count, by: size) {
@@ -74,7 +80,7 @@ package struct OldLinks: BlogService {
         }
         var posts: Set<UInt64> = []
         for stored in try await database.readAll(Self.links(of: name, from: old.rawValue), from: BlogSpaces.settings) {
-            guard let owner = stored.tuple.fields[1].name, let post = stored.tuple.fields[3].id,
+            guard let link = Self.layout.row(stored), let owner = link[.key].name, let post = link[.post].id,
                 index.read({ $0.author(ofPost: post) })?.key == owner.key
             else { continue }
             let trust = Template(exactly: Self.trust(in: owner))
@@ -98,10 +104,6 @@ package struct OldLinks: BlogService {
         try await database.commit(transaction)
     }
 
-    func forget(_ name: AccountName) async throws {
-        try await database.takeAll(Self.links(of: name), BlogSpaces.settings)
-        try await database.takeAll(Template(exactly: Self.trust(in: name)), BlogSpaces.settings)
-    }
 }
 
 extension Microblog {

@@ -12,7 +12,10 @@ package struct PersonalExport: Equatable, Sendable {
         package init(
             title: String, replies: UserList.Replies = .list, isExclusive: Bool = false, people: [AccountName] = []
         ) {
-            (self.title, self.replies, self.isExclusive, self.people) = (title, replies, isExclusive, people)
+            self.title = title
+            self.replies = replies
+            self.isExclusive = isExclusive
+            self.people = people
         }
     }
 
@@ -21,7 +24,10 @@ package struct PersonalExport: Equatable, Sendable {
             package var text: String
             package var isWhole: Bool
 
-            package init(text: String, isWhole: Bool) { (self.text, self.isWhole) = (text, isWhole) }
+            package init(text: String, isWhole: Bool) {
+                self.text = text
+                self.isWhole = isWhole
+            }
         }
 
         package var title: String
@@ -35,7 +41,11 @@ package struct PersonalExport: Equatable, Sendable {
             title: String, places: [PostFilter.Place] = [], action: PostFilter.Action = .warn, end: UInt64? = nil,
             words: [Word] = []
         ) {
-            (self.title, self.places, self.action, self.end, self.words) = (title, places, action, end, words)
+            self.title = title
+            self.places = places
+            self.action = action
+            self.end = end
+            self.words = words
         }
     }
 
@@ -55,7 +65,10 @@ package struct PersonalExport: Equatable, Sendable {
         package var user: AccountName
         package var text: String
 
-        package init(user: AccountName, text: String) { (self.user, self.text) = (user, text) }
+        package init(user: AccountName, text: String) {
+            self.user = user
+            self.text = text
+        }
     }
 
     package var lists: [List] = []
@@ -89,16 +102,22 @@ extension PersonalExport.Collection {
     init(_ shown: ShownCollection) {
         let collection = shown.collection
         self.init(name: collection.name)
-        (description, language, topic) = (collection.description, collection.language, collection.topic)
-        (isSensitive, isDiscoverable) = (collection.isSensitive, collection.isDiscoverable)
+        description = collection.description
+        language = collection.language
+        topic = collection.topic
+        isSensitive = collection.isSensitive
+        isDiscoverable = collection.isDiscoverable
         people = shown.people.map(\.account.name)
     }
 
     /// The collection without its people.
     var collection: PeopleCollection {
         var collection = PeopleCollection(name: name)
-        (collection.description, collection.language, collection.topic) = (description, language, topic)
-        (collection.isSensitive, collection.isDiscoverable) = (isSensitive, isDiscoverable)
+        collection.description = description
+        collection.language = language
+        collection.topic = topic
+        collection.isSensitive = isSensitive
+        collection.isDiscoverable = isDiscoverable
         return collection
     }
 }
@@ -112,7 +131,8 @@ extension PersonalExport.Filter {
 
     var filter: PostFilter {
         var filter = PostFilter(title: title, places: places)
-        (filter.action, filter.end) = (action, end)
+        filter.action = action
+        filter.end = end
         filter.words = words.map { .init($0.text, isWhole: $0.isWhole) }
         return filter
     }

@@ -67,13 +67,15 @@ package enum SeparatedText {
             case quote where opened != nil: (opened, hasJustClosed) = (nil, true)
             case quote where hasJustClosed || field.isEmpty:
                 if hasJustClosed { field.append(quote) }
-                (opened, hasJustClosed) = (line, false)
+                opened = line
+                hasJustClosed = false
             case separator:
                 endField()
                 hasJustClosed = false
             case lineEnd:
                 endRow()
-                (row, hasJustClosed) = (Row(line: line, fields: []), false)
+                row = Row(line: line, fields: [])
+                hasJustClosed = false
             default:
                 field.append(byte)
                 hasJustClosed = false

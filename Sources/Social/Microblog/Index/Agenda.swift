@@ -7,7 +7,7 @@ struct Agenda: Sendable {
     private var items: [UInt64: Set<UInt64>] = [:]
 
     mutating func add(_ item: UInt64, at time: UInt64) {
-        times.insert(time)
+        if items[time] == nil { times.insert(time) }
         items[time, default: []].insert(item)
     }
 

@@ -20,7 +20,7 @@ extension BlogIndex.State {
         case BlogSpaces.topics: changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
         case BlogSpaces.settings:
             if let announcement = Announcement(event.tuple) {
-                announcements.all[id] = isPresent ? announcement : nil
+                announcements.change(announcement, isPresent: isPresent)
                 return .announcement(announcement.id)
             }
             change(setting: fields, id, isPresent: isPresent)
@@ -75,10 +75,13 @@ extension BlogIndex.State {
             return nil
         }
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
-        if fields.count == 3 { change(moderation: stored, isPresent: isPresent) }
-        // Resolved reports have one more field.
+        if Decision.layout.matches(fields) || Applicant.layout.matches(fields) {
+            change(moderation: stored, isPresent: isPresent)
+        }
         let former = openReports.removeValue(forKey: id)
-        if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
+        if isPresent, let report = Report.layout.row(fields), let name = report[.user].name,
+            let reporter = report[.reporter].name
+        {
             openReports[id] = (name, reporter)
             // The reporter's account was deleted, so nothing may name them any more. The report does not count as new.
             if former != nil { retractFromModerators(ofReport: id) }

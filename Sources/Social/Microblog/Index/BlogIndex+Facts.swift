@@ -40,7 +40,36 @@ extension BlogIndex.State {
             marks.set(.quotePolicy, id, by: Int32(person), on: post, isPresent: isPresent)
         case .withdrawnQuote(_, let post, _):
             marks.set(.withdrawal, id, by: Int32(person), on: post, isPresent: isPresent)
-        default: changeOwn(fact, id, isPresent: isPresent)
+        case .bookmark(_, let post):
+            if isPresent {
+                people[person].bookmarks.insert(id)
+                people[person].bookmarked.insert(post)
+            } else {
+                people[person].bookmarks.remove(id)
+                people[person].bookmarked.remove(post)
+            }
+        case .mute(let name, let other):
+            people[person].muted[other] = repeated.change(
+                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: people[person].muted[other])
+            knownConversations.forget([name])
+        case .block(let name, let other):
+            people[person].blocked[other] = repeated.change(
+                .init(.block, by: name, other.text), id, isPresent: isPresent, former: people[person].blocked[other])
+            knownConversations.forget([name, other])
+        case .followedTopic(let name, let topic):
+            let (key, former) = (TopicTable.key(topic), people[person].topics[TopicTable.key(topic)])
+            guard !isPresent || people[person].topics.count < BlogLimits.followedTopics || former != nil else { break }
+            people[person].topics[key] = repeated.change(
+                .init(.topic, by: name, key), id, isPresent: isPresent, former: former)
+        case .cleared(_, let upTo):
+            if isPresent { people[person].clearedUpTo = upTo }
+        case .dismissed(_, let notification):
+            if isPresent {
+                people[person].dismissed.insert(notification)
+            } else {
+                people[person].dismissed.remove(notification)
+            }
+        case .record(let record): change(record, id, isPresent: isPresent)
         }
         if !isPresent { facts.remove(fact, id) }
     }
@@ -91,63 +120,6 @@ extension BlogIndex.State {
         }
     }
 
-    private mutating func changeOwn(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
-        switch fact {
-        case .bookmark(let name, let post):
-            let person = number(of: name)
-            if isPresent {
-                people[person].bookmarks.insert(id)
-                people[person].bookmarked.insert(post)
-            } else {
-                people[person].bookmarks.remove(id)
-                people[person].bookmarked.remove(post)
-            }
-        case .mute(let name, let other):
-            let person = number(of: name)
-            people[person].muted[other] = repeated.change(
-                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: people[person].muted[other])
-            knownConversations.forget([name])
-        case .block(let name, let other):
-            let person = number(of: name)
-            people[person].blocked[other] = repeated.change(
-                .init(.block, by: name, other.text), id, isPresent: isPresent, former: people[person].blocked[other])
-            knownConversations.forget([name, other])
-        case .followedTopic(let name, let topic):
-            let person = number(of: name)
-            let (key, former) = (TopicTable.key(topic), people[person].topics[TopicTable.key(topic)])
-            guard !isPresent || people[person].topics.count < BlogLimits.followedTopics || former != nil else { return }
-            people[person].topics[key] = repeated.change(
-                .init(.topic, by: name, key), id, isPresent: isPresent, former: former)
-        case .cleared(let name, let upTo):
-            let person = number(of: name)
-            if isPresent { people[person].clearedUpTo = upTo }
-        case .dismissed(let name, let notification):
-            let person = number(of: name)
-            if isPresent {
-                people[person].dismissed.insert(notification)
-            } else {
-                people[person].dismissed.remove(notification)
-            }
-        case .record(let record):
-            people[number(of: record.by)].records[record.kind, default: [:]][id] = isPresent ? record : nil
-            attend(record, id, isPresent: isPresent)
-            if record.kind == .closedBoost, record.by.isRemote, let post = record.values[0].id {
-                federation.closedBoosts.set(record.by, in: post, isPresent: isPresent)
-            }
-            if let approval = Approval(record) {
-                federation.approvals[approval.key] = isPresent ? approval.id : nil
-                federation.approvers[approval.id] = isPresent ? approval.key.author : nil
-            }
-            if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
-            if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
-            change(autoDeletion: record, id, isPresent: isPresent)
-            announcements.change(record, id, isPresent: isPresent)
-            arrange(record, id, isPresent: isPresent)
-            decide(by: record, id, isPresent: isPresent)
-        default: return
-        }
-    }
-
     // MARK: - Posts that come and go
 
     /// Applies the facts that arrived before their post.
@@ -173,7 +145,7 @@ extension BlogIndex.State {
         }
     }
 
-    private typealias Notice = BlogIndex.Notification.Kind
+    private typealias Notice = NotificationKind
 
     /// Withdraws a removed post from the replies to its parent, and from the quotes of the post that it quotes.
     mutating func disconnect(_ post: UInt64, of author: AccountName) {

@@ -19,9 +19,9 @@ struct PostReferences {
 
 extension BlogIndex.State {
     /// Remote posts have their references as data, and local ones in their message.
-    func references(in message: String, _ remote: RemoteContent?) -> PostReferences {
+    func references(in message: String, _ details: PostDetails?) -> PostReferences {
         var references = PostReferences()
-        if let remote {
+        if let remote = details?.remote {
             for mention in remote.tags.mentions where !mention.name.contains("@") {
                 references.add(user: AccountName(mention.name))
             }
@@ -29,7 +29,7 @@ extension BlogIndex.State {
             references.links = remote.link.map { [$0[...]] } ?? []
             return references
         }
-        for part in MessagePart.parts(of: message) {
+        for part in details?.parts(of: message) ?? MessagePart.parts(of: message) {
             switch part {
             case .hashtag(let word): references.hashtags.append(String(word))
             case .mention(let name): references.add(user: AccountName(name))
@@ -41,37 +41,35 @@ extension BlogIndex.State {
         return references
     }
 
-    /// The accounts that a post's text mentions.
+    /// The accounts that a post mentions. A local post that is not public mentions its whole audience, so it shows all who may read it by name.
     ///
-    /// A handle may have passed to another account since the post was written. A local post that is not public is
-    /// addressed to these accounts, so only its audience counts.
-    func mentionedAccounts(in post: Post) -> [Account] {
+    /// A handle may have passed to another account since the post was written. Then only the account in the audience counts.
+    func mentionedAccounts(in post: Post, _ details: PostDetails) -> [Account] {
         if let mentions = post.limited?.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
                 guard mention.name.contains("@") else { return accounts[AccountName(mention.name).key] }
                 return federation.person(id: mention.id).flatMap { federation.account(of: AccountName($0.name)) }
             }
         }
-        guard post.message.utf8.contains(UInt8(ascii: "@")) else { return [] }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
-        let audience = isClosed ? post.limited?.audience.compactMap { federation.account(named: $0) } : nil
+        let hasNames = post.message.utf8.contains(UInt8(ascii: "@"))
+        guard hasNames || isClosed else { return [] }
+        let audience =
+            isClosed ? post.limited?.audience.compactMap { accounts[$0.key] ?? federation.account(named: $0) } : nil
         var (keys, found) = (Set<String>(), [Account]())
         func add(_ account: Account?) {
             if let account, keys.insert(account.name.key).inserted { found.append(account) }
         }
-        for part in MessagePart.parts(of: post.message) {
+        for part in hasNames ? details.parts(of: post.message) : [] {
             switch part {
             case .mention(let name): add(account(AccountName(name)))
             case .handle(let name, let host):
                 let account = federation.account(handle: AccountName("\(name)@\(host)"))
-                if let audience, !audience.contains(where: { $0.name == account?.name }) {
-                    for other in audience { add(other) }
-                } else {
-                    add(account)
-                }
+                if audience?.contains(where: { $0.name == account?.name }) ?? true { add(account) }
             case .text, .hashtag, .link: continue
             }
         }
+        for account in audience ?? [] where account.name != post.user { add(account) }
         return found
     }
 }

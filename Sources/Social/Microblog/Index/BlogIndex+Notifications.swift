@@ -8,7 +8,7 @@ extension BlogIndex.State {
     mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification) {
         guard let account = accounts[name.key], account.name == name, account.id.rawValue < notification.id,
             notification.from != name
-                || [.poll, .severed, .undelivered, .moderationWarning].contains(notification.kind)
+                || notification.kind.traits.contains(.mayBeOwn)
         else { return }
         if notify(Int32(number(of: name)), item(notification)) { notified?.append((name, notification)) }
     }
@@ -39,7 +39,7 @@ extension BlogIndex.State {
     }
 
     /// - Parameter kind: removes only the notification of this kind that comes from the tuple; nil: all.
-    mutating func retract(_ name: AccountName, _ id: UInt64, only kind: BlogIndex.Notification.Kind? = nil) {
+    mutating func retract(_ name: AccountName, _ id: UInt64, only kind: NotificationKind? = nil) {
         guard let person = numbers[name].map(Int.init) else { return }
         var place = people[person].notifications.place(of: id)
         while place < people[person].notifications.count, people[person].notifications[place].id == id {
@@ -91,7 +91,7 @@ extension BlogIndex.State {
         var found: UInt64?
         edits.forEach(newestFirst: true) { id in
             guard case .edit(_, _, let message, let details)? = facts[id] else { return true }
-            let isNamed = references(in: message, details.remote).users.contains(name.key)
+            let isNamed = references(in: message, details).users.contains(name.key)
             if !isNamed { found = id }
             return isNamed
         }
@@ -128,31 +128,31 @@ extension BlogIndex.State {
 
     /// A page of notifications, newest first.
     func notifications(
-        of name: AccountName, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
+        of reader: Reader, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
     ) -> [BlogIndex.Notification] {
         let range = (above: page.minID ?? page.sinceID ?? 0, below: page.maxID ?? .max)
-        let wanted = notifications(of: name, only: selection, above: range.above, below: range.below)
+        let wanted = notifications(of: reader, only: selection, above: range.above, below: range.below)
         return page.minID != nil ? wanted.prefix(page.limit).reversed() : wanted.suffix(page.limit).reversed()
     }
 
     /// All notifications, oldest first. Each one is checked only when the caller reads it.
     func notifications(
-        of name: AccountName, only selection: BlogIndex.NotificationSelection = .init(), above: UInt64 = 0,
+        of reader: Reader, only selection: BlogIndex.NotificationSelection = .init(), above: UInt64 = 0,
         below: UInt64 = .max
     ) -> some BidirectionalCollection<BlogIndex.Notification> {
-        let person = person(name) ?? BlogIndex.Person(name: name)
-        let isNotified = isNotified(to: person, selection)
+        let person = person(reader.name) ?? BlogIndex.Person(name: reader.name)
+        let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
         let first = above < .max ? person.notifications.place(of: above + 1) : person.notifications.count
         let range = first..<max(first, person.notifications.place(of: below))
         return person.notifications[range].lazy.map(notification).filter(isNotified)
     }
 
     private func isNotified(
-        to person: BlogIndex.Person, _ selection: BlogIndex.NotificationSelection
+        to person: BlogIndex.Person, _ selection: BlogIndex.NotificationSelection, hearsOfReports: Bool
     ) -> (BlogIndex.Notification) -> Bool {
-        let isSeen = isSeen(by: person.name)
-        let (canRead, isSilenced) = (canRead(person.name), isSilenced(for: person))
-        let reader = author(person.name)
+        let isSeen = isSeen(by: .member(person.name))
+        let (canRead, isSilenced) = (canRead(.member(person.name)), isSilenced(for: person))
+        let account = author(person.name)
         return { notification in
             guard selection.kinds.contains(notification.kind), selection.from.map({ $0 == notification.from }) ?? true,
                 notification.id > person.clearedUpTo, !person.dismissed.contains(notification.id),
@@ -162,30 +162,37 @@ extension BlogIndex.State {
             else { return false }
             // Moderators see a report until one of them has resolved it.
             if notification.kind == .report {
-                guard reader.isModerating, let report = openReports[notification.id],
-                    handlesReports(about: report.about, reader)
+                guard hearsOfReports, account.isModerating, let report = openReports[notification.id],
+                    handlesReports(about: report.about, account)
                 else { return false }
             }
+            if notification.kind == .addedToCollection, collection(of: notification, for: person.name) == nil {
+                return false
+            }
             if let post = notification.post {
-                guard posts[post] != nil, canRead(post), isSo(notification, of: post, to: person) else { return false }
+                guard posts[post] != nil, canRead(post), isConfirmed(notification, of: post, to: person) else {
+                    return false
+                }
             }
             switch action(on: notification, for: person) {
             case .accept: return true
-            case .filter: return selection.withKeptBack
+            case .filter: return selection.includingFiltered
             case .drop: return false
             }
         }
     }
 
     /// Whether the current posts confirm the notification. For example, a favourite must be of the reader's own post.
-    private func isSo(_ notification: BlogIndex.Notification, of post: UInt64, to person: BlogIndex.Person) -> Bool {
+    private func isConfirmed(_ notification: BlogIndex.Notification, of post: UInt64, to person: BlogIndex.Person)
+        -> Bool
+    {
         let author = author(ofPost: post)
         if [.favourite, .boost].contains(notification.kind) { return author == person.name }
-        if notification.kind == .quotedUpdate { return isSo(notification, ofQuoteIn: post, to: person) }
+        if notification.kind == .quotedUpdate { return isConfirmed(notification, ofQuoteIn: post, to: person) }
         guard let author, author == notification.from else { return false }
         switch notification.kind {
         case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
-            .moderationWarning:
+            .accountNotice, .moderationWarning, .addedToCollection:
             return true
         case .quote:
             guard let quoted = quoted(by: post), self.author(ofPost: quoted) == person.name else { return false }
@@ -193,31 +200,32 @@ extension BlogIndex.State {
         case .poll: return details(of: post)?.poll?.end == notification.pollEnd
         case .update:
             guard let boost = id(of: .boost, by: person.name, on: post), boost < notification.id else { return false }
-            return !person.notifications.hasMention(notification.id)
+            return isLatest(edit: notification.id, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
             // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
             guard person.following[author] != nil, let since = followers.watchers[author]?[person.name], since < post
             else {
                 return false
             }
-            // A reply to somebody else is half a conversation.
-            let answered = parent(of: post)?.author
-            return (answered == nil && !lacksParent(post) || answered == author)
-                && person.notifications.isFirst(notification.id, notification.kind)
+            return !isReplyToOther(post) && person.notifications.isFirst(notification.id, notification.kind)
         }
     }
 
     /// Whether the reader's own post quotes the post that was edited. If the reader also boosted that post, or is mentioned by the edit, another
     /// notification says so.
-    private func isSo(
+    private func isConfirmed(
         _ notification: BlogIndex.Notification, ofQuoteIn post: UInt64, to person: BlogIndex.Person
     ) -> Bool {
         guard author(ofPost: post) == person.name, let quoted = quoted(by: post),
-            author(ofPost: quoted) == notification.from, quote(of: quoted, in: post, for: person.name).isReadable
+            author(ofPost: quoted) == notification.from,
+            quote(of: quoted, in: post, for: .member(person.name)).isReadable
         else { return false }
         let isBoosted = id(of: .boost, by: person.name, on: quoted).map { $0 < notification.id } ?? false
-        return !isBoosted && !person.notifications.hasMention(notification.id)
+        return !isBoosted && isLatest(edit: notification.id, of: quoted)
+            && !person.notifications.hasMention(notification.id)
     }
+
+    private func isLatest(edit: UInt64, of post: UInt64) -> Bool { claims(of: post)?.edited == edit }
 }
 
 extension BlogIndex.Notification {
@@ -226,5 +234,5 @@ extension BlogIndex.Notification {
 
 extension Account {
     /// Whether this user is notified of reports.
-    fileprivate var isModerating: Bool { role >= .moderator && standing == .active }
+    var isModerating: Bool { role >= .moderator && standing == .active }
 }

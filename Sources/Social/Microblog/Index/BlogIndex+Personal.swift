@@ -6,23 +6,23 @@ extension BlogIndex {
     /// Users may write any number of such tuples in their own name. Those beyond the limits are ignored.
     struct Personal: Sendable {
         /// Each pinned post with the id of its tuple. The dictionaries below do the same for threads, topics and users.
-        var pins: [UInt64: UInt64] = [:]
+        private(set) var pins: [UInt64: UInt64] = [:]
         /// By the first post of the thread.
-        var mutedThreads: [UInt64: UInt64] = [:]
-        var featuredTopics: [String: UInt64] = [:]
-        var endorsed: [AccountName: UInt64] = [:]
-        var notes: [AccountName: UInt64] = [:]
+        private(set) var mutedThreads: [UInt64: UInt64] = [:]
+        private(set) var featuredTopics: [String: UInt64] = [:]
+        private(set) var endorsed: [AccountName: UInt64] = [:]
+        private(set) var notes: [AccountName: UInt64] = [:]
         /// By list id.
-        var lists: [UInt64: UserList] = [:]
+        private(set) var lists: [UInt64: UserList] = [:]
         /// The members of each list, by list id.
-        var members: [UInt64: [AccountName: UInt64]] = [:]
-        var collections: [UInt64: PeopleCollection] = [:]
+        private(set) var members: [UInt64: [AccountName: UInt64]] = [:]
+        private(set) var collections: [UInt64: PeopleCollection] = [:]
         /// The people in each collection, by its id.
-        var collected: [UInt64: [AccountName: UInt64]] = [:]
-        var filters: [UInt64: PostFilter] = [:]
-        var followOptions: [AccountName: (id: UInt64, followOptions: FollowOptions)] = [:]
+        private(set) var collected: [UInt64: [AccountName: UInt64]] = [:]
+        private(set) var filters: [UInt64: PostFilter] = [:]
+        private(set) var followOptions: [AccountName: (id: UInt64, followOptions: FollowOptions)] = [:]
         /// With the ids of the two records.
-        var preferences: (id: UInt64, furtherID: UInt64, preferences: Preferences)?
+        private(set) var preferences: (id: UInt64, furtherID: UInt64, preferences: Preferences)?
 
         fileprivate var isBlank: Bool {
             pins.isEmpty && mutedThreads.isEmpty && featuredTopics.isEmpty && endorsed.isEmpty && notes.isEmpty
@@ -33,11 +33,11 @@ extension BlogIndex {
 }
 
 extension BlogIndex.State {
-    mutating func arrange(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func changePersonal(of name: AccountName, _ change: (inout BlogIndex.Personal) -> Void) {
         // The value is removed from the dictionary first, so that it is changed in place and not copied.
-        var personal = personal.removeValue(forKey: record.by) ?? .init()
-        personal.change(record, id, isPresent: isPresent)
-        if !personal.isBlank { self.personal[record.by] = personal }
+        var personal = personal.removeValue(forKey: name) ?? .init()
+        change(&personal)
+        if !personal.isBlank { self.personal[name] = personal }
     }
 
     func preferences(of name: AccountName) -> Preferences {
@@ -47,68 +47,89 @@ extension BlogIndex.State {
     }
 
     /// The keys in the order of their tuples, newest first.
-    func newestFirst<Key>(_ kept: [Key: UInt64]?) -> [Key] { (kept ?? [:]).sorted { $0.value > $1.value }.map(\.key) }
+    func newestFirst<Key>(_ tuples: [Key: UInt64]?) -> [Key] {
+        (tuples ?? [:]).sorted { $0.value > $1.value }.map(\.key)
+    }
 }
 
 extension BlogIndex.Personal {
-    fileprivate mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        let (first, count) = (record.values[0], record.values.count)
-        switch (record.kind, count, first.id, first.text) {
-        case (.pin, 1, let post?, _): pins.set(post, id, isPresent, upTo: BlogLimits.pins)
-        case (.mutedThread, 1, let post?, _): mutedThreads.set(post, id, isPresent, upTo: BlogLimits.mutedThreads)
-        case (.featuredTopic, 1, _, let topic?):
-            featuredTopics.set(TopicTable.key(topic), id, isPresent, upTo: BlogLimits.featuredTopics)
-        case (.endorsement, 1, _, let name?):
-            endorsed.set(AccountName(name), id, isPresent, upTo: BlogLimits.endorsements)
-        case (.note, 2, _, let name?): notes.set(AccountName(name), id, isPresent, upTo: BlogLimits.notes)
-        case (.listMember, 2, let list?, _):
-            guard let name = record.values[1].name,
-                !isPresent || members.count < BlogLimits.lists || members[list] != nil
-            else { return }
-            members[list, default: [:]].set(name, id, isPresent, upTo: BlogLimits.listMembers)
-            if members[list]?.isEmpty ?? false { members[list] = nil }
-        case (.collected, 2, let collection?, _):
-            guard let name = record.values[1].name,
-                !isPresent || collected.count < BlogLimits.collections || collected[collection] != nil
-            else { return }
-            collected[collection, default: [:]].set(name, id, isPresent, upTo: BlogLimits.collectedPeople)
-            if collected[collection]?.isEmpty ?? false { collected[collection] = nil }
-        case (.followOptions, 2, _, let name?):
-            let name = AccountName(name)
-            if isPresent, let new = FollowOptions(record),
-                followOptions.count < BlogLimits.followOptions || followOptions[name] != nil
-            {
-                followOptions[name] = (id, new)
-            } else if !isPresent, followOptions[name]?.id == id {
-                followOptions[name] = nil
-            }
-        default: changeWhole(record, id, isPresent: isPresent)
+    mutating func change(pin record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let post = record.values[0].id else { return }
+        pins.set(post, id, isPresent, upTo: BlogLimits.pins)
+    }
+
+    mutating func change(mutedThread record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let post = record.values[0].id else { return }
+        mutedThreads.set(post, id, isPresent, upTo: BlogLimits.mutedThreads)
+    }
+
+    mutating func change(featuredTopic record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let topic = record.values[0].text else { return }
+        featuredTopics.set(TopicTable.key(topic), id, isPresent, upTo: BlogLimits.featuredTopics)
+    }
+
+    mutating func change(endorsement record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let name = record.values[0].name else { return }
+        endorsed.set(name, id, isPresent, upTo: BlogLimits.endorsements)
+    }
+
+    mutating func change(note record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 2, let name = record.values[0].name else { return }
+        notes.set(name, id, isPresent, upTo: BlogLimits.notes)
+    }
+
+    mutating func change(list record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard isPresent else { return lists[id] = nil }
+        if lists.count < BlogLimits.lists { lists[id] = UserList(record, id: TupleID(id)) }
+    }
+
+    mutating func change(listMember record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 2, let list = record.values[0].id, let name = record.values[1].name,
+            !isPresent || members.count < BlogLimits.lists || members[list] != nil
+        else { return }
+        members[list, default: [:]].set(name, id, isPresent, upTo: BlogLimits.listMembers)
+        if members[list]?.isEmpty ?? false { members[list] = nil }
+    }
+
+    mutating func change(collection record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard isPresent else { return collections[id] = nil }
+        if collections.count < BlogLimits.collections || collections[id] != nil {
+            collections[id] = PeopleCollection(record, id: TupleID(id))
         }
     }
 
-    private mutating func changeWhole(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        switch record.kind {
-        case .list:
-            guard isPresent else { return lists[id] = nil }
-            if lists.count < BlogLimits.lists { lists[id] = UserList(record, id: TupleID(id)) }
-        case .collection:
-            guard isPresent else { return collections[id] = nil }
-            if collections.count < BlogLimits.collections || collections[id] != nil {
-                collections[id] = PeopleCollection(record, id: TupleID(id))
-            }
-        case .filter:
-            guard isPresent else { return filters[id] = nil }
-            if filters.count < BlogLimits.filters { filters[id] = PostFilter(record, id: TupleID(id)) }
-        case .preferences, .furtherPreferences:
-            guard record.values.count == 1, let entries = record.values[0].entries else { return }
-            var known = preferences ?? (0, 0, Preferences())
-            let isFurther = record.kind == .furtherPreferences
-            guard isPresent || (isFurther ? known.furtherID : known.id) == id else { return }
-            known.preferences.read(isPresent ? entries : [], of: record.kind)
-            if isFurther { known.furtherID = isPresent ? id : 0 } else { known.id = isPresent ? id : 0 }
-            preferences = known.id == 0 && known.furtherID == 0 ? nil : known
-        default: return
+    mutating func change(collected record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 2, let collection = record.values[0].id, let name = record.values[1].name,
+            !isPresent || collected.count < BlogLimits.collections || collected[collection] != nil
+        else { return }
+        collected[collection, default: [:]].set(name, id, isPresent, upTo: BlogLimits.collectedPeople)
+        if collected[collection]?.isEmpty ?? false { collected[collection] = nil }
+    }
+
+    mutating func change(filter record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard isPresent else { return filters[id] = nil }
+        if filters.count < BlogLimits.filters { filters[id] = PostFilter(record, id: TupleID(id)) }
+    }
+
+    mutating func change(followOptions record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 2, let name = record.values[0].name else { return }
+        if isPresent, let new = FollowOptions(record),
+            followOptions.count < BlogLimits.followOptions || followOptions[name] != nil
+        {
+            followOptions[name] = (id, new)
+        } else if !isPresent, followOptions[name]?.id == id {
+            followOptions[name] = nil
         }
+    }
+
+    mutating func change(preferences record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let entries = record.values[0].entries else { return }
+        var known = preferences ?? (0, 0, Preferences())
+        let isFurther = record.kind == .furtherPreferences
+        guard isPresent || (isFurther ? known.furtherID : known.id) == id else { return }
+        known.preferences.read(isPresent ? entries : [], of: record.kind)
+        if isFurther { known.furtherID = isPresent ? id : 0 } else { known.id = isPresent ? id : 0 }
+        preferences = known.id == 0 && known.furtherID == 0 ? nil : known
     }
 
     /// The members of all exclusive lists, which keep their members' posts off the home timeline.
@@ -167,17 +188,22 @@ extension BlogIndex.State {
         member == owner.name || owner.following[member] != nil
     }
 
+    /// Somebody who has not accepted the owner's follow yet can be added, too, and counts from then on.
+    func mayBeOnList(_ member: AccountName, of owner: BlogIndex.Person) -> Bool {
+        isOnList(member, of: owner) || hasAsked(owner.name, toFollow: member)
+    }
+
     /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline,
     /// but for replies.
     private func isListed(on list: UInt64, of name: AccountName) -> ((UInt64) -> Bool)? {
         guard let personal = personal[name], let list = personal.lists[list], let person = person(name) else {
             return nil
         }
-        let (canRead, passesFollowOptions) = (canRead(name), passesFollowOptions(of: name, atHome: false))
+        let (canRead, passesFollowOptions) = (canRead(.member(name)), passesFollowOptions(of: name, atHome: false))
         let members = personal.members[list.id.rawValue] ?? [:]
         return { id in
             guard canRead(id), isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true else { return false }
-            guard let parent = parent(of: id), ![name, author(ofPost: id)].contains(parent.author) else {
+            guard let parent = addressee(of: id), ![name, author(ofPost: id)].contains(parent.author) else {
                 return true
             }
             switch list.replies {
@@ -208,12 +234,12 @@ extension BlogIndex.State {
 
     /// The first post of a thread, as far as it is known. It may be deleted.
     func beginning(ofThreadWith post: UInt64) -> UInt64 {
-        var place = post
+        var header = post
         for _ in 0..<Self.threadLimit {
             // False claims could make a cycle of replies. The check that each parent is older prevents that.
-            guard let parent = parent(of: place)?.post, parent < place else { break }
-            place = parent
+            guard let parent = parent(of: header)?.post, parent < header else { break }
+            header = parent
         }
-        return place
+        return header
     }
 }

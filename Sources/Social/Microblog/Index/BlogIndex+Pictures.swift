@@ -17,7 +17,7 @@ extension BlogIndex.State {
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
-    func isShown(picture image: UInt64, of owner: AccountName, to reader: AccountName?) -> Bool {
+    func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         guard let posts = picturedPosts[owner]?[image] else { return false }
         let canRead = canRead(reader)
@@ -83,16 +83,20 @@ extension BlogIndex.State {
     ) -> ShownPicture {
         let id = image.id.rawValue
         var signature = ""
-        if let secret = settings.secret, let readers {
+        if let secret = settings.currentSecret, let readers {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
         }
         var shown = ShownPicture(image: image, address: "/media/\(id)\(signature)")
         // A post may claim to show somebody else's image. Its author must not learn anything about that image.
         guard let record, record.owner == owner, let files = record.files else { return shown }
-        (shown.image.width, shown.image.height) = (record.width, record.height)
-        (shown.blurhash, shown.focus, shown.isAnimated) = (files.blurhash, files.focus, files.isAnimated)
+        shown.image.width = record.width
+        shown.image.height = record.height
+        shown.blurhash = files.blurhash
+        shown.focus = files.focus
+        shown.isAnimated = files.isAnimated
         if let recording = files.recording {
-            (shown.kind, shown.milliseconds) = (recording.kind, recording.milliseconds)
+            shown.kind = recording.kind
+            shown.milliseconds = recording.milliseconds
         }
         shown.small = files.small.map {
             .init(address: "/media/\(id)/small\(signature)", width: $0.width, height: $0.height)
@@ -110,9 +114,9 @@ extension BlogIndex.State {
 
     /// The image of a reported post, if the signature was made for moderators.
     func reportedPicture(_ image: UInt64, key: String) -> PictureRecord? {
-        guard let record = media.reported[image]?.values.first, let secret = settings.secret else { return nil }
+        guard let record = media.reported[image]?.values.first, let secret = settings.currentSecret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
-        return Secret.isSame(key.utf8, right.utf8) ? record : nil
+        return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
     }
 
     /// The signature for the address of an image. It covers the owner's name: a post by somebody else may claim to show the image.

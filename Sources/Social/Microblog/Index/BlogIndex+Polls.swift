@@ -11,7 +11,10 @@ package struct PollResults: Equatable, Sendable {
     /// Whether the reader may vote while the poll is open.
     package var isOpenToReader = false
 
-    init(_ poll: Poll) { (self.poll, votes) = (poll, poll.options.map { _ in 0 }) }
+    init(_ poll: Poll) {
+        self.poll = poll
+        votes = poll.options.map { _ in 0 }
+    }
 
     package func isOver(at now: UInt64) -> Bool { poll.end <= now }
 
@@ -25,7 +28,7 @@ extension BlogIndex.State {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     private func isCounted(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAllMembers(post))
-        return { isGiven($0) && (isForAll || canRead(post, $0.by)) }
+        return { isGiven($0) && (isForAll || canRead(post, .member($0.by))) }
     }
 
     /// The same test, without the check that the voter may read the post now.
@@ -59,7 +62,7 @@ extension BlogIndex.State {
         var totals = origin.totals
         let isCounted = isCounted(in: results.poll, of: post)
         for vote in (polls.votes[post] ?? [:]).values where clock.time(of: vote.id) > counted && isCounted(vote) {
-            for place in [0] + vote.choices.map({ $0 + 1 }) { totals[place] += 1 }
+            for index in [0] + vote.choices.map({ $0 + 1 }) { totals[index] += 1 }
         }
         (results.voters, results.votes) = (
             max(results.voters, totals[0]), zip(results.votes, totals.dropFirst()).map { max($0, $1) }
@@ -80,6 +83,9 @@ extension BlogIndex.State {
             for (post, end) in due {
                 polls.schedule(end: end, of: post, isPresent: false)
                 notifyOfEnd(end, ofPollIn: post)
+                if federation.isOn, federation.posts[post] == nil, now - end < BlogLimits.finalTotalsMilliseconds {
+                    polls.noteEnd(end, of: post)
+                }
             }
         }
     }

@@ -56,10 +56,11 @@ extension BlogIndex.State {
         if isPublic { everything.insert(id) }
         let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
         posts[id] = PostTable.Place(author: Int32(person), topic: topic)
-        let references = references(in: post.message, post.limited?.details.remote)
+        let references = references(in: post.message, post.limited?.details)
         if let link = previewedLink(among: references.links) { previews.set(link, of: id) }
         let words = references.hashtags.prefix(Self.wordsPerPost)
         for word in words where isPublic { topics.insert(id, underWord: word) }
+        for word in words where post.visibility != .public { hashtagsOutsideTimelines.insert(id, underWord: word) }
         if post.isMembersOnly, post.visibility == .public { members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { federation.timeline.insert(id, under: words) }
         for name in references.handles where !post.isBackfilled && !isRemote { federation.note(name, in: id) }
@@ -92,17 +93,17 @@ extension BlogIndex.State {
     }
 
     private mutating func remove(post id: UInt64) {
-        guard let place = posts.remove(id) else { return }
+        guard let header = posts.remove(id) else { return }
         previews.remove(post: id)
         let isRemote = federation.posts[id] != nil
         federation.remove(post: id)
         sharedPosts.remove(id)
-        let author = people[Int(place.author)].name
-        people[Int(place.author)].posts.remove(id)
+        let author = people[Int(header.author)].name
+        people[Int(header.author)].posts.remove(id)
         let old = limited.removeValue(forKey: id)
         let isClosed = old?.visibility.isClosed ?? false
-        if isClosed || !topicRights.isEmpty && isPrivate(topic: old?.topic ?? topics.key(of: place.topic)) {
-            people[Int(place.author)].closedPosts -= 1
+        if isClosed || !topicRights.isEmpty && isPrivate(topic: old?.topic ?? topics.key(of: header.topic)) {
+            people[Int(header.author)].closedPosts -= 1
         }
         if let old {
             for image in old.details.images where !isRemote {
@@ -110,13 +111,14 @@ extension BlogIndex.State {
             }
             polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
             if old.details.isMembersOnly { members.remove(id) }
+            if old.visibility != .public { hashtagsOutsideTimelines.remove(wordsOf: id) }
             if old.visibility == .direct {
                 list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
             }
         }
-        if place.topic != PostTable.noTopic {
+        if header.topic != PostTable.noTopic {
             everything.remove(id)
-            topics.remove(id, place.topic)
+            topics.remove(id, header.topic)
         }
         for (person, _) in marks.all(.mention, on: id) {
             marks.set(.mention, id, by: person, on: id, isPresent: false)

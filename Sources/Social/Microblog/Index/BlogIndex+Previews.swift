@@ -56,11 +56,11 @@ extension BlogIndex.State {
     /// Whether other sites may learn that this post links to them. Links in direct posts and private topics can be secrets, and imported posts may be
     /// thousands. Remote strangers must not make this site fetch pages.
     private func maySendLink(of post: UInt64) -> Bool {
-        guard makesPreviews, !isQuote(post), let place = posts[post],
-            federation.posts[post] == nil || isWanted(people[Int(place.author)].name),
+        guard makesPreviews, !isQuote(post), let header = posts[post],
+            federation.posts[post] == nil || isWanted(people[Int(header.author)].name),
             limited[post].map({ $0.visibility != .direct && !$0.isBackfilled }) ?? true
         else { return false }
-        return topicRights.isEmpty || !isPrivate(topic: limited[post]?.topic ?? topics.key(of: place.topic))
+        return topicRights.isEmpty || !isPrivate(topic: limited[post]?.topic ?? topics.key(of: header.topic))
     }
 
     /// Whether the preview of a post's link has to be made.

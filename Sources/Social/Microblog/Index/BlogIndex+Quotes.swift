@@ -4,17 +4,17 @@ import TupleSpace
 /// Quotes: posts that show another post. Any program may claim that its user quotes something, so the posts themselves must confirm it.
 extension BlogIndex.State {
     /// The quoted post, as a reader of the post that quotes it sees it. The caller adds its text.
-    func quote(of quoted: UInt64, in post: UInt64, for reader: AccountName?) -> Quote {
+    func quote(of quoted: UInt64, in post: UInt64, for reader: Reader?) -> Quote {
         guard let author = author(ofPost: quoted) else { return Quote(.deleted, TupleID(quoted), by: "") }
         let refusal = refusal(ofQuotesOf: quoted)(post)
         return Quote(refusal ?? state(of: quoted, by: author, for: reader), TupleID(quoted), by: author)
     }
 
-    private func state(of quoted: UInt64, by author: AccountName, for reader: AccountName?) -> Quote.State {
-        let person = reader.flatMap { numbers[$0] }.map(Int.init)
+    private func state(of quoted: UInt64, by author: AccountName, for reader: Reader?) -> Quote.State {
+        let person = reader.name.flatMap { numbers[$0] }.map(Int.init)
         if let reader, let person, people[person].blocked[author] != nil {
             // Apps name the person whom the reader blocks, but only if the reader could read the post without the block.
-            let isBlockedBack = numbers[author].map { people[Int($0)].blocked[reader] != nil } ?? false
+            let isBlockedBack = numbers[author].map { people[Int($0)].blocked[reader.name] != nil } ?? false
             return !isBlockedBack && canRead(reader, despiteBlocks: true)(quoted) ? .blockedAccount : .unauthorized
         }
         guard canRead(quoted, reader) else { return .unauthorized }
@@ -27,16 +27,16 @@ extension BlogIndex.State {
     /// somebody could quote a post and then block its author, who would not find the quote. Programs can write quotes in spite of the author's
     /// policy, so it is checked here again.
     func refusal(ofQuotesOf quoted: UInt64) -> (UInt64) -> Quote.State? {
-        guard let place = posts[quoted] else { return { _ in .deleted } }
+        guard let header = posts[quoted] else { return { _ in .deleted } }
         // This reads single properties, because copying a whole `Person` is expensive.
-        let (author, blocked) = (people[Int(place.author)].name, people[Int(place.author)].blocked)
+        let (author, blocked) = (people[Int(header.author)].name, people[Int(header.author)].blocked)
         let isClosed = limited.visibility(of: quoted)?.isClosed ?? false
         let claims = claims(of: quoted)
         let forbidden = claims?.quotePolicy == .nobody ? claims?.quoteTuples.policy : nil
         return { quote in
             guard let quoter = posts[quote]?.author else { return nil }
-            if marks.id(of: .withdrawal, by: place.author, on: quote) != nil { return .revoked }
-            guard quoter != place.author else { return nil }
+            if marks.id(of: .withdrawal, by: header.author, on: quote) != nil { return .revoked }
+            guard quoter != header.author else { return nil }
             let name = people[Int(quoter)].name
             if isClosed || blocked[name] != nil || people[Int(quoter)].blocked[author] != nil { return .rejected }
             if author.isRemote {
@@ -72,7 +72,7 @@ extension BlogIndex.State {
     func permission(toQuote post: UInt64, for reader: AccountName, by policy: QuotePolicy? = nil) -> Permission {
         guard let author = author(ofPost: post), limited.visibility(of: post) != .direct else { return .refused }
         if author == reader { return .given }
-        guard !isBlocked(author, reader) else { return .refused }
+        guard !isBlocked(author, .member(reader)) else { return .refused }
         let policy = policy ?? quotePolicy(of: post)
         if policy == .everybody { return .given }
         return permission(
@@ -82,9 +82,9 @@ extension BlogIndex.State {
     // MARK: - The quotes of a post
 
     /// The posts that quote a post and still show it.
-    func quotes(of post: UInt64, for reader: AccountName?, _ page: StatusPage) -> PageIDs {
+    func quotes(of post: UInt64, for reader: Reader?, _ page: StatusPage) -> PageIDs {
         // Authors can withdraw their post from every quote, so they also find those by people whom they mute.
-        let isShown = author(ofPost: post) == reader ? canRead(reader) : isListed(for: reader)
+        let isShown = author(ofPost: post) == reader.name ? canRead(reader) : isListed(for: reader)
         let refusal = refusal(ofQuotesOf: post)
         return page.merge([quotes[post] ?? IDList()]) { isShown($0) && refusal($0) == nil }
     }

@@ -6,17 +6,17 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - reader: nil for a visitor who is not signed in.
     ///   - despiteBlocks: whether to ignore blocks between the reader and the author.
-    func canRead(_ reader: AccountName?, despiteBlocks: Bool = false) -> (UInt64) -> Bool {
+    func canRead(_ reader: Reader?, despiteBlocks: Bool = false) -> (UInt64) -> Bool {
         let readerContext = readerContext(of: reader)
         return { canRead($0, readerContext, despiteBlocks: despiteBlocks) }
     }
 
     /// The same for one post or boost. Such a test has a copy of the whole state, which costs more than the check itself.
-    func canRead(_ id: UInt64, _ reader: AccountName?) -> Bool { canRead(id, readerContext(of: reader)) }
+    func canRead(_ id: UInt64, _ reader: Reader?) -> Bool { canRead(id, readerContext(of: reader)) }
 
     /// A reader, with the data that is the same for all posts.
     struct ReaderContext {
-        var reader: AccountName?
+        var reader: Reader?
         /// Whether this stands for everybody, signed in or not. Visitors see only some of the public remote posts.
         var isEverybody = false
         /// Whether the reader may read members-only posts.
@@ -28,10 +28,10 @@ extension BlogIndex.State {
     }
 
     /// This is no initializer of `ReaderContext`, because Swift passes a copy of each argument to an initializer, and so of the whole state.
-    func readerContext(of reader: AccountName?) -> ReaderContext {
-        var readerContext = ReaderContext(reader: reader, person: reader.flatMap { numbers[$0] }.map(Int.init))
-        readerContext.isMember = reader.map { !$0.isRemote } ?? false
-        for key in topicRights.keys where !isVisible(key, to: reader) {
+    func readerContext(of reader: Reader?) -> ReaderContext {
+        var readerContext = ReaderContext(reader: reader, person: reader.name.flatMap { numbers[$0] }.map(Int.init))
+        readerContext.isMember = reader.name.map { !$0.isRemote } ?? false
+        for key in topicRights.keys where !isVisible(key, to: reader.name) {
             if let number = topics.number(ofKey: key) { readerContext.closed.insert(number) }
         }
         return readerContext
@@ -59,7 +59,7 @@ extension BlogIndex.State {
     private func isSuspended(_ person: Int, for readerContext: ReaderContext) -> Bool {
         let name = people[person].name
         guard isSuspended(name) else { return false }
-        return name.isRemote || readerContext.reader.map { author($0).role < .moderator } ?? true
+        return name.isRemote || readerContext.reader?.isStaff != true
     }
 
     private func seesBoost(of post: UInt64, by booster: Int, _ readerContext: ReaderContext) -> Bool {
@@ -95,7 +95,7 @@ extension BlogIndex.State {
     func mayReport(_ id: UInt64, _ reader: AccountName) -> Bool {
         guard isPresent(id) else { return false }
         if let host = reader.reportingServer { return isKnown(id, at: host) }
-        if canRead(reader, despiteBlocks: true)(id) { return true }
+        if canRead(.member(reader), despiteBlocks: true)(id) { return true }
         let post = boosts[id]?.post ?? id
         // A block also removes the follower, who could read this post until then.
         guard let limited = limited[post], limited.visibility == .private, isVisible(limited.topic, to: reader),
@@ -112,7 +112,7 @@ extension BlogIndex.State {
     }
 
     /// The same test for posts from the tuplespace. If the index no longer has a limited post, it was just deleted, and nobody may read it.
-    func isPresent(for reader: AccountName?) -> (Post) -> Bool {
+    func isPresent(for reader: Reader?) -> (Post) -> Bool {
         let canRead = canRead(reader)
         return { post in canRead(post.id.rawValue) && (post.limited == nil || limited[post.id.rawValue] != nil) }
     }
@@ -123,14 +123,14 @@ extension BlogIndex.State {
         if readerContext.isMember, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false {
             return true
         }
-        guard let limited = limited[post], isVisible(limited.topic, to: readerContext.reader) else { return false }
+        guard let limited = limited[post], isVisible(limited.topic, to: readerContext.reader.name) else { return false }
         guard readerContext.isMember || !limited.details.isMembersOnly else { return false }
         guard limited.visibility.isClosed else {
             return readerContext.reader != nil || readerContext.isEverybody || federation.posts[post] == nil
                 || isInLocalThread(post)
         }
         guard let reader = readerContext.reader else { return false }
-        if limited.audience.contains(reader) { return true }
+        if limited.audience.contains(reader.name) { return true }
         return limited.visibility == .private
             && readerContext.person.map { people[$0].following[people[author].name] != nil } ?? false
     }
@@ -152,14 +152,14 @@ extension BlogIndex.State {
     }
 
     /// Whether one of two users blocks the other. Any program may write that its user follows somebody who blocks them.
-    func isBlocked(_ name: AccountName, _ reader: AccountName) -> Bool {
+    func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
         // People have no number until they do something.
-        numbers[name].map { isBlocked(Int($0), reader, numbers[reader].map(Int.init)) }
-            ?? (person(reader)?.blocked[name] != nil)
+        numbers[name].map { isBlocked(Int($0), reader, numbers[reader.name].map(Int.init)) }
+            ?? (person(reader.name)?.blocked[name] != nil)
     }
 
     /// Whether one of the two users blocks the other. Moderators and admins still see the posts of users who block them.
-    private func isBlocked(_ other: Int, _ reader: AccountName, _ person: Int?) -> Bool {
+    private func isBlocked(_ other: Int, _ reader: Reader, _ person: Int?) -> Bool {
         guard other != person else { return false }
         if let person, people[person].blocked[people[other].name] != nil { return true }
         if let person, !people[person].blockedHosts.isEmpty,
@@ -167,7 +167,7 @@ extension BlogIndex.State {
         {
             return true
         }
-        return people[other].blocked[reader] != nil && author(reader).role < .moderator
+        return people[other].blocked[reader.name] != nil && !reader.isStaff
     }
 
     /// Whether one of two users blocks the other, whatever their roles.
@@ -179,9 +179,9 @@ extension BlogIndex.State {
 
     /// The test of `canRead` for lists that contain more than the reader asked for by name. They also leave out users
     /// whom the reader mutes, and remote users whom an admin limits.
-    func isListed(for reader: AccountName?) -> (UInt64) -> Bool {
+    func isListed(for reader: Reader?) -> (UInt64) -> Bool {
         let canRead = canRead(reader)
-        let person = reader.flatMap(person)
+        let person = reader.name.flatMap(person)
         return { id in
             guard canRead(id), !isLimited(id, for: person) else { return false }
             return person.map { !isHidden(id, from: $0) } ?? true
@@ -189,12 +189,12 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether a search shows a post. Unlisted posts, and those of users who opted out of searches, are found by their author alone.
-    func isFound(by reader: AccountName?) -> (UInt64) -> Bool {
+    func isFound(by reader: Reader?) -> (UInt64) -> Bool {
         let isListed = isListed(for: reader)
         return { id in
             guard isListed(id) else { return false }
             let author = author(ofPost: id)
-            if author == reader { return true }
+            if author == reader.name { return true }
             return limited.visibility(of: id) != .unlisted && author.map { preferences(of: $0).isIndexable } ?? true
         }
     }
@@ -209,8 +209,8 @@ extension BlogIndex.State {
 
     /// Returns a test whether a reader sees a user in a list of people: the account exists, and neither blocks the other.
     /// - Parameter withBlocked: whether the reader sees also people whom they block themselves.
-    func isSeen(by reader: AccountName?, withBlocked: Bool = false) -> (AccountName) -> Bool {
-        let person = reader.flatMap { numbers[$0] }.map(Int.init)
+    func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
+        let person = reader.name.flatMap { numbers[$0] }.map(Int.init)
         return { name in
             guard account(name) != nil, !federation.isSuspended(name) else { return false }
             guard let reader else { return true }
@@ -225,13 +225,13 @@ extension BlogIndex.State {
     }
 
     /// Whether a reader sees the contents of a user's profile. The profile of a suspended user is visible only to that user, moderators and admins.
-    func seesProfile(of name: AccountName, _ reader: AccountName?) -> Bool {
-        name == reader || author(name).standing != .suspended || reader.map { author($0).role >= .moderator } ?? false
+    func seesProfile(of name: AccountName, _ reader: Reader?) -> Bool {
+        name == reader.name || author(name).standing != .suspended || reader?.isStaff == true
     }
 
     /// Whether a reader sees whom a user follows, and who follows the user. The numbers are visible to everybody.
-    func seesFollows(of name: AccountName, _ reader: AccountName?) -> Bool {
-        name == reader
+    func seesFollows(of name: AccountName, _ reader: Reader?) -> Bool {
+        name == reader.name
             || !preferences(of: name).hidesFollows && seesProfile(of: name, reader) && isSeen(by: reader)(name)
     }
 
@@ -278,7 +278,7 @@ extension BlogIndex.State {
     ///
     /// Visitors read some public posts only on their own instances. They still learn which post is the parent, and so
     /// do the instances that get the reply.
-    func isKnown(parent: UInt64, to reader: AccountName?) -> Bool {
+    func isKnown(parent: UInt64, to reader: Reader?) -> Bool {
         posts[parent] != nil && (canRead(parent, reader) || reader == nil && isForAll(parent))
     }
 
@@ -290,7 +290,8 @@ extension BlogIndex.State {
 
     func everybody(amongMembers: Bool) -> ReaderContext {
         var readerContext = readerContext(of: nil)
-        (readerContext.isEverybody, readerContext.isMember) = (true, amongMembers)
+        readerContext.isEverybody = true
+        readerContext.isMember = amongMembers
         return readerContext
     }
 

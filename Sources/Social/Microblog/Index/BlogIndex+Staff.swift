@@ -1,5 +1,6 @@
 /// Rules for which moderators and admins handle reports about which users.
 extension BlogIndex.State {
+
     /// Whether a moderator may read and resolve reports about a user. Moderators handle reports about ordinary users, and admins about
     /// everybody. Nobody handles reports about themselves, except an admin who is the only one.
     func handlesReports(about name: AccountName, _ moderator: Account) -> Bool {

@@ -16,11 +16,43 @@ extension BlogIndex {
 extension BlogIndex.State {
     static let threadLimit = 1_000
 
-    /// The posts above a post in its thread, oldest first, and all posts below it, in the order in which they were written.
+    /// The posts above a post in its thread, oldest first, and all posts below it. The author's own continuation comes first. After it, each
+    /// reply is followed by the replies to it.
     func context(
         of post: UInt64, upTo limit: Int = threadLimit
     ) -> (ancestors: [UInt64], descendants: [UInt64]) {
-        (ancestors(of: post, upTo: limit), descendants(of: post, upTo: limit).sorted())
+        var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { parent(of: $0)?.post }
+        var waiting = (replies[post] ?? []).map { (id: $0, continues: !isReplyToOther($0)) }
+        var (own, others) = ([UInt64](), [UInt64]())
+        while let (id, continues) = waiting.popLast() {
+            if continues { own.append(id) } else { others.append(id) }
+            waiting += (replies.removeValue(forKey: id) ?? []).map {
+                ($0, continues && author(ofPost: $0) == author(ofPost: id))
+            }
+        }
+        return (ancestors(of: post, upTo: limit), own + others)
+    }
+
+    /// The number of an author's own replies through which `addressee(of:)` looks.
+    private static let longestContinuation = 50
+
+    /// The post that a reply answers, and its author. Somebody who continues their own reply still answers the same person, so this passes
+    /// through the author's own replies. In a thread of one's own, it is a post of the author. Nil if the post is no reply.
+    func addressee(of reply: UInt64) -> (post: UInt64, author: AccountName)? {
+        guard let nearest = parent(of: reply) else { return nil }
+        let author = author(ofPost: reply)
+        var found = nearest
+        for _ in 0..<Self.longestContinuation {
+            guard found.author == author else { return found }
+            guard let next = parent(of: found.post), next.post < found.post else { break }
+            found = next
+        }
+        return nearest
+    }
+
+    /// Whether a post is half a conversation: a reply to somebody else, or to a remote post that is not stored.
+    func isReplyToOther(_ id: UInt64) -> Bool {
+        addressee(of: id).map { $0.author != author(ofPost: id) } ?? lacksParent(id)
     }
 
     /// The posts above a post in its thread, oldest first. If there are more than `limit`, these are the nearest ones.
@@ -78,7 +110,7 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
-    func answers(to post: UInt64, before last: UInt64?, upTo limit: Int, for reader: AccountName?)
+    func answers(to post: UInt64, before last: UInt64?, upTo limit: Int, for reader: Reader?)
         -> BlogIndex.AnswerPage
     {
         let (isListed, canRead) = (isListed(for: reader), canRead(reader))
@@ -108,13 +140,13 @@ extension BlogIndex.State {
     /// - Parameter most: the number of replies that may still be examined for the whole page.
     /// - Returns: also those of the posts that have further replies.
     private func branch(
-        from root: UInt64, upTo room: Int, lookingAt most: inout Int, _ isListed: (UInt64) -> Bool
+        from root: UInt64, upTo room: Int, lookingAt maximum: inout Int, _ isListed: (UInt64) -> Bool
     ) -> (ids: [UInt64], cut: [UInt64]) {
         var (ids, cut, place) = ([root], [UInt64](), 0)
         while place < ids.count {
             let rest = room + 1 - ids.count
-            let answers = listedAnswers(to: ids[place], upTo: rest + 1, lookingAt: &most, isListed)
-            if answers.count > rest || most == 0 && marks.count(.answer, on: ids[place]) > answers.count {
+            let answers = listedAnswers(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
+            if answers.count > rest || maximum == 0 && marks.count(.answer, on: ids[place]) > answers.count {
                 cut.append(ids[place])
             }
             ids += answers.prefix(rest)
@@ -146,7 +178,7 @@ extension BlogIndex.State {
     private static let newAnswers = 100
 
     /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
-    func newAnswers(below post: UInt64, after last: UInt64, for reader: AccountName?) -> [UInt64] {
+    func newAnswers(below post: UInt64, after last: UInt64, for reader: Reader?) -> [UInt64] {
         let isListed = isListed(for: reader)
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
@@ -154,7 +186,7 @@ extension BlogIndex.State {
         allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
             guard found.count < Self.newAnswers, rest > 0 else { return false }
             rest -= 1
-            if isBelow(post, answer, &known, &steps), isListed(answer), author(ofPost: answer) != reader {
+            if isBelow(post, answer, &known, &steps), isListed(answer), author(ofPost: answer) != reader.name {
                 found.append(answer)
             }
             return true
@@ -163,7 +195,7 @@ extension BlogIndex.State {
     }
 
     /// The newest reply in any thread that the reader may know of.
-    func newestAnswer(for reader: AccountName?) -> UInt64? {
+    func newestAnswer(for reader: Reader?) -> UInt64? {
         let canRead = canRead(reader)
         var (newest, rest) = (UInt64?.none, StatusPage.lookedAt)
         allReplies.forEach(newestFirst: true) { answer in
@@ -177,7 +209,7 @@ extension BlogIndex.State {
     /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
     /// parent.
     func addNewAnswers(
-        to page: inout BlogIndex.AnswerPage, below post: UInt64, after last: UInt64, for reader: AccountName?
+        to page: inout BlogIndex.AnswerPage, below post: UInt64, after last: UInt64, for reader: Reader?
     ) {
         let (new, isListed) = (newAnswers(below: post, after: last, for: reader), isListed(for: reader))
         let answered = new.compactMap { parent(of: $0)?.post }.filter { $0 > post && isListed($0) }

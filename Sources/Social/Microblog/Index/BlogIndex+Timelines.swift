@@ -7,14 +7,14 @@ extension BlogIndex.State {
     func home(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
         guard let person = person(name) else { return page.merge([]) }
         let tests = HomeTests(
-            readerContext: readerContext(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
+            readerContext: readerContext(of: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
         func isShown(_ id: UInt64) -> Bool {
             isMeant(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
         }
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
-        var lists = [person.posts, person.boosts] + person.topics.keys.compactMap { topics[$0]?.posts }
-        lists += person.topics.keys.compactMap(remotePosts(under:))
-        lists += person.topics.keys.compactMap(membersPosts(under:))
+        let followed = person.topics.keys.flatMap(spellings(of:))
+        var lists = [person.posts, person.boosts] + followed.compactMap { topics[$0]?.posts }
+        lists += followed.compactMap(remotePosts(under:)) + followed.compactMap(membersPosts(under:))
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { numbers[$0] })
         for place in person.followed where !hidden.contains(place) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
@@ -57,7 +57,7 @@ extension BlogIndex.State {
         // The people named in a direct post are notified of it.
         if limited.visibility(of: id) == .direct, author(ofPost: id) != person.name { return false }
         // A reply to somebody whom the person does not follow is half a conversation.
-        if let parent = parent(of: id), let author = author(ofPost: id), author != person.name {
+        if let parent = addressee(of: id), let author = author(ofPost: id), author != person.name {
             guard [person.name, author].contains(parent.author) || person.following[parent.author] != nil else {
                 return false
             }
@@ -65,16 +65,16 @@ extension BlogIndex.State {
             // This instance does not know the parent's author yet.
             return false
         }
-        return !isHidden(id, from: person) && !mentionsBlocked(id, by: person)
+        return !isHidden(id, from: person) && !mentionsHidden(id, by: person)
     }
 
-    /// Whether somebody else's post mentions a user whom the reader blocks.
-    private func mentionsBlocked(_ id: UInt64, by reader: BlogIndex.Person) -> Bool {
-        guard !reader.blocked.isEmpty, publisher(of: id) != reader.name else { return false }
+    /// Whether somebody else's post mentions a user whom the reader mutes or blocks.
+    private func mentionsHidden(_ id: UInt64, by reader: BlogIndex.Person) -> Bool {
+        guard !reader.blocked.isEmpty || !reader.muted.isEmpty, publisher(of: id) != reader.name else { return false }
         let post = boosts[id]?.post ?? id
         let remote = (federation.mentions[post] ?? []).map { federation.account(handle: $0)?.name ?? $0 }
         return (mentions(of: post) + remote + Array(limited.audiences[post] ?? [])).contains {
-            reader.blocked[$0] != nil
+            reader.blocked[$0] != nil || reader.muted[$0] != nil
         }
     }
 
@@ -116,10 +116,10 @@ extension BlogIndex.State {
     func isAtHome(_ id: UInt64, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
         guard let person = person(name) else { return false }
-        guard person.following[author] != nil || person.topics.keys.contains(where: { isUnder($0, id) })
+        guard person.following[author] != nil || isInFollowedTopic(id, of: person)
         else { return false }
         let tests = HomeTests(
-            readerContext: readerContext(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
+            readerContext: readerContext(of: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
         return isMeant(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
 
@@ -129,29 +129,37 @@ extension BlogIndex.State {
         guard person.topics.keys.contains(where: { topicRights[$0]?.isRestricted ?? false }),
             let author = author(ofPost: id), author != person.name, person.following[author] == nil
         else { return true }
-        return person.topics.keys.contains { self.isUnder($0, id) }
+        return isInFollowedTopic(id, of: person)
     }
 
-    func everything(for name: AccountName?, _ page: StatusPage) -> PageIDs {
-        page.merge(localLists(for: name), where: isListed(for: name))
+    private func isInFollowedTopic(_ id: UInt64, of person: BlogIndex.Person) -> Bool {
+        person.topics.keys.contains { spellings(of: $0).contains { isUnder($0, id) } }
     }
 
-    func topic(_ topic: String, for name: AccountName?, _ page: StatusPage) -> PageIDs {
-        posts(under: topic, with: PostConditions(from: .any), for: name, page)
+    func everything(for reader: Reader?, _ page: StatusPage) -> PageIDs {
+        page.merge(localLists(for: reader.name), where: isListed(for: reader))
+    }
+
+    func topic(_ topic: String, for reader: Reader?, _ page: StatusPage) -> PageIDs {
+        var conditions = PostConditions(from: .any)
+        conditions.includesInherited = true
+        return posts(under: topic, with: conditions, for: reader, page)
     }
 
     /// - Parameter topic: nil for all topics.
     func posts(
-        under topic: String?, with conditions: PostConditions, for name: AccountName?, _ page: StatusPage
+        under topic: String?, with conditions: PostConditions, for reader: Reader?, _ page: StatusPage
     ) -> PageIDs {
         // `#tea` means the topic tea. Posts whose topic is literally `#tea`, as in raw tuples, are included.
-        func keys(_ topic: String) -> Set<String> { Set([topic, PostRules.plain(topic: topic)].map(TopicTable.key)) }
+        func keys(_ topic: String) -> Set<String> {
+            Set([topic, PostRules.plain(topic: topic)].map(TopicTable.key).flatMap(spellings(of:)))
+        }
         func isUnder(_ id: UInt64, _ keys: Set<String>) -> Bool {
-            keys.contains { self.isUnder($0, id) }
+            keys.contains { self.isUnder($0, id) && (conditions.includesInherited || !onlyInherits($0, id)) }
         }
         let places = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
         let (all, none) = (conditions.allTopics.map(keys), conditions.noTopics.map(keys))
-        let isListed = isListed(for: name)
+        let (isListed, name) = (isListed(for: reader), reader.name)
         var lists =
             conditions.origin == .remote
             ? [] : places?.flatMap { localLists(under: $0, for: name) } ?? localLists(for: name)
@@ -159,7 +167,7 @@ extension BlogIndex.State {
             lists += places?.compactMap(remotePosts(under:)) ?? [federation.timeline.posts]
         }
         return page.merge(lists) { id in
-            if places == nil, isRemoteReply(id) { return false }
+            if places == nil, conditions.links == nil, isReplyToOther(id) { return false }
             if let links = conditions.links, !(previews.links[id].map(links.contains) ?? false) { return false }
             return isListed(id) && places.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
                 && !none.contains { isUnder(id, $0) } && (!conditions.hasImages || hasImages(id))
@@ -170,29 +178,26 @@ extension BlogIndex.State {
 
     /// - Parameter topic: returns posts in this topic; nil: in all topics.
     func posts(
-        by author: AccountName, without: Set<Kind> = [], under topic: String? = nil, for reader: AccountName?,
+        by author: AccountName, without: Set<Kind> = [], under topic: String? = nil, for reader: Reader?,
         _ page: StatusPage
     ) -> PageIDs {
         guard let person = person(author), seesProfile(of: author, reader) else { return page.merge([]) }
         let canRead = canRead(reader)
+        let keys = topic.map { spellings(of: TopicTable.key(PostRules.plain(topic: $0))) }
         return page.merge(without.contains(.boosts) ? [person.posts] : [person.posts, person.boosts]) { id in
             guard canRead(id), isWhole(id) else { return false }
-            if without.contains(.replies) {
-                let isToOther = parent(of: id).map { $0.author != author } ?? lacksParent(id)
-                if isToOther { return false }
-            }
+            if without.contains(.replies), isReplyToOther(id) { return false }
+            if without.contains(.direct), limited.visibility(of: id) == .direct { return false }
             if without.contains(.plain), !hasImages(id) { return false }
             if without.contains(.sensitive), let details = details(of: boosts[id]?.post ?? id) {
                 guard !details.isSensitive, details.warning.isEmpty else { return false }
             }
-            return topic.map(PostRules.plain(topic:)).map {
-                hasTopic(id, $0) || federation.timeline.hashtags.contains(id, under: $0)
-            } ?? true
+            return keys?.contains { hasHashtag(id, $0) } ?? true
         }
     }
 
     enum Kind: Sendable {
-        case replies, boosts
+        case replies, boosts, direct
         /// Posts without images.
         case plain
         /// Posts that open on request.

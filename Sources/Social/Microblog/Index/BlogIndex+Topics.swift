@@ -21,7 +21,7 @@ extension BlogIndex.State {
             return true
         }
         for post in found {
-            if let place = posts[post] { people[Int(place.author)].closedPosts += isClosed ? 1 : -1 }
+            if let header = posts[post] { people[Int(header.author)].closedPosts += isClosed ? 1 : -1 }
         }
     }
 
@@ -52,13 +52,13 @@ extension BlogIndex.State {
         // Policies look up the folded name, too, so every program that gives rights writes them under this name.
         let key = CaseFolding.fold(topic)
         guard topicRights[TopicTable.key(topic)]?.isRestricted ?? false else {
-            return [.absent(space: BlogSpaces.topics, .init(Template.strings(TopicRight.restricted, key)))]
+            return [.absent(space: BlogSpaces.topics, .init(TopicRight.limits(TopicRight.restricted, of: key)))]
         }
         guard user.role != .admin else { return [] }
         guard topicRights[TopicTable.key(topic)]?.posters.contains(user.name) ?? false else {
             throw Failure(.notAllowed, "only some may post in \(topic)")
         }
-        return [.read(space: BlogSpaces.topics, .init(Template.strings(TopicRight.poster, key, user.name.text)))]
+        return [.read(space: BlogSpaces.topics, .init(TopicRight.grants(TopicRight.poster, in: key, to: user.name)))]
     }
 
     /// Whether the user may post there only as an admin, and not as one of the topic's posters.
@@ -74,12 +74,12 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether a reader sees any post in a topic. The name of a topic can reveal what unreadable posts are about.
-    func isKnown(to reader: AccountName?) -> (TopicTable.Topic) -> Bool {
+    func isKnown(to reader: Reader?) -> (TopicTable.Topic) -> Bool {
         let canRead = canRead(reader)
         return { topic in
-            guard isVisible(topic.key, to: reader) else { return false }
+            guard isVisible(topic.key, to: reader.name) else { return false }
             var (isKnown, rest) = (false, StatusPage.lookedAt)
-            for list in lists(of: topic, for: reader) where !isKnown {
+            for list in lists(of: topic, for: reader.name) where !isKnown {
                 list.forEach(newestFirst: true) { id in
                     (isKnown, rest) = (canRead(id), rest - 1)
                     return !isKnown && rest > 0
@@ -94,12 +94,12 @@ extension BlogIndex.State {
         members.posts.isEmpty ? [topic.posts] : localLists(under: topic.key, for: reader)
     }
 
-    func summary(of topic: TopicTable.Topic, for reader: AccountName?, now: UInt64) -> TopicSummary {
+    func summary(of topic: TopicTable.Topic, for reader: Reader?, now: UInt64) -> TopicSummary {
         var summary = TopicSummary(name: topic.name)
         let midnight = now / Self.day * Self.day
         var people: Set<AccountName> = []
         let canRead = canRead(reader)
-        for list in lists(of: topic, for: reader) {
+        for list in lists(of: topic, for: reader.name) {
             summary.posts += list.count
             list.forEach(above: clock.firstID(at: midnight).rawValue, newestFirst: true) { id in
                 guard canRead(id) else { return true }
@@ -111,7 +111,7 @@ extension BlogIndex.State {
         summary.peopleToday = people.count
         // Posts in private topics may name this one, too.
         var rest = StatusPage.lookedAt
-        for number in topicRights.keys.filter({ !isVisible($0, to: reader) }).compactMap(topics.number(ofKey:)) {
+        for number in topicRights.keys.filter({ !isVisible($0, to: reader.name) }).compactMap(topics.number(ofKey:)) {
             topics.topics[Int(number)].posts.forEach(newestFirst: true) { id in
                 if posts[id]?.topic == number, topic.posts.contains(id) { summary.posts -= 1 }
                 rest -= 1
@@ -119,7 +119,7 @@ extension BlogIndex.State {
             }
         }
         guard reader != nil, let listed = membersPosts(under: topic.key) else { return summary }
-        for key in topicRights.keys where !isVisible(key, to: reader) {
+        for key in topicRights.keys where !isVisible(key, to: reader.name) {
             membersPosts(under: key)?.forEach(newestFirst: true) { id in
                 if listed.contains(id), limited[id]?.topic == key { summary.posts -= 1 }
                 rest -= 1

@@ -4,6 +4,10 @@ import TupleSpace
 
 /// Everything that one server derives from the tuples of the microblog: who wrote what, topics, follows, notifications. It holds ids, not messages.
 /// It is never the source of truth: each server rebuilds it at start from all matching tuples, whichever client wrote them.
+///
+/// `State` is a set of tables. The index follows the log, and applies each entry whole under one lock, so a reader never sees half a
+/// transaction. A table gets each of its tuples twice: when it is written, and when it is removed. It must end up the same for any history that
+/// leaves the same tuples, because a server that starts sees only those. `NewIndexTests` checks that.
 package final class BlogIndex: Sendable {
     /// One server's view at one moment. All its functions run under one lock, so they must be quick.
     struct State: Sendable {
@@ -11,6 +15,8 @@ package final class BlogIndex: Sendable {
         var people: [Person] = []
         var numbers: [AccountName: Int32] = [:]
         var topics = TopicTable()
+        /// The hashtags of posts that are not public. Only their authors' profiles list them.
+        var hashtagsOutsideTimelines = TopicTable()
         var topicRights = TopicAccess()
         var posts = PostTable()
         /// All public posts.
@@ -115,16 +121,31 @@ package final class BlogIndex: Sendable {
     package var revision: UInt64 { changes.load(ordering: .acquiring) }
     private let blobs: any BlobStore
     private let referring = Mutex(())
+    /// See `Microblog.Settings.onAbsentIndexRead`.
+    private let onAbsentRead: (@Sendable (String) -> Void)?
     let progress = IndexProgress()
     let news = BlogChanges()
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
-    package init(blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock()) {
-        (self.blobs, self.clock) = (blobs, clock)
+    package init(
+        blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(),
+        onAbsentRead: (@Sendable (String) -> Void)? = nil
+    ) {
+        self.onAbsentRead = onAbsentRead
+        self.blobs = blobs
+        self.clock = clock
         state = Mutex(State(clock: clock))
     }
 
-    func read<Result>(_ body: (State) -> Result) -> Result { state.withLock { body($0) } }
+    func read<Result>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
+        onAbsentRead?("\(file):\(line)")
+        return state.withLock { body($0) }
+    }
+
+    /// Like `read`, for code that commands run, too. Returns nil in a program without an index.
+    func readIfPresent<Result>(_ body: (State) -> Result?) -> Result? {
+        onAbsentRead == nil ? state.withLock { body($0) } : nil
+    }
 
     /// False until the index has been built for the first time. Until then, it is incomplete.
     package var isReady: Bool { progress.hasBegun }
@@ -204,13 +225,13 @@ package final class BlogIndex: Sendable {
 extension BlogIndex.State {
     mutating func number(of name: AccountName) -> Int {
         if let number = numbers[name] { return Int(number) }
-        let place = Int32(people.count)
-        numbers[name] = place
+        let personNumber = Int32(people.count)
+        numbers[name] = personNumber
         facts.add(name)
         people.append(BlogIndex.Person(name: name))
         // A user can have followers before this entry exists.
         for follower in (followers[name] ?? [:]).keys {
-            if let number = numbers[follower] { people[Int(number)].followed.append(place) }
+            if let number = numbers[follower] { people[Int(number)].followed.append(personNumber) }
         }
         return people.count - 1
     }

@@ -51,11 +51,11 @@ struct FlatTable<Row: FlatRow>: Sendable {
 
     // MARK: - Finding
 
-    private typealias Place = (chunk: Int, row: Int)
+    private typealias Slot = (chunk: Int, row: Int)
 
     /// The place of the first row with this key or a higher one. If there is none, its chunk is the number of chunks.
     @inline(__always)
-    private func place(of key: Key) -> Place {
+    private func slot(of key: Key) -> Slot {
         // New tuples, which are not in the table yet, are looked up most often.
         guard let last = chunks.last?.last, !(last < key) else { return (chunks.count, 0) }
         let chunk = chunks.withUnsafeBufferPointer { chunks in
@@ -64,7 +64,8 @@ struct FlatTable<Row: FlatRow>: Sendable {
             if low > 0, !(chunks[low - 1].last < key) {
                 (low, high) = (0, low)
             } else if chunks[high - 1].last < key {
-                (low, high) = (high, chunks.count)
+                low = high
+                high = chunks.count
             }
             return low + Self.search(high - low) { chunks[low + $0].last < key }
         }
@@ -79,7 +80,7 @@ struct FlatTable<Row: FlatRow>: Sendable {
     @inline(__always)
     private static func search(_ count: Int, _ isBelow: (Int) -> Bool) -> Int {
         @inline(__always)
-        func one(ifBelow place: Int) -> Int { isBelow(place) ? 1 : 0 }
+        func one(ifBelow slot: Int) -> Int { isBelow(slot) ? 1 : 0 }
         // No place is above `count`, so nothing overflows.
         var (low, rest) = (0, count)
         while rest >= 4 {
@@ -93,52 +94,53 @@ struct FlatTable<Row: FlatRow>: Sendable {
         return (low..<low + rest).reduce(low) { $0 &+ one(ifBelow: $1) }
     }
 
-    subscript(key: Key) -> Row? { row(key, at: place(of: key)) }
+    subscript(key: Key) -> Row? { row(key, at: slot(of: key)) }
 
     /// Finds a row, and makes it faster to find the rows near it.
     mutating func seek(_ key: Key) -> Row? {
-        let place = place(of: key)
-        cursor = place.chunk
-        return row(key, at: place)
+        let slot = slot(of: key)
+        cursor = slot.chunk
+        return row(key, at: slot)
     }
 
     @inline(__always)
-    private func row(_ key: Key, at place: Place) -> Row? {
-        guard place.chunk < chunks.count else { return nil }
-        let row = chunks[place.chunk].rows[place.row]
+    private func row(_ key: Key, at slot: Slot) -> Row? {
+        guard slot.chunk < chunks.count else { return nil }
+        let row = chunks[slot.chunk].rows[slot.row]
         return row.key == key ? row : nil
     }
 
     /// The number of rows between two keys, which are included.
     func count(from lower: Key, to upper: Key) -> Int {
-        let (start, end) = (place(of: lower), place(behind: upper))
+        let (start, end) = (slot(of: lower), slot(after: upper))
         if start.chunk == end.chunk { return max(0, end.row - start.row) }
         guard start.chunk < end.chunk else { return 0 }
         return (start.chunk..<end.chunk).reduce(end.row - start.row) { $0 + chunks[$1].rows.count }
     }
 
-    private func place(behind key: Key) -> Place {
-        let place = place(of: key)
-        guard place.chunk < chunks.count, chunks[place.chunk].rows[place.row].key == key else { return place }
-        return (place.chunk, place.row + 1)
+    private func slot(after key: Key) -> Slot {
+        let slot = slot(of: key)
+        guard slot.chunk < chunks.count, chunks[slot.chunk].rows[slot.row].key == key else { return slot }
+        return (slot.chunk, slot.row + 1)
     }
 
     /// Calls `visit` with the rows between two keys, which are included, until it returns false.
     func forEach(from lower: Key, to upper: Key, descending: Bool = false, _ visit: (Row) -> Bool) {
         if descending { return forEachDescending(from: lower, to: upper, visit) }
-        var (chunk, row) = place(of: lower)
+        var (chunk, row) = slot(of: lower)
         while chunk < chunks.count {
             let rows = chunks[chunk].rows
             while row < rows.count {
                 guard !(upper < rows[row].key), visit(rows[row]) else { return }
                 row += 1
             }
-            (chunk, row) = (chunk + 1, 0)
+            chunk = chunk + 1
+            row = 0
         }
     }
 
     private func forEachDescending(from lower: Key, to upper: Key, _ visit: (Row) -> Bool) {
-        var (chunk, row) = place(behind: upper)
+        var (chunk, row) = slot(after: upper)
         while true {
             if row > 0 {
                 let rows = chunks[chunk].rows
@@ -165,23 +167,23 @@ struct FlatTable<Row: FlatRow>: Sendable {
     @discardableResult
     mutating func set(_ row: Row) -> Row? {
         let key = row.key
-        var place = place(of: key)
-        cursor = place.chunk
-        guard place.chunk < chunks.count else {
+        var slot = slot(of: key)
+        cursor = slot.chunk
+        guard slot.chunk < chunks.count else {
             append(row)
             return nil
         }
-        let former = chunks[place.chunk].rows[place.row]
+        let former = chunks[slot.chunk].rows[slot.row]
         guard former.key != key else {
-            chunks[place.chunk].rows[place.row] = row
+            chunks[slot.chunk].rows[slot.row] = row
             return former
         }
-        if chunks[place.chunk].rows.count >= Self.chunkRows {
-            makeRoom(in: place.chunk)
-            place = self.place(of: key)
+        if chunks[slot.chunk].rows.count >= Self.chunkRows {
+            makeRoom(in: slot.chunk)
+            slot = self.slot(of: key)
         }
-        chunks[place.chunk].reserve()
-        chunks[place.chunk].rows.insert(row, at: place.row)
+        chunks[slot.chunk].reserve()
+        chunks[slot.chunk].rows.insert(row, at: slot.row)
         count += 1
         return nil
     }
@@ -213,16 +215,16 @@ struct FlatTable<Row: FlatRow>: Sendable {
     /// - Returns: the removed row; nil if there was none.
     @discardableResult
     mutating func remove(_ key: Key) -> Row? {
-        let place = place(of: key)
-        guard place.chunk < chunks.count, chunks[place.chunk].rows[place.row].key == key else { return nil }
-        let row = chunks[place.chunk].rows.remove(at: place.row)
+        let slot = slot(of: key)
+        guard slot.chunk < chunks.count, chunks[slot.chunk].rows[slot.row].key == key else { return nil }
+        let row = chunks[slot.chunk].rows.remove(at: slot.row)
         count -= 1
-        guard let last = chunks[place.chunk].rows.last else {
-            chunks.remove(at: place.chunk)
+        guard let last = chunks[slot.chunk].rows.last else {
+            chunks.remove(at: slot.chunk)
             return row
         }
-        chunks[place.chunk].last = last.key
-        if chunks[place.chunk].rows.count * 4 <= chunks[place.chunk].rows.capacity { shrink(place.chunk) }
+        chunks[slot.chunk].last = last.key
+        if chunks[slot.chunk].rows.count * 4 <= chunks[slot.chunk].rows.capacity { shrink(slot.chunk) }
         return row
     }
 
@@ -240,7 +242,10 @@ struct Halves: BitwiseCopyable, Sendable {
     private var high: UInt32
     private var low: UInt32
 
-    init(_ value: UInt64) { (high, low) = (UInt32(value >> 32), UInt32(truncatingIfNeeded: value)) }
+    init(_ value: UInt64) {
+        high = UInt32(value >> 32)
+        low = UInt32(truncatingIfNeeded: value)
+    }
 
     var value: UInt64 { UInt64(high) << 32 | UInt64(low) }
 }

@@ -11,7 +11,10 @@ struct FollowRequests: Sendable {
         var follower: AccountName
         var followed: AccountName
 
-        init(_ follower: AccountName, _ followed: AccountName) { (self.follower, self.followed) = (follower, followed) }
+        init(_ follower: AccountName, _ followed: AccountName) {
+            self.follower = follower
+            self.followed = followed
+        }
     }
 
     /// By the person who has to accept, the people who wait, each with the id of the follow.
@@ -27,7 +30,7 @@ struct FollowRequests: Sendable {
     /// The tuples by which the followed person agreed.
     private var agreements: [Pair: IDList] = [:]
     /// The records of people who no longer approve followers, by tuple id: see `PersonalRecord.Kind.acceptingFollowers`.
-    fileprivate(set) var accepting: [UInt64: PersonalRecord] = [:]
+    private(set) var accepting: [UInt64: PersonalRecord] = [:]
     /// By old account, the id of the new one, as the old account's owner says. See `BlogIndex.State.successor`.
     fileprivate(set) var successors: [AccountName: (tuple: UInt64, id: String)] = [:]
     /// Follows in tuples that are older than the follows themselves. They do not count before a server has written them anew.
@@ -84,6 +87,10 @@ struct FollowRequests: Sendable {
     mutating func forget(oldTuple id: UInt64) { if !inOldTuples.isEmpty { inOldTuples.remove(id) } }
 
     // MARK: - Changing
+
+    mutating func change(accepting record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        accepting[id] = isPresent ? record : nil
+    }
 
     fileprivate mutating func approve(_ name: AccountName, _ id: UInt64, isPresent: Bool) {
         Self.set(id, isPresent: isPresent, in: &approving, of: name)
@@ -182,31 +189,27 @@ extension BlogIndex.State {
 
     // MARK: - Approvals and moves
 
-    /// Applies a record that says which follows count, or where somebody has moved.
-    mutating func decide(by record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        switch record.kind {
-        case .approvesFollowers:
-            guard record.values == [.bool(true)] else { return }
-            requests.approve(record.by, id, isPresent: isPresent)
-            settle(allFollowsOf: record.by)
-        case .approvedFollower:
-            guard record.values.count == 1, let follower = record.values[0].name else { return }
-            requests.agree(.init(follower, record.by), id, isPresent: isPresent)
-            settle(.init(follower, record.by))
-        case .heldFollower:
-            guard let follower = record.values[0].name else { return }
-            requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
-            settle(.init(follower, record.by))
-        case .acceptingFollowers: requests.accepting[id] = isPresent ? record : nil
-        case .successor:
-            guard record.values.count == 2, let account = record.values[1].text else { return }
-            changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
-        case .blockedHost:
-            guard record.values.count == 1, let host = record.values[0].text else { return }
-            people[number(of: record.by)].blockedHosts.change(host, id, isPresent: isPresent)
-            knownConversations.forget([record.by])
-        default: return
-        }
+    mutating func change(approvesFollowers record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values == [.bool(true)] else { return }
+        requests.approve(record.by, id, isPresent: isPresent)
+        settle(allFollowsOf: record.by)
+    }
+
+    mutating func change(approvedFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 1, let follower = record.values[0].name else { return }
+        requests.agree(.init(follower, record.by), id, isPresent: isPresent)
+        settle(.init(follower, record.by))
+    }
+
+    mutating func change(heldFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard let follower = record.values[0].name else { return }
+        requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
+        settle(.init(follower, record.by))
+    }
+
+    mutating func change(successor record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard record.values.count == 2, let account = record.values[1].text else { return }
+        changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
     }
 
     /// Lets a limited user's new follows wait for approval.
@@ -226,7 +229,8 @@ extension BlogIndex.State {
             guard pair.followed.isRemote else { return }
             requests.agree(pair, id, isPresent: isPresent)
             settle(pair)
-        } else if fields.count == 3, let name = fields[1].name, let entries = fields[2].entries {
+        } else if let row = RemotePerson.layout.row(fields), let name = row[.name].name, let entries = row[.map].entries
+        {
             changeSuccessor(of: name, to: isPresent ? entries["successor"]?.text : nil, id)
         }
     }

@@ -53,13 +53,13 @@ struct GatheredMarks {
     private mutating func sort(among people: Int, by person: (Mark) -> Int32?) {
         var starts = ContiguousArray<Int>(repeating: 0, count: people + 2)
         for mark in marks { starts[Int(person(mark) ?? -1) + 2] += 1 }
-        for place in 1..<starts.count { starts[place] += starts[place - 1] }
+        for index in 1..<starts.count { starts[index] += starts[index - 1] }
         if sorted.count != marks.count { sorted = marks }
         sorted.withUnsafeMutableBufferPointer { [marks] sorted in
             for mark in marks {
-                let place = Int(person(mark) ?? -1) + 1
-                sorted[starts[place]] = mark
-                starts[place] += 1
+                let index = Int(person(mark) ?? -1) + 1
+                sorted[starts[index]] = mark
+                starts[index] += 1
             }
         }
     }

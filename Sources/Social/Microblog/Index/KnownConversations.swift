@@ -1,7 +1,7 @@
 import Synchronization
 
 /// The unread state of a user's conversations.
-struct ConversationNews: Sendable {
+struct UnreadConversations: Sendable {
     /// The number of conversations with unread posts.
     var unread = 0
     /// Recent direct posts that the user has read in their conversation.
@@ -12,9 +12,9 @@ struct ConversationNews: Sendable {
 final class KnownConversations: Sendable {
     private static let limit = 10_000
 
-    private let entries = Mutex<[AccountName: ConversationNews]>([:])
+    private let entries = Mutex<[AccountName: UnreadConversations]>([:])
 
-    func news(for reader: AccountName, _ find: () -> ConversationNews) -> ConversationNews {
+    func news(for reader: AccountName, _ find: () -> UnreadConversations) -> UnreadConversations {
         if let known = entries.withLock({ $0[reader] }) { return known }
         let news = find()
         entries.withLock { entries in

@@ -46,7 +46,9 @@ struct MarkTable: Sendable {
         private var tuple: Halves
 
         init(_ post: UInt64, _ tag: UInt32, _ id: UInt64) {
-            (self.post, self.tag, tuple) = (Halves(post), tag, Halves(id))
+            self.post = Halves(post)
+            self.tag = tag
+            tuple = Halves(id)
         }
 
         /// The id of the tuple; for replies, that of the reply.

@@ -5,13 +5,13 @@ import TupleSpace
 /// One post can cause several notifications: the user wants to hear of each post by its author, and the post quotes and names the user. The mention
 /// comes first, then the quote, and only the first is shown.
 struct NotificationList: RandomAccessCollection, Sendable {
-    typealias Kind = BlogIndex.Notification.Kind
+    typealias Kind = NotificationKind
 
     /// `BlogIndex.Notification` with a number instead of the name.
     struct Item: Sendable {
         var id: UInt64
         var kind: Kind
-        /// The place in `BlogIndex.State.people` of the person who caused the notification.
+        /// The index in `BlogIndex.State.people` of the person who caused the notification.
         var from: Int32
         var post: UInt64?
         var pollEnd: UInt64?
@@ -23,12 +23,12 @@ struct NotificationList: RandomAccessCollection, Sendable {
         var id: Halves
         /// 0 if there is no post.
         var post: Halves
-        /// The place in `kinds`, in the upper 4 bits, and the person.
+        /// The index in `kinds`, and the person in the lower `personBits`.
         var tag: UInt32
     }
 
     private static let kinds = Kind.allCases
-    private static let personBits: UInt32 = 28
+    private static let personBits = UInt32(UInt32(kinds.count - 1).leadingZeroBitCount)
 
     private var rows: ContiguousArray<Row> = []
     /// The number of removed notifications at the beginning of `rows`. To move all others for each of them would take long.

@@ -6,7 +6,16 @@ struct PollTable: Sendable {
     private(set) var votes: [UInt64: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
     private(set) var ends = Agenda()
+    /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
+    private var ended: [UInt64: UInt64] = [:]
     let known = KnownVotes()
+
+    mutating func noteEnd(_ end: UInt64, of post: UInt64) { ended[post] = end }
+
+    mutating func takeEnded() -> [UInt64: UInt64] {
+        defer { ended = [:] }
+        return ended
+    }
 
     /// Each user's first vote counts, until the question changes.
     mutating func change(_ vote: Vote, isPresent: Bool) {

@@ -43,6 +43,8 @@ struct TopicTable: Sendable {
     /// Free indexes in `topics`, whose last post is gone.
     private var free: [Int32] = []
     private var numbers: [String: Int32] = [:]
+    /// The keys that have accents, by their form without them.
+    private var accented: [String: Set<String>] = [:]
     /// A further topic of a post, from one of its `#words`.
     private struct Word: FlatRow {
         struct Key: FlatKey {
@@ -80,6 +82,11 @@ struct TopicTable: Sendable {
     /// - Parameter topic: the number of the topic that it was posted to.
     func numbers(of id: UInt64, postedTo topic: Int32) -> [Int32] { [topic] + words(of: id).map(\.topic) }
 
+    func accentedKeys(of bare: String) -> Set<String> { accented[bare] ?? [] }
+
+    /// The keys of a post's `#words`, in the order of the text.
+    func keys(ofWordsIn id: UInt64) -> [String] { words(of: id).map { key(of: $0.topic) } }
+
     private func words(of id: UInt64) -> [Word] {
         var found: [Word] = []
         words.forEach(from: .init(id: id, place: 0), to: .init(id: id, place: .max)) { word in
@@ -96,6 +103,7 @@ struct TopicTable: Sendable {
         let number = free.popLast() ?? Int32(topics.count)
         if Int(number) < topics.count { topics[Int(number)] = topic } else { topics.append(topic) }
         numbers[key] = number
+        if case let bare = Spelling.withoutAccents(key), bare != key { accented[bare, default: []].insert(key) }
         return number
     }
 
@@ -131,6 +139,9 @@ struct TopicTable: Sendable {
         // The topic may be removed already, because two words of a post can name the same one.
         guard topics[place].posts.isEmpty, numbers[topics[place].key] == number else { return }
         numbers[topics[place].key] = nil
+        let bare = Spelling.withoutAccents(topics[place].key)
+        accented[bare]?.remove(topics[place].key)
+        if accented[bare]?.isEmpty == true { accented[bare] = nil }
         topics[place] = Topic()
         free.append(number)
     }

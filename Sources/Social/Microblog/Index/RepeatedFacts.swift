@@ -13,7 +13,9 @@ struct RepeatedFacts: Sendable {
 
         /// - Parameter what: the other person or the topic.
         init(_ kind: Kind, by name: AccountName, _ what: String) {
-            (self.kind, self.name, self.what) = (kind, name, what)
+            self.kind = kind
+            self.name = name
+            self.what = what
         }
     }
 

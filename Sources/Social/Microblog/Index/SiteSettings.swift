@@ -2,43 +2,57 @@ import TupleSpace
 
 /// The site's own settings from `BlogSpaces.settings`.
 struct SiteSettings: Sendable {
-    /// The admins' description of the site, and the id of its tuple.
-    private(set) var site = (id: UInt64(0), site: Site())
-    /// The colours that follow from the accent colour, and the id of its tuple.
-    private(set) var theme: (id: UInt64, theme: Theme)?
-    /// The admins' privacy text, and the id of its tuple.
-    private(set) var privacy: (id: UInt64, text: String)?
-    /// The cluster in which a restored site began, and the id of the tuple; nil for other sites.
-    private(set) var origin: (id: UInt64, origin: SiteOrigin)?
+    /// The admins' description of the site.
+    private(set) var description = Latest<Site>()
+    /// The colours that follow from the accent colour.
+    private(set) var theme = Latest<Theme>()
+    /// The admins' privacy text.
+    private(set) var privacy = Latest<String>()
+    /// The cluster in which a restored site began. Other sites have none.
+    private(set) var origin = Latest<SiteOrigin>()
     /// The public addresses that servers have or had, by tuple id.
     private(set) var addresses: [UInt64: ServedAddress] = [:]
-    /// The cluster's secret for signatures; nil until it is first needed.
-    private(set) var secret: [UInt8]?
-    /// The id of `MailSettings.marker`; nil if the site sends no mail.
-    private(set) var mail: UInt64?
-    /// Nil unless an admin has made rules against spam.
-    private(set) var spam: SpamFilter?
     private(set) var factors = StaffFactorRule()
+    private var secrets = Latest<[UInt8]>()
+    /// By number: see `SecretVersion`.
+    private var secretVersions: [Int: [UInt8]] = [:]
+    private var mailMarker = Latest<Void>()
+    private var spamFilter = Latest<SpamFilter>()
 
-    /// Applies a tuple of the settings, and ignores those of other kinds. Removing a tuple that a newer one has replaced changes nothing.
+    private static let undescribedSite = Site()
+
+    var site: Site { description.value ?? Self.undescribedSite }
+    /// The cluster's secret for signatures; nil until it is first needed.
+    var secret: [UInt8]? { secrets.value }
+    /// The newest version of the secret, for everything that gives access.
+    var currentSecret: [UInt8]? {
+        secretVersions.isEmpty ? secret : secretVersions.max { $0.key < $1.key }?.value
+    }
+    var sendsMail: Bool { mailMarker.id != nil }
+    /// Nil unless an admin has made rules against spam.
+    var spam: SpamFilter? { spamFilter.value }
+
+    /// Applies a tuple of the settings, and ignores those of other kinds.
     mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
         factors.change(fields, isPresent: isPresent)
-        if let new = Site(fields) {
-            if isPresent { site = (id, new) } else if site.id == id { site = (0, Site()) }
-        } else if fields.count == 2, fields[0].text == SiteLook.accentKind, let number = fields[1].int {
-            if isPresent { theme = (id, Theme(accent: Colour(number))) } else if theme?.id == id { theme = nil }
-        } else if fields.count == 2, fields[0].text == Site.privacyKind, let text = fields[1].text {
-            if isPresent { privacy = (id, text) } else if privacy?.id == id { privacy = nil }
+        if let site = Site(fields) {
+            description.apply(site, id, isPresent: isPresent)
+        } else if let number = SiteLook.accentLayout.row(fields)?[.colour].int {
+            theme.apply(Theme(accent: Colour(number)), id, isPresent: isPresent)
+        } else if let text = Site.privacyLayout.row(fields)?[.text].text {
+            privacy.apply(text, id, isPresent: isPresent)
         } else if let new = SiteOrigin(fields) {
-            if isPresent { origin = (id, new) } else if origin?.id == id { origin = nil }
+            origin.apply(new, id, isPresent: isPresent)
         } else if let rules = SpamRules(fields) {
-            if isPresent { spam = SpamFilter(rules) } else if spam?.rules.version == rules.version { spam = nil }
+            spamFilter.apply(SpamFilter(rules), id, isPresent: isPresent)
         } else if let address = ServedAddress(fields) {
             addresses[id] = isPresent ? address : nil
-        } else if fields.count == 2, fields[0].text == "mail" {
-            if isPresent { mail = id } else if mail == id { mail = nil }
-        } else if fields.count == 2, fields[0].text == "secret", let bytes = fields[1].bytes {
-            if isPresent { secret = bytes } else if secret == bytes { secret = nil }
+        } else if MailSettings.markerLayout.matches(fields) {
+            mailMarker.apply((), id, isPresent: isPresent)
+        } else if let bytes = ClusterSecret.layout.row(fields)?[.bytes].bytes {
+            secrets.apply(bytes, id, isPresent: isPresent)
+        } else if let (number, bytes) = SecretVersion.read(fields) {
+            secretVersions[number] = isPresent ? bytes : nil
         }
     }
 }

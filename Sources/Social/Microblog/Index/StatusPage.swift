@@ -15,7 +15,9 @@ package struct StatusPage: Equatable, Sendable {
 
     package init(limit: Int = 20, maxID: UInt64? = nil, sinceID: UInt64? = nil, minID: UInt64? = nil) {
         self.limit = min(max(limit, Self.limits.lowerBound), Self.limits.upperBound)
-        (self.maxID, self.sinceID, self.minID) = (maxID, sinceID, minID)
+        self.maxID = maxID
+        self.sinceID = sinceID
+        self.minID = minID
     }
 
     /// A page for one entry.
@@ -45,16 +47,16 @@ package struct StatusPage: Equatable, Sendable {
     ///   - most: the page ends after this many checked ids, even if it is not full.
     ///   - isWanted: ids for which this is false are skipped.
     func merge(
-        _ lists: [IDList], lookingAt most: Int = lookedAt,
+        _ lists: [IDList], lookingAt maximum: Int = lookedAt,
         where isWanted: (UInt64) -> Bool = { _ in true }
     ) -> PageIDs {
         let isUpwards = minID != nil
         func rank(_ id: UInt64) -> UInt64 { isUpwards ? ~id : id }
         var waiting = Heap(
-            lists.indices.lazy.filter { !lists[$0].isEmpty }.map { place in
-                Run(rank: isUpwards ? .max : lists[place].newest ?? .max, list: place)
+            lists.indices.lazy.filter { !lists[$0].isEmpty }.map { index in
+                Run(rank: isUpwards ? .max : lists[index].newest ?? .max, list: index)
             })
-        var (ids, last, rest) = ([UInt64](), UInt64?.none, most)
+        var (ids, last, rest) = ([UInt64](), UInt64?.none, maximum)
         while ids.count < limit, rest > 0, let run = waiting.popMax() {
             let rival = waiting.max?.rank ?? 0
             var next: UInt64?
@@ -128,6 +130,8 @@ package struct PostConditions: Equatable, Sendable {
     /// Topics that each post must be in, too.
     package var allTopics: [String] = []
     package var noTopics: [String] = []
+    /// Whether the list of a topic has the replies that only inherit it, as the topic's page does.
+    var includesInherited = false
     /// The digests of links, if each post must show the preview of one.
     var links: Set<UInt64>?
 

@@ -40,7 +40,8 @@ struct TopicAccess: Sendable {
         case (TopicRight.reader, 3): change(&new.readers)
         default: return nil
         }
-        rights[key] = new
+        // An open topic must have no entry, as in a rebuilt index.
+        rights[key] = new == TopicRights() ? nil : new
         if !new.isRestricted, !new.isPrivate {
             names[key] = nil
         } else if isPresent, fields.count == 2 {

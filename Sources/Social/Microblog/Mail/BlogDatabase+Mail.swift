@@ -11,14 +11,22 @@ extension BlogDatabase {
         to name: AccountName, subject: Phrase, _ paragraphs: [Phrase] = [], quoting quote: String = "",
         path: String? = nil
     ) async {
+        let letter = Letter(subject: subject, paragraphs: paragraphs, quote: quote, path: path)
+        let steps = await steps(toMail: letter, to: name)
+        guard !steps.isEmpty else { return }
+        await log.attempt(to: "queue a mail") { try await submit(BlogTransaction(steps)) }
+    }
+
+    /// The steps that queue a mail; none if it cannot be sent.
+    func steps(toMail letter: Letter, to name: AccountName) async -> [Transaction.Step] {
         let queue = MailQueue(database: self)
-        await log.attempt(to: "queue a mail") {
+        let steps = await log.attempt(to: "queue a mail") { () -> [Transaction.Step] in
             guard try await queue.storedSettings(.local) != nil,
                 let mailbox = try await queue.mailbox(Mailbox.template(of: name))
-            else { return }
-            let letter = Letter(subject: subject, paragraphs: paragraphs, quote: quote, path: path)
-            try await submit(BlogTransaction(queue.steps(toSend: letter, to: mailbox)))
+            else { return [] }
+            return try await queue.steps(toSend: letter, to: mailbox)
         }
+        return steps ?? []
     }
 
     /// Tells moderators and admins that work waits on a page. Each gets at most one mail an hour with this subject.

@@ -10,6 +10,10 @@ struct Letter: Sendable {
     var quote = ""
     /// The page of this site to which the mail links.
     var path: String?
+    /// See `QueuedMail.placeholder`.
+    var placeholder: String?
+    /// The page that stops such mails.
+    var stopPath: String?
 
     /// - Parameter site: the site's public address.
     func written(for mailbox: Mailbox, at site: String) -> (subject: String, body: String) {
@@ -21,6 +25,7 @@ struct Letter: Sendable {
         if !quoted.isEmpty { parts.append(quoted.map { "> \($0)" }.joined(separator: "\n")) }
         if let path { parts.append(site + path) }
         parts.append("-- \n" + say("Your e-mail settings: \(site + MailboxService.path)"))
+        if let stopPath { parts.append(say("Stop these mails:") + "\n" + site + stopPath) }
         return (subject.arguments.isEmpty ? "\(host): \(say(subject))" : host, parts.joined(separator: "\n\n"))
     }
 }

@@ -34,7 +34,7 @@ struct MailDelivery: BlogService {
         let due = waiting.filter { $0.due <= now || $0.settings < settings.id.rawValue }
         func rank(_ mail: QueuedMail) -> (Int, UInt64) { (mail.isTest ? -1 : mail.attempts, mail.time) }
         for mail in due.sorted(by: { rank($0) < rank($1) }) {
-            let claim = Claim([.string("mailing"), .id(mail.number)], in: BlogSpaces.settings, of: database)
+            let claim = Claim(.mailing, .id(mail.number), of: database)
             guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { continue }
             let result: Void? = await claim.extended(by: Self.lease) {
                 await log.attempt(to: "send a mail") { try await send(mail) }
@@ -52,7 +52,12 @@ struct MailDelivery: BlogService {
             let stored = try await queue.storedSettings()
         else { return }
         let seal = try await MailSeal(database)
-        guard let failure = await handOver(mail, MailSettings(stored.tuple.fields, seal), seal) else {
+        var body = seal.open(mail.body)
+        if let placeholder = mail.placeholder {
+            let code = try await PasswordResets(database: database).renewCode(ofLinkFor: mail.name)
+            body = body?.replacing(placeholder, with: code)
+        }
+        guard let failure = await handOver(mail, body, MailSettings(stored.tuple.fields, seal)) else {
             return await recordSuccess(of: mail)
         }
         try Task.checkCancellation()
@@ -64,16 +69,17 @@ struct MailDelivery: BlogService {
         }
         log.record(problem.error, failingTo: "send a mail, and will try again")
         next.due = clock.now + transport.retrySeconds[mail.attempts] * 1_000
-        (next.settings, next.problem) = (stored.id.rawValue, problem)
+        next.settings = stored.id.rawValue
+        next.problem = problem
         try await queue.replace(mail, by: [.write(next.fields, to: BlogSpaces.credentials)])
     }
 
-    private func handOver(_ mail: QueuedMail, _ settings: MailSettings, _ seal: MailSeal) async -> SMTPFailure? {
-        guard let sender = MailAddress(settings.sender), let recipient = MailAddress(mail.address),
-            let body = seal.open(mail.body)
+    private func handOver(_ mail: QueuedMail, _ body: String?, _ settings: MailSettings) async -> SMTPFailure? {
+        guard let sender = MailAddress(settings.sender), let recipient = MailAddress(mail.address), let body
         else { return SMTPFailure(.refused, "the stored mail is damaged") }
         let message = MailMessage(
-            from: sender, to: recipient, subject: mail.subject, body: body, id: mail.number, seconds: mail.time / 1_000)
+            from: sender, to: recipient, subject: mail.subject, body: body, id: mail.number, seconds: mail.time / 1_000,
+            unsubscribe: MissedMails.stopLink(in: body))
         return await transport.send(settings.server, message, .seconds(mail.isTest ? 15 : 60))
     }
 

@@ -18,9 +18,6 @@ struct MailQueue: BlogService {
         static func hourly(_ kind: String) -> Quota { Quota(kind: kind, mails: 1, milliseconds: 3_600_000) }
     }
 
-    /// The tuples of this feature. Each has four fields, of which the second is the person's name.
-    private static let kinds = ["mailbox", "new mailbox", "mail", "failed mail", "mail quota", "mail marker"]
-
     /// Reads the store, because commands have no index.
     func storedSettings(_ consistency: Consistency = .linearizable) async throws -> StoredTuple? {
         // Before there are accounts, anybody can write such a tuple.
@@ -66,9 +63,11 @@ struct MailQueue: BlogService {
 
     func mail(_ letter: Letter, to mailbox: Mailbox) async throws -> QueuedMail {
         let (subject, body) = letter.written(for: mailbox, at: try await siteAddress())
-        return QueuedMail(
+        var mail = QueuedMail(
             name: mailbox.name, address: mailbox.address, subject: subject,
             body: try await MailSeal(database).close(body), time: clock.now)
+        mail.placeholder = letter.placeholder
+        return mail
     }
 
     /// The steps that queue a mail, or tell the admins that the queue is full.
@@ -84,7 +83,9 @@ struct MailQueue: BlogService {
     func steps(toGiveUp mail: QueuedMail, _ problem: MailProblem) async throws -> [Transaction.Step] {
         log.record(problem.error, failingTo: "send a mail, and gave it up (see /admin/mail)")
         var failed = mail
-        (failed.address, failed.body, failed.problem) = ("", nil, problem)
+        failed.address = ""
+        failed.body = nil
+        failed.problem = problem
         let isFull = try await count(QueuedMail.failed()) >= BlogLimits.failedMails
         return (isFull ? [.remove(credential: QueuedMail.failed())] : []) + [
             .write(failed.fields, to: BlogSpaces.credentials)
@@ -107,21 +108,17 @@ struct MailQueue: BlogService {
     /// The steps that count one mail. They fail if another server counts one at the same moment.
     /// - Returns: nil if the quota is used up.
     func steps(toUse quota: Quota, of name: AccountName) async throws -> [Transaction.Step]? {
-        let used = try await read(.strings("mail quota", name.text, quota.kind, nil)).map { $0[3].int }
+        let layout = UsedMailQuota.layout
+        let used = try await read(layout.template([.user: .name(name), .kind: .string(quota.kind)]))
+            .map { layout.row($0)?[.number].int }
         guard let free = (0..<quota.mails).first(where: { !used.contains($0) }) else { return nil }
-        let fields: [Value] = [.string("mail quota"), .name(name), .string(quota.kind), .int(Int64(free))]
+        let fields = layout.fields(.name(name), .string(quota.kind), .int(Int64(free)))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: fields)),
             .write(fields, to: BlogSpaces.credentials, lease: .milliseconds(quota.milliseconds)),
         ]
     }
 
-    /// Deletes the address and the mails of a deleted account.
-    func forget(_ name: AccountName) async throws {
-        for kind in Self.kinds {
-            try await database.takeAll(.strings(kind, name.text, nil, nil), BlogSpaces.credentials)
-        }
-    }
 }
 
 extension Transaction.Step {

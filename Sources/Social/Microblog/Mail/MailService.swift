@@ -19,10 +19,11 @@ package struct MailService: BlogService {
     let restored: UInt64?
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
+    package var missed: MissedMails { MissedMails(database: database) }
     package var resets: PasswordResets { PasswordResets(database: database) }
     private var queue: MailQueue { MailQueue(database: database) }
 
-    package var isOn: Bool { index.read { $0.settings.mail != nil } }
+    package var isOn: Bool { index.read { $0.settings.sendsMail } }
 
     package func overview(_ consistency: Consistency = .local) async throws -> Overview {
         var settings = try await settings(consistency)
@@ -105,12 +106,19 @@ package struct MailService: BlogService {
         let delivery = MailDelivery(database: database, transport: transport)
         var reports = ReportMails(database: database)
         var hasSent = false
+        var lastLook = ContinuousClock.now
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
             // Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
-            guard isOn, index.read({ $0.settings.origin?.origin.restored ?? 0 }) >= restored ?? 0 else { continue }
+            guard isOn, index.read({ $0.settings.origin.value?.restored ?? 0 }) >= restored ?? 0 else { continue }
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
             await log.attempt(to: "mail moderators") { try await reports.announce() }
+            if .now - lastLook > .seconds(300) {
+                lastLook = .now
+                await log.attempt(to: "mail missed mentions") {
+                    try await missed.announce(olderThan: clock.now - MissedMails.delayMilliseconds)
+                }
+            }
             hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext() } ?? false
         }
     }

@@ -5,12 +5,18 @@ import TupleSpace
 
 /// The site's mail server and sender. Kept as `("mail", map)` in the credentials, which `/v1` never serves.
 package struct MailSettings: Equatable, Sendable {
+    static let layout = RecordLayout<MapColumn>(
+        "mail", in: BlogSpaces.credentials, onAccountDeletion: .unaffected, afterRestore: .replacedFromLatestState)
+    enum MarkerColumn: CaseIterable { case isOn }
+    static let markerLayout = RecordLayout<MarkerColumn>(
+        "mail", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .replacedFromLatestState)
+
     package var server = SMTPServer()
     package var sender = ""
 
-    static let template = Template([.literal(.string("mail")), .type(.map)])
+    static let template = layout.template(last: .map)
     /// This tuple in the settings tells the index that mail is on.
-    static let marker: [Value] = [.string("mail"), .bool(true)]
+    static let marker = markerLayout.fields(.bool(true))
 
     package init() {}
 
@@ -31,7 +37,7 @@ package struct MailSettings: Equatable, Sendable {
             "security": .string(server.security.rawValue), "user": .string(server.user),
             "password": seal.close(server.password), "authority": .string(server.authority),
         ]
-        return [.string("mail"), .map(entries)]
+        return Self.layout.fields(.map(entries))
     }
 
     /// Takes the former password if none was entered, but only for the same server. Otherwise an admin could have it sent to another one.
@@ -73,16 +79,22 @@ package struct MailSettings: Equatable, Sendable {
 
 /// Encrypts the mail server's password and the texts of mails, so that tools which print tuples do not show them.
 struct MailSeal {
-    private let key: [UInt8]
+    /// One for each version of the secret, the newest first.
+    private let keys: [[UInt8]]
 
     init(_ database: BlogDatabase) async throws {
-        key = SHA256.authenticationCode(of: Array("starling mail 1".utf8), key: try await database.clusterSecret())
+        keys = try await database.allSecrets().map {
+            SHA256.authenticationCode(of: Array("starling mail 1".utf8), key: $0)
+        }
     }
 
-    func close(_ text: String) -> Value { .bytes(SecretBox.seal(Array(text.utf8), key: key)) }
+    func close(_ text: String) -> Value { .bytes(SecretBox.seal(Array(text.utf8), key: keys[0])) }
 
     func open(_ value: Value?) -> String? {
-        value?.bytes.flatMap { SecretBox.open($0, key: key) }.map { String(decoding: $0, as: UTF8.self) }
+        guard let sealed = value?.bytes else { return nil }
+        return keys.lazy.compactMap { SecretBox.open(sealed, key: $0) }.first.map {
+            String(decoding: $0, as: UTF8.self)
+        }
     }
 }
 

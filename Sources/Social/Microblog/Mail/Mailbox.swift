@@ -3,15 +3,28 @@ import TupleSpace
 
 /// A person's e-mail address. A confirmed one is kept as `("mailbox", name, address in lower case, map)` in the credentials.
 package struct Mailbox: Equatable, Sendable {
+    enum Column: CaseIterable { case user, address, map }
+    static let layout = RecordLayout<Column>(
+        "mailbox", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .fromLatestState)
+    enum UnconfirmedColumn: CaseIterable { case user, digest, map }
+    static let unconfirmedLayout = RecordLayout<UnconfirmedColumn>(
+        "new mailbox", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .dropped)
+
     package var name: AccountName
     package var address: String
     /// The code of the mails' language.
     package var language: String
     /// Whether a moderator or admin hears of reports and other work that waits.
     package var getsStaffMail = true
+    /// Whether the person hears of mentions and messages that they have not seen.
+    package var getsMissedMail = false
 
     package init(of name: AccountName, address: String, language: String) {
-        (self.name, self.address, self.language) = (name, address, language)
+        self.name = name
+        self.address = address
+        self.language = language
     }
 
     init?(_ fields: [Value]) {
@@ -20,26 +33,40 @@ package struct Mailbox: Equatable, Sendable {
         else { return nil }
         self.init(of: name, address: address, language: entries["language"]?.text ?? "")
         getsStaffMail = entries["staff"] != .bool(false)
+        getsMissedMail = entries["missed"] == .bool(true)
     }
 
     var say: Language { Languages.named(language) ?? Languages.english }
 
     private var map: Value {
-        .map(["address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail)])
+        .map([
+            "address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail),
+            "missed": getsMissedMail ? .bool(true) : nil,
+        ])
     }
 
-    var fields: [Value] { [.string("mailbox"), .name(name), .string(address.lowercased()), map] }
+    var fields: [Value] { Self.layout.fields(.name(name), .string(address.lowercased()), map) }
+
+    /// Replaces the stored tuple of the same address.
+    var stepsToStore: [Transaction.Step] {
+        [
+            .take(space: BlogSpaces.credentials, .init(Self.template(of: name, address: address))),
+            .write(fields, to: BlogSpaces.credentials),
+        ]
+    }
 
     static func template(of name: AccountName? = nil, address: String? = nil) -> Template {
-        .strings("mailbox", name?.text, address?.lowercased(), nil)
+        layout.template([.user: name.map { .name($0) }, .address: address.map { .string($0.lowercased()) }])
     }
 
     /// The tuple of an address that waits for its confirmation.
     func fields(confirmedBy code: Secret) -> [Value] {
-        [.string("new mailbox"), .name(name), .string(code.digest.text), map]
+        Self.unconfirmedLayout.fields(.name(name), .string(code.digest.text), map)
     }
 
     static func unconfirmed(of name: AccountName? = nil, code: String? = nil) -> Template {
-        .strings("new mailbox", name?.text, code.map { Secret.digest($0).text }, nil)
+        unconfirmedLayout.template([
+            .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
+        ])
     }
 }

@@ -21,11 +21,20 @@ package struct MailboxService: BlogService {
         try await queue.mailbox(Mailbox.unconfirmed(of: name), .local)
     }
 
+    /// The person who has confirmed an address; nil if nobody has, or several have.
+    package func owner(of address: String) async throws -> AccountName? {
+        guard address.dropFirst().contains("@"), address.utf8.count <= MailAddress.maximumLength else { return nil }
+        let owners = try await queue.read(Mailbox.template(address: address.trimmed), .local).compactMap { Mailbox($0) }
+        return owners.count == 1 ? owners[0].name : nil
+    }
+
     /// Mails a link to a new address. The former address stays in use until the user opens that link.
     package func add(_ address: String, language: Language, password: String, for user: SignedInUser) async throws {
         guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
         var mailbox = Mailbox(of: user.name, address: try MailAddress(entered: address).text, language: language.code)
-        mailbox.getsStaffMail = try await confirmed(of: user.name)?.getsStaffMail ?? true
+        if let former = try await confirmed(of: user.name) {
+            (mailbox.getsStaffMail, mailbox.getsMissedMail) = (former.getsStaffMail, former.getsMissedMail)
+        }
         let proof = try await sessions.checkPassword(password, of: user.name)
         guard var steps = try await queue.steps(toUse: .daily("confirmation"), of: user.name) else {
             throw BlogError(
@@ -79,16 +88,16 @@ package struct MailboxService: BlogService {
         try await commit(removal(of: account.name, by: who), by: .operator(who))
     }
 
-    /// - Parameter getsStaffMail: nil to leave this unchanged.
-    package func choose(_ language: Language, getsStaffMail: Bool?, for user: SignedInUser) async throws {
+    /// Nil leaves a choice unchanged.
+    package func choose(_ language: Language, getsStaffMail: Bool?, getsMissedMail: Bool?, for user: SignedInUser)
+        async throws
+    {
         guard var mailbox = try await queue.mailbox(Mailbox.template(of: user.name)) else {
             throw BlogError.justChanged
         }
         (mailbox.language, mailbox.getsStaffMail) = (language.code, getsStaffMail ?? mailbox.getsStaffMail)
-        let former = Mailbox.template(of: user.name, address: mailbox.address)
-        try await commit(
-            [.take(space: BlogSpaces.credentials, .init(former)), .write(mailbox.fields, to: BlogSpaces.credentials)],
-            by: .user(user))
+        mailbox.getsMissedMail = getsMissedMail ?? mailbox.getsMissedMail
+        try await commit(mailbox.stepsToStore, by: .user(user))
     }
 
     /// The steps that remove an address, end the links that were mailed to it, and send it a notice.

@@ -9,7 +9,7 @@ import TupleSpace
 package struct PasswordResets: BlogService {
     let database: BlogDatabase
 
-    private static let requests = Template.strings("password request", nil)
+    private static let requests = PasswordRequest.layout.template()
     private static let requestMilliseconds: UInt64 = 3_600_000
 
     private var queue: MailQueue { MailQueue(database: database) }
@@ -23,7 +23,7 @@ package struct PasswordResets: BlogService {
         let sealed = try await MailSeal(database).close(
             String(text.trimmed.unicodeScalars.prefix(MailAddress.maximumLength)))
         let step = Transaction.Step.write(
-            [.string("password request"), sealed], to: BlogSpaces.credentials,
+            PasswordRequest.layout.fields(sealed), to: BlogSpaces.credentials,
             lease: .milliseconds(Self.requestMilliseconds))
         try await database.submit(BlogTransaction([step]))
     }
@@ -32,7 +32,9 @@ package struct PasswordResets: BlogService {
     func answerRequests() async throws {
         for request in try await queue.read(Self.requests, .local) {
             var steps: [Transaction.Step] = [.take(space: BlogSpaces.credentials, .init(exactly: request))]
-            for mailbox in try await mailboxes(for: MailSeal(database).open(request[1]) ?? "") {
+            for mailbox in try await mailboxes(
+                for: MailSeal(database).open(PasswordRequest.layout.row(request)?[.sealed]) ?? "")
+            {
                 steps += try await self.steps(toSendLinkTo: mailbox)
             }
             try await database.commitUnlessChanged(BlogTransaction(steps))
@@ -41,8 +43,15 @@ package struct PasswordResets: BlogService {
 
     /// Several accounts may have one address. Refusing the second one would reveal the first.
     private func mailboxes(for text: String) async throws -> [Mailbox] {
-        let name = index.read { $0.accounts[AccountName(text).key]?.name }
-        let found = try await queue.read(Mailbox.template(of: name, address: name == nil ? text : nil))
+        let user = index.read { state -> Substring in
+            // People also enter their handle, such as `@bob@blog.example`.
+            let parts = text.split(separator: "@")
+            return parts.count == 2 && state.federation.site?.owns(parts[1]) == true ? parts[0] : text[...]
+        }
+        let name = index.read { $0.accounts[AccountName(user).key]?.name }
+        // A handle may be somebody's e-mail address, too.
+        let owners = try await queue.read(Mailbox.template(address: text))
+        let found = owners.isEmpty && name != nil ? try await queue.read(Mailbox.template(of: name)) : owners
         return found.prefix(BlogLimits.accountsPerReset).compactMap { Mailbox($0) }
     }
 
@@ -51,6 +60,8 @@ package struct PasswordResets: BlogService {
             let quota = try await queue.steps(toUse: .daily("password"), of: mailbox.name)
         else { return [] }
         let (code, name) = (Secret(prefix: ""), mailbox.name)
+        // A server of an earlier release would send the placeholder itself.
+        let placeholder = database.hasFeatureLevel10 ? Secret(prefix: "").text : nil
         let letter = Letter(
             subject: Phrase("Choose a new password"),
             paragraphs: [
@@ -58,19 +69,30 @@ package struct PasswordResets: BlogService {
                     "With this link you can choose a new password, once and within a day. If you did not ask for it, ignore this mail: your password stays as it is."
                 )
             ],
-            path: "/new-password?code=\(code.text)")
+            path: "/new-password?code=\(placeholder ?? code.text)", placeholder: placeholder)
         let link: [Transaction.Step] = [
             .read(space: BlogSpaces.credentials, .init(Mailbox.template(of: name, address: mailbox.address))),
             Self.endLink(of: name),
             .write(
-                [.string("choose"), .string(code.digest.text), .name(name), .name(name)], to: BlogSpaces.credentials,
+                PasswordLink.layout.fields(.string(code.digest.text), .name(name), .name(name)),
+                to: BlogSpaces.credentials,
                 lease: .milliseconds(MailboxService.linkMilliseconds)),
         ]
         return try await quota + link + queue.steps(toSend: letter, to: mailbox)
     }
 
+    /// Gives a person's mailed link a new code. The link keeps its end. If it has ended already, the code does not work.
+    func renewCode(ofLinkFor name: AccountName) async throws -> String {
+        let code = Secret(prefix: "")
+        let link = PasswordLink.layout.template([.user: .name(name), .maker: .name(name)])
+        let fields = PasswordLink.layout.fields(.string(code.digest.text), .name(name), .name(name))
+        try await database.submit(
+            BlogTransaction(if: .read(space: BlogSpaces.credentials, .init(link)), [.replace(.guard, with: fields)]))
+        return code.text
+    }
+
     /// Ends a mailed link, which names its owner as its maker. An admin's link stays, so that strangers cannot end it by asking for a mail.
     static func endLink(of name: AccountName) -> Transaction.Step {
-        .remove(credential: .strings("choose", nil, name.text, name.text))
+        .remove(credential: PasswordLink.layout.template([.user: .name(name), .maker: .name(name)]))
     }
 }

@@ -4,6 +4,14 @@ import TupleSpace
 
 /// A mail that waits, or was given up. Kept as `("mail" or "failed mail", name, number, map)` in the credentials.
 package struct QueuedMail: Equatable, Sendable {
+    enum Column: CaseIterable { case user, number, map }
+    static let layout = RecordLayout<Column>(
+        "mail", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .custom("becomes a `failed mail`"))
+    static let failedLayout = RecordLayout<Column>(
+        "failed mail", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .fromBackup)
+
     /// The account for which the mail is.
     package var name: AccountName
     var number = UInt64.random(in: 0...UInt64(Int64.max))
@@ -21,21 +29,20 @@ package struct QueuedMail: Equatable, Sendable {
     /// The id of the settings with which the last attempt failed.
     var settings: UInt64 = 0
     package var problem: MailProblem?
+    /// The text in the body that stands for the code of a password link. The code is made when the mail is sent, so that it is never stored.
+    var placeholder: String?
 
-    static func waiting(_ number: UInt64? = nil) -> Template { template("mail", number) }
-    static func failed(_ number: UInt64? = nil) -> Template { template("failed mail", number) }
-
-    private static func template(_ kind: String, _ number: UInt64?) -> Template {
-        Template([.literal(.string(kind)), .any, number.map { .literal(.id($0)) } ?? .any, .any])
-    }
+    static func waiting(_ number: UInt64? = nil) -> Template { layout.template([.number: number.map { .id($0) }]) }
+    static func failed(_ number: UInt64? = nil) -> Template { failedLayout.template([.number: number.map { .id($0) }]) }
 
     var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "address": .string(address), "subject": .string(subject), "body": body, "time": .id(time),
             "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .id(due), "settings": .id(settings),
-            "cause": problem.map { .string($0.cause) }, "detail": problem.map { .string($0.detail) },
+            "placeholder": placeholder.map { .string($0) }, "cause": problem.map { .string($0.cause) },
+            "detail": problem.map { .string($0.detail) },
         ]
-        return [.string(body == nil ? "failed mail" : "mail"), .name(name), .id(number), .map(entries)]
+        return (body == nil ? Self.failedLayout : Self.layout).fields(.name(name), .id(number), .map(entries))
     }
 }
 
@@ -47,6 +54,7 @@ extension QueuedMail {
             subject: entries["subject"]?.text ?? "",
             body: entries["body"], time: entries["time"]?.id ?? 0)
         isTest = entries["test"] == .bool(true)
+        placeholder = entries["placeholder"]?.text
         attempts = entries["attempts"]?.int ?? 0
         due = entries["due"]?.id ?? 0
         settings = entries["settings"]?.id ?? 0

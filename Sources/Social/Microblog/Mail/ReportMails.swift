@@ -21,8 +21,9 @@ struct ReportMails: BlogService {
         let reports = index.read { state in
             state.openReports.compactMap { state.handlesReports(about: $0.value.about, account) ? $0.key : nil }
         }
-        let marker = Template.strings("mail marker", account.name.text, "reports", nil)
-        let announced = try await queue.read(marker, .local).first?[3].id ?? 0
+        let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
+        let announced =
+            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].id ?? 0
         guard let newest = reports.max(), newest > announced,
             var steps = try await queue.steps(toUse: .hourly("reports"), of: account.name)
         else { return }
@@ -32,7 +33,7 @@ struct ReportMails: BlogService {
             paragraphs: [Phrase("Open reports: \(reports.count). You get at most one such mail an hour.")],
             path: "/moderation")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields: [Value] = [.string("mail marker"), .name(account.name), .string("reports"), .id(newest)]
+        let fields = MailMarker.layout.fields(.name(account.name), .string("reports"), .id(newest))
         steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }

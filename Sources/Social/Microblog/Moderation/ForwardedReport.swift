@@ -11,15 +11,18 @@ package struct ForwardedReport: Equatable, Sendable {
     package var posts: [String]
     package var comment: String
 
-    private static let kind = "forwarded"
-    static let template = Template([.literal(.string(kind)), .type(.map)])
+    static let layout = RecordLayout<MapColumn>(
+        "forwarded", in: BlogSpaces.reports, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    static let template = layout.template(last: .map)
 
     init(about person: String, _ posts: [String], comment: String) {
-        (self.person, self.posts, self.comment) = (person, posts, comment)
+        self.person = person
+        self.posts = posts
+        self.comment = comment
     }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
+        guard Self.layout.matches(fields), let entries = fields[1].entries,
             let person = entries["person"]?.text, case .list(let posts)? = entries["posts"]
         else { return nil }
         self.init(about: person, posts.compactMap(\.text), comment: entries["comment"]?.text ?? "")
@@ -27,7 +30,7 @@ package struct ForwardedReport: Equatable, Sendable {
 
     var fields: [Value] {
         [
-            .string(Self.kind),
+            Self.layout.tag,
             .map([
                 "person": .string(person), "posts": .list(posts.map { .string($0) }), "comment": .string(comment),
             ]),

@@ -1,20 +1,19 @@
 import Localization
 import TupleSpace
 
-/// Moderators can tell the others that they look after a report: `("assigned", report, moderator)` in `BlogSpaces.reports`.
+/// Moderators can tell the others that they look after a report.
 extension ModerationService {
-    private static func assignment(of report: TupleID?, to name: AccountName? = nil) -> Template {
-        Template([
-            .literal(.string("assigned")), report.map { .literal(.id($0.rawValue)) } ?? .any,
-            name.map { .literal(.name($0)) } ?? .any,
-        ])
+    private static func assignment(of report: TupleID?) -> Template {
+        ReportAssignment.layout.template([.report: report.map { .id($0.rawValue) }])
     }
 
     /// The moderators who look after reports, by the ids of the reports.
     package func assignments() async throws -> [TupleID: AccountName] {
         let found = try await server.readAllPages(Self.assignment(of: nil), from: BlogSpaces.reports)
         let pairs = found.compactMap { stored -> (TupleID, AccountName)? in
-            guard let id = stored.tuple.fields[1].id, let name = stored.tuple.fields[2].name else { return nil }
+            guard let row = ReportAssignment.layout.row(stored), let id = row[.report].id,
+                let name = row[.moderator].name
+            else { return nil }
             return (TupleID(id), name)
         }
         return Dictionary(pairs) { _, latest in latest }
@@ -23,7 +22,7 @@ extension ModerationService {
     /// Assigns a report to the user, or to nobody.
     package func assign(report id: TupleID, _ isSet: Bool, by user: SignedInUser) async throws {
         _ = try await openReport(id, for: user)
-        let new = [Value.string("assigned"), .id(id.rawValue), .name(user.name)]
+        let new = ReportAssignment.layout.fields(.id(id.rawValue), .name(user.name))
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .moderator,
@@ -37,8 +36,6 @@ extension ModerationService {
         .takeIfAny(space: BlogSpaces.reports, .init(assignment(of: report)))
     }
 
-    /// Finds everything that an account that is being deleted looks after.
-    static func assignments(to name: AccountName) -> Template { assignment(of: nil, to: name) }
 }
 
 // MARK: - For apps
@@ -57,9 +54,9 @@ extension ModerationService {
     /// - Parameter isResolved: whether to return the resolved ones. They have their former ids.
     package func allReports(isResolved: Bool, for user: SignedInUser) async throws -> [Report] {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
-        let arity = isResolved ? 6 : 5
+        let template = isResolved ? Report.resolvedLayout.template() : Report.layout.template()
         let found = try await server.readAllPages(
-            Template(Array(repeating: .any, count: arity)), from: BlogSpaces.reports)
+            template, from: BlogSpaces.reports)
         let reports = found.compactMap { isResolved ? Report.resolved($0) : Report($0) }
         return reports.filter { handlesReports(about: $0.name, user.account) }.sorted { $0.id > $1.id }
     }

@@ -27,11 +27,14 @@ extension ModerationService {
             name, as: user, atLeast: .moderator, federating: { .changeProfile(of: account.name, $0) }
         ) { account in
             if parts.contains(.texts) {
-                (account.profile.displayName, account.profile.note, account.profile.fields) = ("", "", [])
+                account.profile.displayName = ""
+                account.profile.note = ""
+                account.profile.fields = []
             }
             if parts.contains(.pictures) {
                 left = [account.profile.avatar, account.profile.header].compactMap { $0 }
-                (account.profile.avatar, account.profile.header) = (nil, nil)
+                account.profile.avatar = nil
+                account.profile.header = nil
             }
             return .auditEntry("clear profile", user.name, account.name)
         }
@@ -50,7 +53,7 @@ extension ModerationService {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
         let page = StatusPage(limit: Self.postsAtOnce)
         return try await deleteAll(of: account.name, by: user, within: duration) {
-            $0.posts(by: account.name, without: [.boosts], for: account.name, page).ids
+            $0.posts(by: account.name, without: [.boosts], for: .member(account.name), page).ids
         }
     }
 

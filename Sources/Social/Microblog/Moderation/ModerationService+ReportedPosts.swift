@@ -11,8 +11,8 @@ extension ModerationService {
         guard !ids.isEmpty else { return }
         let known = try await copies(ReportedPost.template(by: reporter))
         // No reporter may keep more pictures than there is free space left for all others.
-        let most = min(BlogLimits.reportedPictureBytes, pictures.pictureRoom.map { Int(clamping: $0) } ?? .max)
-        var room = most - known.reduce(0) { $0 + $1.pictureBytes }
+        let maximum = min(BlogLimits.reportedPictureBytes, pictures.pictureRoom.map { Int(clamping: $0) } ?? .max)
+        var room = maximum - known.reduce(0) { $0 + $1.pictureBytes }
         for id in ids where !known.contains(where: { $0.about == name && $0.id == id }) {
             guard var copy = try await copied(id, about: name, by: reporter) else { continue }
             if copy.pictureBytes > room { copy.pictures = [:] }
@@ -39,7 +39,8 @@ extension ModerationService {
             let original = state.boosts[id.rawValue]?.post ?? id.rawValue
             return (TupleID(original), state.author(ofPost: original), state.details(of: original))
         }
-        guard let author, var post = try await posts.timelines.posts([original], for: author).first ?? nil else {
+        guard let author, var post = try await posts.timelines.posts([original], for: .member(author)).first ?? nil
+        else {
             return nil
         }
         var limited = post.limited ?? LimitedPost(tuple: TupleID(0), details: details ?? PostDetails())
@@ -99,7 +100,7 @@ extension ModerationService {
         for id in index.read({ state in
             reports.flatMap { state.reportable($0.posts, of: name, by: $0.reporter) }
         }) where !others.contains(id) && !copies.contains(where: { $0.id == id }) { others.append(id) }
-        let there = try await posts.timelines.statuses(others, for: name)
+        let there = try await posts.timelines.statuses(others, for: .member(name))
         return index.read { state in versions.map(state.status) } + there.map { ReportedStatus(status: $0) }
     }
 

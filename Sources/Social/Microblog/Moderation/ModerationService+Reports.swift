@@ -145,14 +145,16 @@ extension ModerationService {
 
     /// All open reports, or those of one reporter.
     func reports(by reporter: AccountName? = nil) async throws -> [Report] {
-        let template = Template.strings(nil, reporter?.text, nil, nil, nil)
+        let template = Report.layout.template([.reporter: reporter.map { .name($0) }])
         return try await server.readAllPages(template, from: BlogSpaces.reports).compactMap(Report.init)
     }
 
     /// Returns nil for a resolved report.
     func report(_ id: TupleID) async throws -> Report? {
-        try await server.readAll(Self.anyReport, from: BlogSpaces.reports, page: Page(only: id)).tuples.first
-            .flatMap(Report.init)
+        let found = try await server.readAll(Self.anyReport, from: BlogSpaces.reports, page: Page(only: id)).tuples
+        if let report = found.first.flatMap(Report.init) { return report }
+        // A reopened report is in a later tuple.
+        return try await reports().first { $0.id == id }
     }
 
     package func resolve(report id: TupleID, by user: SignedInUser) async throws {
@@ -172,7 +174,7 @@ extension ModerationService {
     }
 
     private func reports(about name: AccountName) async throws -> [Report] {
-        let template = Template([.literal(.name(name))] + Array(repeating: .any, count: 4))
+        let template = Report.layout.template([.user: .name(name)])
         let page = Page(limit: Limits.pageTuples)
         return try await server.readAll(template, from: BlogSpaces.reports, page: page).tuples.compactMap(Report.init)
     }
@@ -216,7 +218,7 @@ extension ModerationService {
     /// Reopens all reports about a user that were resolved within the last minutes.
     package func reopenReports(about name: AccountName, by user: SignedInUser) async throws {
         try await reopen(
-            Template([.literal(.name(name))] + Array(repeating: .any, count: 5)),
+            Report.resolvedLayout.template([.user: .name(name)]),
             after: clock.firstID(at: clock.now - min(clock.now, posts.undoMilliseconds)), by: user)
     }
 
@@ -226,7 +228,9 @@ extension ModerationService {
         guard !found.isEmpty else { throw Self.isResolvedForGood }
         for kept in found.map(\.tuple.fields) { try checkReports(about: kept[0].name ?? "", by: user) }
         for kept in found.map(\.tuple.fields) {
-            let report = Report(StoredTuple(id: TupleID(0), tuple: Tuple(Array(kept.dropLast()))))
+            var report = Report.resolved(StoredTuple(id: TupleID(0), tuple: Tuple(kept)))
+            // Servers of 0.2.0 could not resolve a report that keeps its id.
+            if database.hasFeatureLevel10 { report?.isReopened = true }
             if let report {
                 try await copy(report.posts, about: report.name, by: report.reporter)
                 try await holdPosts(of: report, for: Limits.leaseMilliseconds)
@@ -238,7 +242,7 @@ extension ModerationService {
                         [
                             .take(space: BlogSpaces.reports, .init(exactly: kept)),
                             .write(
-                                Array(kept.dropLast()), to: BlogSpaces.reports,
+                                report?.fields ?? Array(kept.dropLast()), to: BlogSpaces.reports,
                                 lease: .milliseconds(Limits.leaseMilliseconds)),
                             .auditEntry("reopen", user.name, kept[0].text ?? "", kept[2].text ?? ""),
                         ]))

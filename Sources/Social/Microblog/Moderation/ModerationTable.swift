@@ -21,7 +21,9 @@ struct ModerationTable: Sendable {
             let id = limits[old]?.keys.max(), let limit = decisions[id]
         else { return [] }
         var copy = Decision(.limit, about: new, by: limit.moderator)
-        (copy.text, copy.rules, copy.until) = (limit.text, limit.rules, limit.until)
+        copy.text = limit.text
+        copy.rules = limit.rules
+        copy.until = limit.until
         return [copy.written]
     }
 

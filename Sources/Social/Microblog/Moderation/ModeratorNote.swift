@@ -8,15 +8,20 @@ package struct ModeratorNote: Sendable, Identifiable {
     package var text: String
     fileprivate var fields: [Value]
 
-    fileprivate static let tag = "note"
+    enum Column: CaseIterable { case user, map }
+    static let layout = RecordLayout<Column>(
+        "note", in: BlogSpaces.reports, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
 
-    static func template(about name: AccountName) -> Template { .strings(tag, name.text, nil) }
+    static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
 
     fileprivate init?(_ stored: StoredTuple) {
         guard let entries = stored.tuple.fields.last?.entries, let author = entries["by"]?.name,
             let text = entries["text"]?.text
         else { return nil }
-        (id, self.author, self.text, fields) = (stored.id, author, text, stored.tuple.fields)
+        id = stored.id
+        self.author = author
+        self.text = text
+        fields = stored.tuple.fields
     }
 
     package func canBeDeleted(by user: SignedInUser) -> Bool { author == user.name || user.role == .admin }
@@ -39,7 +44,7 @@ extension DecisionService {
                 .tooMany, "An account can have \(BlogLimits.moderatorNotes) notes. Delete an old one first.")
         }
         let fields: [Value] = [
-            .string(ModeratorNote.tag), .name(name), .map(["by": .name(staff.name), "text": .string(text)]),
+            ModeratorNote.layout.tag, .name(name), .map(["by": .name(staff.name), "text": .string(text)]),
         ]
         try await commit(
             BlogTransaction(
@@ -54,7 +59,7 @@ extension DecisionService {
         guard note.canBeDeleted(by: user) else { throw BlogError.needs(.admin) }
         let steps: [Transaction.Step] = [
             .take(space: BlogSpaces.reports, .init(exactly: note.fields)),
-            .auditEntry("delete note", user.name, note.fields[1].name ?? name),
+            .auditEntry("delete note", user.name, ModeratorNote.layout.row(note.fields)?[.user].name ?? name),
         ]
         try await commit(BlogTransaction(for: user, atLeast: .moderator, steps))
     }

@@ -3,7 +3,26 @@ import Sodium
 import TupleSpace
 
 package struct Report: Sendable, Identifiable {
+    enum Column: CaseIterable { case user, reporter, category, comment, posts }
+    static let layout: RecordLayout<Column> = RecordLayout(
+        nil, in: BlogSpaces.reports,
+        onAccountDeletion: .custom("stays until it is resolved; `reporter` becomes a pseudonym") {
+            try await $1.hideReporter($0, in: Report.layout, .reporter)
+        }, afterRestore: .fromBackup)
+    enum ResolvedColumn: CaseIterable { case user, reporter, category, comment, posts, id }
+    static let resolvedLayout: RecordLayout<ResolvedColumn> = RecordLayout(
+        nil, in: BlogSpaces.reports, onAccountDeletion: withUser, afterRestore: .fromBackup)
+    private static let withUser = DeletionRule<ResolvedColumn>.custom(
+        "goes with `user`; `reporter` becomes a pseudonym"
+    ) { name, accounts in
+        try await accounts.hideReporter(name, in: Report.resolvedLayout, .reporter)
+        try await accounts.database.takeAll(Report.resolvedLayout.template([.user: .name(name)]), BlogSpaces.reports)
+    }
+
+    /// The id of the report's first tuple.
     package var id: TupleID
+    /// Whether the report was opened again. Its list of posts then has its id, too.
+    var isReopened = false
     package var name: AccountName
     package var reporter: AccountName
     package var category: String
@@ -15,7 +34,10 @@ package struct Report: Sendable, Identifiable {
 
     init(name: AccountName, reporter: AccountName, category: String, comment: String, posts: [TupleID]) {
         id = TupleID(0)
-        (self.name, self.reporter, self.category, self.comment) = (name, reporter, category, comment)
+        self.name = name
+        self.reporter = reporter
+        self.category = category
+        self.comment = comment
         self.posts = posts
     }
 
@@ -24,8 +46,12 @@ package struct Report: Sendable, Identifiable {
         guard fields.count == 5, let name = fields[0].name, let reporter = fields[1].name,
             let category = fields[2].text, let comment = fields[3].text, case .list(let posts) = fields[4]
         else { return nil }
-        id = stored.id
-        (self.name, self.reporter, self.category, self.comment) = (name, reporter, category, comment)
+        let first = posts.lazy.compactMap { $0.entries?["report"]?.id }.first
+        (id, isReopened) = (first.map(TupleID.init) ?? stored.id, first != nil)
+        self.name = name
+        self.reporter = reporter
+        self.category = category
+        self.comment = comment
         self.posts = posts.compactMap { $0.id.map(TupleID.init) }
         rules = posts.compactMap(CitedRule.init)
     }
@@ -42,7 +68,9 @@ package struct Report: Sendable, Identifiable {
     var fields: [Value] {
         [
             .name(name), .name(reporter), .string(category), .string(comment),
-            .list(posts.map { Value.id($0.rawValue) } + rules.map(\.value)),
+            .list(
+                posts.map { Value.id($0.rawValue) } + rules.map(\.value)
+                    + (isReopened ? [.map(["report": .id(id.rawValue)])] : [])),
         ]
     }
 

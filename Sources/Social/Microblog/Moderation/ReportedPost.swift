@@ -2,6 +2,13 @@ import TupleSpace
 
 /// A copy of a reported post: `(reported user, reporter, id, map)` in `BlogSpaces.reports`. Moderators can read it even if the post is deleted.
 struct ReportedPost: Sendable {
+    enum Column: CaseIterable { case user, reporter, post, map }
+    static let layout: RecordLayout<Column> = RecordLayout(
+        nil, in: BlogSpaces.reports,
+        onAccountDeletion: .custom("stays with its report; `reporter` becomes a pseudonym") {
+            try await $1.hideReporter($0, in: ReportedPost.layout, .reporter)
+        }, afterRestore: .fromBackup)
+
     /// The id of the copy's own tuple, which tells when the copy was made.
     var tuple = TupleID(0)
     var about: AccountName
@@ -14,7 +21,10 @@ struct ReportedPost: Sendable {
     var pictures: [UInt64: PictureRecord] = [:]
 
     init(about name: AccountName, by reporter: AccountName, _ id: TupleID, _ post: Post) {
-        (about, self.reporter, self.id, self.post) = (name, reporter, id, post)
+        about = name
+        self.reporter = reporter
+        self.id = id
+        self.post = post
     }
 
     /// Returns nil for a report.

@@ -18,7 +18,10 @@ package struct Marker: Equatable, Sendable {
         guard record.kind == .marker, record.values.count == 3, let last = record.values[1].id,
             let timeline = record.values[0].text.flatMap(Timeline.init), let version = record.values[2].int
         else { return nil }
-        (self.tuple, self.timeline, written, self.version) = (TupleID(tuple), timeline, last, version)
+        self.tuple = TupleID(tuple)
+        self.timeline = timeline
+        written = last
+        self.version = version
         // Nobody has read a notification that is newer than the marker.
         lastRead = timeline == .notifications ? min(NotificationNumbers.lastID(inSecond: last), max(last, tuple)) : last
     }

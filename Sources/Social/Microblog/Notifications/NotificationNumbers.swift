@@ -98,7 +98,10 @@ private struct NumberBatch {
     var number: UInt64
     var entries: [NotificationNumbers.Entry]
 
-    init(_ number: UInt64, _ entries: [NotificationNumbers.Entry]) { (self.number, self.entries) = (number, entries) }
+    init(_ number: UInt64, _ entries: [NotificationNumbers.Entry]) {
+        self.number = number
+        self.entries = entries
+    }
 
     init?(_ record: PersonalRecord) {
         guard record.values.count == 2, let number = record.values[0].id, case .list(let list) = record.values[1]
@@ -195,8 +198,7 @@ extension BlogIndex.State {
 }
 
 extension NotificationList.Item {
-    /// Whether the notification may come long after the time in its id: polls end late, and new moderators hear of old reports.
-    fileprivate var isLate: Bool { kind == .poll || kind == .report }
+    fileprivate var isLate: Bool { kind.traits.contains(.isLate) }
 }
 
 extension NotificationService {

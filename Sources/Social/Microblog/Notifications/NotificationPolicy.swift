@@ -29,19 +29,58 @@ package struct NotificationPolicy: Equatable, Sendable {
 
     package init() {}
 
-    init(_ record: PersonalRecord) {
-        for entry in record.values.first?.entries ?? [] {
+    /// The action for these people. Apps are told this, and the server decides by it.
+    package subscript(people: People) -> Action {
+        actions[people] ?? (people == .limitedAccounts ? .filter : .accept)
+    }
+
+    fileprivate init(_ entries: [Value.MapEntry]) {
+        for entry in entries {
             if let people = People(rawValue: entry.key) { actions[people] = entry.value.text.flatMap(Action.init) }
         }
     }
 
-    func record(of name: AccountName) -> PersonalRecord {
-        let entries = actions.filter { $0.value != .accept || $0.key == .limitedAccounts }.map {
-            Value.MapEntry(key: $0.key.rawValue, value: .string($0.value.rawValue))
+    fileprivate func value(with other: Value.MapEntry?) -> Value {
+        let entries = People.allCases.filter { self[$0] != NotificationPolicy()[$0] }.map {
+            Value.MapEntry(key: $0.rawValue, value: .string(self[$0].rawValue))
         }
-        return PersonalRecord(
-            .notificationPolicy, by: name,
-            [.map(entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) })])
+        return .map((entries + [other].compactMap { $0 }).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) })
+    }
+}
+
+/// A user's policy, and those before it. Each notification stays under the policy with which it arrived.
+struct PolicyHistory: Sendable {
+    private static let limit = 20
+
+    private(set) var current = NotificationPolicy()
+    /// The oldest first, each with the last notification to which it applies.
+    private var former: [(policy: NotificationPolicy, last: UInt64)] = []
+
+    init() {}
+
+    init(_ record: PersonalRecord) {
+        let entries = record.values.first?.entries ?? []
+        current = NotificationPolicy(entries)
+        guard case .list(let list)? = entries["former"] else { return }
+        former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.id ?? 0) }
+    }
+
+    var isDefault: Bool { current.actions.isEmpty && former.isEmpty }
+
+    func policy(for notification: UInt64) -> NotificationPolicy {
+        former.first { notification <= $0.last }?.policy ?? current
+    }
+
+    /// - Parameter last: the user's newest notification; 0 if there is none.
+    mutating func change(to policy: NotificationPolicy, after last: UInt64) {
+        if last > former.last?.last ?? 0 { former = (former + [(current, last)]).suffix(Self.limit) }
+        current = policy
+    }
+
+    func record(of name: AccountName) -> PersonalRecord {
+        let list = former.map { $0.policy.value(with: .init(key: "last", value: .id($0.last))) }
+        let value = current.value(with: list.isEmpty ? nil : .init(key: "former", value: .list(list)))
+        return PersonalRecord(.notificationPolicy, by: name, [value])
     }
 }
 
@@ -51,10 +90,10 @@ extension BlogIndex.State {
 
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
     func action(on notification: BlogIndex.Notification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
-        let policy = person.attention.policy.actions
+        let policy = person.attention.policies.policy(for: notification.id)
         let isLimited = person.following[notification.from] == nil && self.isLimited(notification.from)
-        guard !policy.isEmpty || isLimited,
-            [.mention, .favourite, .boost, .follow, .followRequest, .quote].contains(notification.kind),
+        guard !policy.actions.isEmpty || isLimited,
+            notification.kind.traits.contains(.obeysPolicy),
             person.attention.accepted[notification.from] == nil
         else { return .accept }
         let from = author(notification.from)
@@ -74,9 +113,7 @@ extension BlogIndex.State {
                 about.append(.privateMentions)
             }
         }
-        if isLimited {
-            return max(about.compactMap { policy[$0] }.max() ?? .accept, policy[.limitedAccounts] ?? .filter)
-        }
-        return about.compactMap { policy[$0] }.max() ?? .accept
+        if isLimited { about.append(.limitedAccounts) }
+        return about.map { policy[$0] }.max() ?? .accept
     }
 }

@@ -11,34 +11,36 @@ extension NotificationService {
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
         let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } } ?? notification.id
-        let found = await log.attempt(to: "read a new notification") { try await self.notice(id, for: name) }
+        let found = await log.attempt(to: "read a new notification") {
+            try await self.notice(id, for: .addressee(name))
+        }
         guard let notice = found ?? nil else { return [] }
         return [(name, notice)]
     }
 
     /// Whether one of two people blocks the other.
-    package func isBlocked(_ name: AccountName, _ reader: AccountName) -> Bool {
+    package func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
         index.read { $0.isBlocked(name, reader) }
     }
 
     /// Whether a post looks different to this reader than to others: they wrote it, marked it, voted in its poll, have
     /// filters or muted threads, or only they or only others can see the parent post. Posts that quote always do.
     /// - Parameter id: the id of a post or a boost.
-    package func hasOwnView(of id: TupleID, _ reader: AccountName) -> Bool {
+    package func hasOwnView(of id: TupleID, _ reader: Reader) -> Bool {
         index.read { state in
             let post = state.boosts[id.rawValue]?.post ?? id.rawValue
-            if let parent = state.claims(of: post)?.parent?.post {
+            for parent in [state.parent(of: post), state.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
                 let isUsuallyKnown = state.limited.isMembersOnly(post) || state.isKnown(parent: parent, to: nil)
                 if state.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
             }
             // Each reader may see another part of the quoted post.
             if state.claims(of: post)?.quoted != nil { return true }
-            guard let person = state.person(reader) else { return false }
-            return state.author(ofPost: post) == reader || person.bookmarked.contains(post)
-                || state.polls.votes[post]?[reader] != nil
+            guard let person = state.person(reader.name) else { return false }
+            return state.author(ofPost: post) == reader.name || person.bookmarked.contains(post)
+                || state.polls.votes[post]?[reader.name] != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
-                || state.isMarked(post, .favourite, by: reader) || state.isMarked(post, .boost, by: reader)
+                || state.isMarked(post, .favourite, by: reader.name) || state.isMarked(post, .boost, by: reader.name)
         }
     }
 

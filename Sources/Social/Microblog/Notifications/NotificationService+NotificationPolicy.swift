@@ -12,30 +12,31 @@ package struct NotificationRequest: Sendable {
 /// A user's settings for notifications about people whom they do not know, and the notifications that were held back.
 extension NotificationService {
     package func notificationPolicy(of user: SignedInUser) -> NotificationPolicy {
-        index.read { state in
-            var policy = state.person(user.name)?.attention.policy ?? NotificationPolicy()
-            if state.hasLimits, policy.actions[.limitedAccounts] == nil {
-                policy.actions[.limitedAccounts] = .filter
-            }
-            return policy
-        }
+        index.read { $0.person(user.name)?.attention.policies.current } ?? NotificationPolicy()
     }
 
+    /// The policy applies to the notifications that arrive from now on.
     package func setNotificationPolicy(_ policy: NotificationPolicy, of user: SignedInUser) async throws {
-        let record = policy.record(of: user.name)
+        var (policies, last) = index.read { state in
+            let person = state.person(user.name)
+            return (person?.attention.policies ?? PolicyHistory(), person?.notifications.last?.id ?? 0)
+        }
+        guard NotificationPolicy.People.allCases.contains(where: { policy[$0] != policies.current[$0] }) else { return }
+        policies.change(to: policy, after: last)
+        let record = policies.record(of: user.name)
         try await database.keep(record, inPlaceOf: record.template(anyLast: 1), as: user)
     }
 
     /// The people whose notifications were held back, newest accounts first. The id of a request is that of the account.
     package func notificationRequests(of user: SignedInUser) async throws -> [NotificationRequest] {
         var requests = index.read { state in
-            Dictionary(grouping: state.keptBackNotifications(of: user.name), by: \.from).map { name, notifications in
+            Dictionary(grouping: state.filteredNotifications(of: user.name), by: \.from).map { name, notifications in
                 NotificationRequest(account: state.author(name), notifications: notifications.reversed())
             }
         }.sorted { $0.account.id > $1.account.id }
         let posts = requests.map { $0.notifications.lazy.compactMap(\.post).first.map(TupleID.init) }
-        let statuses = try await timelines.statuses(posts.compactMap { $0 }, for: user.name)
-        for (place, post) in posts.enumerated() { requests[place].lastStatus = statuses.first { $0.id == post } }
+        let statuses = try await timelines.statuses(posts.compactMap { $0 }, for: user.reader)
+        for (position, post) in posts.enumerated() { requests[position].lastStatus = statuses.first { $0.id == post } }
         return requests
     }
 
@@ -57,13 +58,13 @@ extension NotificationService {
 
 extension BlogIndex.State {
     /// The oldest first.
-    fileprivate func keptBackNotifications(of name: AccountName) -> [BlogIndex.Notification] {
-        guard let person = person(name), !person.attention.policy.actions.isEmpty || hasLimits else {
+    fileprivate func filteredNotifications(of name: AccountName) -> [BlogIndex.Notification] {
+        guard let person = person(name), !person.attention.policies.isDefault || hasLimits else {
             return []
         }
         var selection = BlogIndex.NotificationSelection()
-        selection.withKeptBack = true
-        return notifications(of: name, only: selection).filter {
+        selection.includingFiltered = true
+        return notifications(of: .member(name), only: selection).filter {
             action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? 0
         }
     }

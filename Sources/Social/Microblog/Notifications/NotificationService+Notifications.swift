@@ -3,16 +3,16 @@ import TupleSpace
 extension NotificationService {
     package func notifications(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection = .init(), _ page: StatusPage
-    ) async throws -> [ShownNotification] { try await notifications(of: user.name, only: selection, page) }
+    ) async throws -> [ShownNotification] { try await notifications(of: user.reader, only: selection, page) }
 
     private func notifications(
-        of name: AccountName, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
+        of reader: Reader, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
     ) async throws -> [ShownNotification] {
         var (page, notices) = (page, [ShownNotification]())
         let limit = page.limit
         while true {
-            let found = index.read { $0.notifications(of: name, only: selection, page) }
-            let shown = try await self.notices(found, for: name)
+            let found = index.read { $0.notifications(of: reader, only: selection, page) }
+            let shown = try await self.notices(found, for: reader.name)
             notices = page.minID == nil ? notices + shown : shown + notices
             // Filters may have hidden some, so read on until the page is full.
             guard notices.count < limit, found.count == limit, let first = found.first, let last = found.last else {
@@ -45,7 +45,7 @@ extension NotificationService {
         Status]
     {
         let ids = Set(notifications.compactMap(\.post)).map(TupleID.init)
-        let posts = try await timelines.statuses(ids, for: name)
+        let posts = try await timelines.statuses(ids, for: .member(name))
         return Dictionary(posts.map { ($0.id.rawValue, $0) }) { first, _ in first }
     }
 
@@ -58,16 +58,16 @@ extension NotificationService {
     }
 
     /// The user's notification with this id; nil if there is none.
-    package func notice(_ id: UInt64, for name: AccountName) async throws -> ShownNotification? {
-        guard let account = index.read({ $0.account(name) }) else { return nil }
-        return try await notifications(of: account.name, only: .init(), StatusPage(only: id)).first
+    package func notice(_ id: UInt64, for reader: Reader) async throws -> ShownNotification? {
+        guard index.read({ $0.account(reader.name) != nil }) else { return nil }
+        return try await notifications(of: reader, only: .init(), StatusPage(only: id)).first
     }
 
     /// The same for an app, which may send a rounded id: browsers read the id in a push message as a number.
-    package func notice(near id: UInt64, for name: AccountName) async throws -> ShownNotification? {
-        if let notice = try await notice(id, for: name) { return notice }
-        guard let near = index.read({ $0.person(name)?.notification(near: id) }), near != id else { return nil }
-        return try await notice(near, for: name)
+    package func notice(near id: UInt64, for reader: Reader) async throws -> ShownNotification? {
+        if let notice = try await notice(id, for: reader) { return notice }
+        guard let near = index.read({ $0.person(reader.name)?.notification(near: id) }), near != id else { return nil }
+        return try await notice(near, for: reader)
     }
 
     // MARK: - Groups
@@ -79,17 +79,17 @@ extension NotificationService {
     /// - Returns: also the ids at which the pages before and after this one begin.
     package func notificationGroups(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
-        together kinds: Set<BlogIndex.Notification.Kind>, _ page: StatusPage
+        together kinds: Set<NotificationKind>, _ page: StatusPage
     ) async throws -> (groups: [ShownNotificationGroup], oldest: UInt64?, newest: UInt64?) {
         let (groups, counts) = index.read { state in
             let (above, below) = (page.minID ?? page.sinceID ?? 0, page.maxID ?? .max)
-            let wanted = state.notifications(of: user.name, only: selection, above: above, below: below)
+            let wanted = state.notifications(of: user.reader, only: selection, above: above, below: below)
             let groups =
                 page.minID != nil
                 ? BlogIndex.NotificationGroup.page(wanted, limit: page.limit, together: kinds)
                 : BlogIndex.NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
             var counts: [String: Int] = [:]
-            for notification in state.notifications(of: user.name, only: selection) {
+            for notification in state.notifications(of: user.reader, only: selection) {
                 counts[notification.groupKey(together: kinds), default: 0] += 1
             }
             return (groups, counts)
@@ -121,9 +121,9 @@ extension NotificationService {
 
     private func members(of key: String, of user: SignedInUser) -> [BlogIndex.Notification] {
         var selection = BlogIndex.NotificationSelection()
-        selection.withKeptBack = true
+        selection.includingFiltered = true
         return index.read { state in
-            state.notifications(of: user.name, only: selection).filter {
+            state.notifications(of: user.reader, only: selection).filter {
                 $0.groupKey() == key || "ungrouped-\($0.id)" == key
             }.reversed()
         }
@@ -159,17 +159,17 @@ extension NotificationService {
 
     /// The newest notification, even if a filter hides it.
     package func newestNotification(of user: SignedInUser) -> UInt64? {
-        index.read { $0.notifications(of: user.name).last?.id }
+        index.read { $0.notifications(of: user.reader).last?.id }
     }
 
     /// The number of notifications since the user last looked on any device, up to a limit. It includes those that filters hide.
     /// - Parameter kinds: the kinds of which a group counts as one; nil to count each notification.
     package func unreadNotifications(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
-        together kinds: Set<BlogIndex.Notification.Kind>? = nil, upTo limit: Int
+        together kinds: Set<NotificationKind>? = nil, upTo limit: Int
     ) -> Int {
         index.read { state in
-            let unread = state.unread(of: user.name, only: selection)
+            let unread = state.unread(of: user.reader, only: selection)
             guard let kinds else { return unread.prefix(limit).count }
             return min(Set(unread.map { $0.groupKey(together: kinds) }).count, limit)
         }
@@ -178,14 +178,14 @@ extension NotificationService {
     /// The same without notifications that filters hide. This has to read the posts.
     package func shownUnreadNotifications(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
-        together kinds: Set<BlogIndex.Notification.Kind>? = nil, upTo limit: Int
+        together kinds: Set<NotificationKind>? = nil, upTo limit: Int
     ) async throws -> Int {
         guard
             timelines.filters(of: user.name).contains(where: {
                 $0.action == .hide && $0.places.contains(.notifications)
             })
         else { return unreadNotifications(of: user, only: selection, together: kinds, upTo: limit) }
-        let unread = index.read { Array($0.unread(of: user.name, only: selection)) }
+        let unread = index.read { Array($0.unread(of: user.reader, only: selection)) }
         let shown = try await notices(unread, for: user.name).map(\.notification)
         return min(kinds.map { kinds in Set(shown.map { $0.groupKey(together: kinds) }).count } ?? shown.count, limit)
     }
@@ -202,7 +202,7 @@ extension NotificationService {
         }
         let last = min(last ?? newest, newest)
         guard newest > 0, last != former else { return former }
-        let old = Template([.literal(.string("cleared")), .literal(.name(user.name)), .any])
+        let old = FactKind.cleared.template(by: user.name)
         let new = Fact.cleared(by: user.name, upTo: last)
         try await database.commit(
             BlogTransaction(as: user, [.takeIfAny(space: new.space, .init(old)), .write(new.fields, to: new.space)]))
@@ -221,12 +221,12 @@ extension NotificationService {
 
 extension BlogIndex.State {
     /// The notifications since the user last looked, without mentions that the user has read in their conversation.
-    fileprivate func unread(
-        of name: AccountName, only selection: BlogIndex.NotificationSelection
+    func unread(
+        of reader: Reader, only selection: BlogIndex.NotificationSelection
     ) -> some BidirectionalCollection<BlogIndex.Notification> {
-        let last = person(name)?.attention.markers[.notifications]?.lastRead ?? 0
-        let read = conversationNews(for: name).read
-        return notifications(of: name, only: selection, above: last).lazy.filter { notification in
+        let last = person(reader.name)?.attention.markers[.notifications]?.lastRead ?? 0
+        let read = conversationNews(for: reader.name).read
+        return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
             notification.kind != .mention || !(notification.post.map(read.contains) ?? false)
         }
     }

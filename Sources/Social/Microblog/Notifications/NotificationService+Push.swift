@@ -79,7 +79,7 @@ extension NotificationService {
         let earliest = clock.firstID(at: now - min(now, Self.sentPushMilliseconds / 2)).rawValue
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
-                state.notifications(of: person.name, above: earliest).map { (person.name, $0) }
+                state.notifications(of: .addressee(person.name), above: earliest).map { (person.name, $0) }
             }
         }
     }
@@ -87,8 +87,7 @@ extension NotificationService {
     /// The work of sending a notification to the device of a subscription for the first time.
     /// - Parameter notification: its `sharedID`.
     package func claim(toPush notification: UInt64, to subscription: TupleID) -> Claim {
-        Claim(
-            [.string("push"), .id(subscription.rawValue), .id(notification)], in: BlogSpaces.settings, of: database)
+        Claim(.push, .id(subscription.rawValue), .id(notification), of: database)
     }
 
     // MARK: - Notifications that push services want later
@@ -136,5 +135,12 @@ extension NotificationService {
             let all = state.person(name)?.notifications
             return all?.lazy.map(state.notification).last { $0.sharedID == sharedID }
         }
+    }
+}
+
+extension NotificationService {
+    /// Whether a device may get push messages about reports. A moderator's browser may not while a required second factor is missing.
+    package func hearsOfReports(_ subscription: PushSubscription) -> Bool {
+        index.user(by: subscription.session)?.reader.hearsOfReports ?? false
     }
 }

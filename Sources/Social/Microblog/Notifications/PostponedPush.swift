@@ -12,16 +12,22 @@ package struct PostponedPush: Hashable, Sendable {
     /// The time from which any server may make the next attempt, in milliseconds since 1970.
     package private(set) var due: UInt64
 
-    private static let kind = Value.string("postponed push")
+    enum Column: CaseIterable { case user, subscription, notification, attempts, due }
+    static let layout = RecordLayout<Column>(
+        "postponed push", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .fromBackup)
     /// The time that servers have for the next attempt. After that, the notification is too old to be sent.
     private static let timeout: UInt64 = 3_600_000
 
     package init(of user: AccountName, to subscription: TupleID, _ notification: UInt64, due: UInt64) {
-        (self.user, self.subscription, self.notification, self.due) = (user, subscription, notification, due)
+        self.user = user
+        self.subscription = subscription
+        self.notification = notification
+        self.due = due
     }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 6, fields[0] == Self.kind, let user = fields[1].name, let subscription = fields[2].id,
+        guard Self.layout.matches(fields), let user = fields[1].name, let subscription = fields[2].id,
             let notification = fields[3].id, let attempts = fields[4].int, attempts > 0, let due = fields[5].id
         else { return nil }
         self.init(of: user, to: TupleID(subscription), notification, due: due)
@@ -29,7 +35,7 @@ package struct PostponedPush: Hashable, Sendable {
     }
 
     private var fields: [Value] {
-        [Self.kind, .name(user), .id(subscription.rawValue), .id(notification), .id(UInt64(attempts)), .id(due)]
+        [Self.layout.tag, .name(user), .id(subscription.rawValue), .id(notification), .id(UInt64(attempts)), .id(due)]
     }
 
     /// The same notification while a server makes the next attempt. If that server dies, others can take over at this time.
@@ -52,12 +58,12 @@ package struct PostponedPush: Hashable, Sendable {
 
     static func template(dueBy now: UInt64) -> Template {
         let due = TemplateField.range(lower: .int(0), upper: .id(now), open: false)
-        return Template([.literal(kind), .any, .any, .any, .any, due])
+        return Template([.literal(layout.tag), .any, .any, .any, .any, due])
     }
 
     /// - Parameter name: nil for those of all users.
     static func template(of name: AccountName?) -> Template {
-        Template([.literal(kind), name.map { .literal(.name($0)) } ?? .any, .any, .any, .any, .any])
+        Template([.literal(layout.tag), name.map { .literal(.name($0)) } ?? .any, .any, .any, .any, .any])
     }
 
     func written(at now: UInt64) -> Transaction.Step {

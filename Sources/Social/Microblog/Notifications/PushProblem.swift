@@ -20,10 +20,14 @@ package struct PushProblem: Hashable, Sendable {
 
     /// The time for which a problem is shown, unless it is solved before.
     package static let milliseconds: UInt64 = 3_600_000
-    private static let kind = Value.string("push problem")
+    enum Column: CaseIterable { case server, host, cause }
+    static let layout = RecordLayout<Column>(
+        "push problem", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     package init(of server: String, with host: String, _ cause: Cause) {
-        (self.server, self.host, self.cause) = (server, host, cause)
+        self.server = server
+        self.host = host
+        self.cause = cause
     }
 
     fileprivate init?(_ fields: [Value]) {
@@ -33,9 +37,9 @@ package struct PushProblem: Hashable, Sendable {
         self.init(of: server, with: host, cause)
     }
 
-    fileprivate var fields: [Value] { [Self.kind, .string(server), .string(host), .string(cause.rawValue)] }
+    fileprivate var fields: [Value] { [Self.layout.tag, .string(server), .string(host), .string(cause.rawValue)] }
     fileprivate var template: Template { Template(exactly: fields) }
-    fileprivate static let template = Template([.literal(kind), .any, .any, .any])
+    fileprivate static let template = Template([.literal(layout.tag), .any, .any, .any])
 }
 
 extension NotificationService {

@@ -29,9 +29,16 @@ package struct PushSubscription: Equatable, Sendable {
         session: TokenDigest, endpoint: String, key: [UInt8], secret: [UInt8], isStandard: Bool, alerts: [String],
         policy: Policy, token: [UInt8], origin: String, language: String? = nil
     ) {
-        (self.session, self.endpoint, self.key, self.secret) = (session, endpoint, key, secret)
-        (self.isStandard, self.alerts, self.policy) = (isStandard, alerts, policy)
-        (self.token, self.origin, self.language) = (token, origin, language)
+        self.session = session
+        self.endpoint = endpoint
+        self.key = key
+        self.secret = secret
+        self.isStandard = isStandard
+        self.alerts = alerts
+        self.policy = policy
+        self.token = token
+        self.origin = origin
+        self.language = language
     }
 
     /// Returns nil also for a record that is longer than any that a server writes.
@@ -63,7 +70,7 @@ package struct PushSubscription: Equatable, Sendable {
 
     /// Finds the subscription of a session, whatever its content.
     static func template(of session: TokenDigest, by name: AccountName) -> Template {
-        .strings(PersonalRecord.Kind.push.rawValue, name.text, session.text, nil)
+        PersonalRecord.Kind.push.template(by: name, about: .string(session.text))
     }
 }
 

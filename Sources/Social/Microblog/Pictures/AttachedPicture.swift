@@ -13,7 +13,10 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     @Boxed package var remote: RemoteFile?
 
     package init(id: TupleID, description: String, width: Int, height: Int) {
-        (self.id, self.description, self.width, self.height) = (id, description, width, height)
+        self.id = id
+        self.description = description
+        self.width = width
+        self.height = height
     }
 
     init?(_ entries: [Value.MapEntry]) {
@@ -21,7 +24,8 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
             return nil
         }
         self.init(id: TupleID(id), description: entries["description"]?.text ?? "", width: width, height: height)
-        (kind, remote) = (entries["kind"]?.text.flatMap(MediaKind.init) ?? .image, RemoteFile(entries))
+        kind = entries["kind"]?.text.flatMap(MediaKind.init) ?? .image
+        remote = RemoteFile(entries)
     }
 
     var value: Value {

@@ -8,11 +8,12 @@ package struct PictureFocus: Equatable, Sendable {
 
     /// Reads a focus in the form that applications send: `0.25,-0.5`.
     package init(_ text: String) throws(BlogError) {
-        let numbers = text.split(separator: ",").compactMap { Double($0) }
+        let numbers = text.split(separator: ",").compactMap { Double(String($0).trimmed) }
         guard numbers.count == 2, numbers.allSatisfy((-1...1).contains) else {
             throw BlogError(.invalid, "A focus is two numbers from -1 to 1, such as 0.25,-0.5.")
         }
-        (x, y) = (numbers[0], numbers[1])
+        x = numbers[0]
+        y = numbers[1]
     }
 
     var text: String { "\(x),\(y)" }

@@ -4,6 +4,10 @@ import TupleSpace
 
 /// The tuple of a picture, video or sound in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
 package struct PictureRecord: Equatable, Sendable {
+    enum Column: CaseIterable { case owner, type, description, width, height, content }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.media, onAccountDeletion: .remove(whereNamedIn: [.owner]), afterRestore: .fromBackup)
+
     /// The blobs with the picture's bytes, and what is known about them.
     package struct Files: Equatable, Sendable {
         package var full: BlobID
@@ -39,8 +43,12 @@ package struct PictureRecord: Equatable, Sendable {
     package var files: Files?
 
     init(owner: AccountName, type: String, description: String, width: Int, height: Int, files: Files? = nil) {
-        (self.owner, self.type, self.description) = (owner, type, description)
-        (self.width, self.height, self.files) = (width, height, files)
+        self.owner = owner
+        self.type = type
+        self.description = description
+        self.width = width
+        self.height = height
+        self.files = files
     }
 
     /// Nil if the tuple is not a picture. Its writer is a server or an operator, but perhaps of another release.
@@ -73,7 +81,8 @@ extension PictureRecord.Files {
         guard let full = entries["blob"]?.text.flatMap({ BlobID($0) }), let count = entries["bytes"]?.int else {
             return nil
         }
-        (self.full, byteCount) = (full, count)
+        self.full = full
+        byteCount = count
         small = entries["small"]?.entries.flatMap(PictureRecord.Small.init)
         blurhash = entries["blurhash"]?.text
         // A picture with an invalid focus is shown centred.

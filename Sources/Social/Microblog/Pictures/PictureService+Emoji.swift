@@ -37,11 +37,15 @@ extension PictureService {
             throw BlogError.noRecord
         }
         guard files.recording == nil else { throw BlogError(.videoOrSound) }
+        guard ["image/png", "image/gif", "image/webp"].contains(record.type) else {
+            throw BlogError(.invalid, "Other instances show only emoji in PNG, GIF or WebP. Save this one as PNG.")
+        }
         guard files.byteCount <= Self.emojiBytes, index.read({ $0.media.emoji.count }) < Self.emojiLimit else {
             throw BlogError(
                 .invalid, "A site has at most \(Self.emojiLimit) emoji, each of at most \(Self.emojiBytes >> 10) KB.")
         }
-        (record.owner, record.description) = (Self.emojiOwner, code)
+        record.owner = Self.emojiOwner
+        record.description = code
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.media, Self.template(ofEmoji: code)),
             .write(record.fields(), to: BlogSpaces.media),
@@ -62,7 +66,7 @@ extension PictureService {
     }
 
     private static func template(ofEmoji code: String) -> Transaction.TemplateExpression {
-        .init(Template.strings(emojiOwner.text, nil, code, nil, nil, nil))
+        .init(PictureRecord.layout.template([.owner: .name(emojiOwner), .description: .string(code)]))
     }
 }
 

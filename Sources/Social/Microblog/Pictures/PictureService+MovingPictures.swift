@@ -1,6 +1,7 @@
 import Blobs
 import InputFiles
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// Version 0.1.0 kept the bytes of pictures in tuples, and so in every server's memory. Any server moves them to the blob store, one after the other.
@@ -42,7 +43,10 @@ extension PictureService {
         }
         record.files = try await files(of: bytes, made)
         // Version 0.1.0 measured photos before their rotation.
-        if let full = made?.full { (record.width, record.height) = (full.width, full.height) }
+        if let full = made?.full {
+            record.width = full.width
+            record.height = full.height
+        }
         try await replace(old, by: record)
     }
 

@@ -3,15 +3,15 @@ import TupleSpace
 /// Prevents that a picture is posted and deleted at the same moment, perhaps at two servers. Each side writes a tuple that the other must not find,
 /// so the first one wins. The tuple stays until all servers know of the change.
 extension PictureService {
-    private static let shown = "picture shown"
-    private static let removed = "picture removed"
+    private static let shown = PictureUse.shown
+    private static let removed = PictureUse.removed
     private static let lease = Timeout.milliseconds(120_000)
 
-    private static func use(_ what: String, _ image: TupleID, by name: AccountName) -> [Value] {
-        [.string(what), .name(name), .id(image.rawValue)]
+    private static func use(_ what: PictureUse, _ image: TupleID, by name: AccountName) -> [Value] {
+        what.layout.fields(.name(name), .id(image.rawValue))
     }
 
-    private static func template(_ what: String, _ image: TupleID, by name: AccountName) -> Template {
+    private static func template(_ what: PictureUse, _ image: TupleID, by name: AccountName) -> Template {
         Template(use(what, image, by: name).map { .literal($0) })
     }
 

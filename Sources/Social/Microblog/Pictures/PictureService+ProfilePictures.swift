@@ -1,5 +1,6 @@
 import Blobs
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// Avatars and headers that earlier releases stored without libvips. Some are photos of several megabytes, which apps
@@ -8,7 +9,7 @@ extension PictureService {
     /// If the server with the work dies, another one can take it over after this time.
     private static let lease = Duration.seconds(600)
 
-    private var claim: Claim { Claim([.string("portraits")], in: BlogSpaces.settings, of: database) }
+    private var claim: Claim { Claim(.portraits, of: database) }
 
     /// - Parameter pause: the time after which to look again. An earlier release may still be running at another
     ///   server.
@@ -69,7 +70,9 @@ extension PictureService {
         // Without libvips, the picture stays as it is.
         if made.full.bytes == bytes, made.small == nil { return }
         record.files = try await files(of: made.full.bytes, made)
-        (record.type, record.width, record.height) = (made.full.format.rawValue, made.full.width, made.full.height)
+        record.type = made.full.format.rawValue
+        record.width = made.full.width
+        record.height = made.full.height
         try await replace(old, by: record)
     }
 }

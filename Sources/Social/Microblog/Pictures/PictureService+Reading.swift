@@ -49,7 +49,9 @@ extension PictureService {
     /// The address of an avatar or header for apps, which send no token when they load pictures.
     package func address(ofProfilePicture id: TupleID, of owner: AccountName) -> String {
         index.read { state in
-            guard state.members.access == .closed, let secret = state.settings.secret else { return "/media/\(id)" }
+            guard state.members.access == .closed, let secret = state.settings.currentSecret else {
+                return "/media/\(id)"
+            }
             return "/media/\(id)?key=\(BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: .readers, secret))"
         }
     }
@@ -57,6 +59,9 @@ extension PictureService {
     package func descriptions(ofProfile account: Account) -> ProfileDescriptions {
         let profile = account.shownProfile
         var descriptions = ProfileDescriptions()
+        if let person = account.remote, account.standing == .active {
+            (descriptions.avatar, descriptions.header) = (person.avatarDescription, person.headerDescription)
+        }
         guard profile.avatar != nil || profile.header != nil else { return descriptions }
         index.read { state in
             func description(_ picture: TupleID?) -> String {
@@ -73,7 +78,7 @@ extension PictureService {
     /// - Parameter isSmall: whether to open the small version, if there is one.
     /// - Returns: nil in the same cases as `findPicture`.
     package func picture(
-        _ id: TupleID, isSmall: Bool = false, key: String?, for reader: AccountName?
+        _ id: TupleID, isSmall: Bool = false, key: String?, for reader: Reader?
     ) async throws -> ServedPicture? {
         guard let found = try await findPicture(id, key: key, for: reader) else { return nil }
         return try await open(found, isSmall: isSmall)
@@ -83,7 +88,7 @@ extension PictureService {
     ///   - key: the signature at the end of the picture's address; nil if there is none.
     ///   - reader: the user who asks; nil if they are not signed in.
     /// - Returns: nil if there is no such picture or the reader may not see it. The two look the same, so that guesses reveal nothing.
-    package func findPicture(_ id: TupleID, key: String?, for reader: AccountName?) async throws -> FoundPicture? {
+    package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
         guard index.isReady else { throw BlogError.reading }
         if let key, let record = index.read({ $0.reportedPicture(id.rawValue, key: key) }) {
             return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
@@ -94,17 +99,17 @@ extension PictureService {
             (
                 state.isOnProfile(picture: id.rawValue, of: owner),
                 state.isPublic(picture: id.rawValue, of: owner),
-                reader.map { $0 == owner || state.isShown(picture: id.rawValue, of: owner, to: $0) } ?? false,
+                reader.map { $0.name == owner || state.isShown(picture: id.rawValue, of: owner, to: $0) } ?? false,
                 // After all posts with the picture are deleted, only its owner's key is valid.
                 state.signedReaders(ofPicture: id.rawValue, of: owner).compactMap {
                     (readers: BlogIndex.State.PictureReaders) in
-                    state.settings.secret.map {
+                    state.settings.currentSecret.map {
                         BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: readers, $0)
                     }
                 }
             )
         }
-        let hasKey = key.map { key in rightKeys.contains { Secret.isSame(key.utf8, $0.utf8) } } ?? false
+        let hasKey = key.map { key in rightKeys.contains { ConstantTime.areEqual(key.utf8, $0.utf8) } } ?? false
         guard isForAll || isTheirs || hasKey else { return nil }
         return FoundPicture(record: record, content: content, isForAll: isForAll, isOnProfile: isOnProfile)
     }
@@ -167,8 +172,8 @@ extension PictureService {
         var found = try await read(consistency)
         // The picture may be so new that this server does not have it yet.
         if found == nil, consistency == .local { found = try await read(.linearizable) }
-        guard let fields = found?.tuple.fields, let record = PictureRecord(fields) else { return nil }
-        return (record, fields[5])
+        guard let row = PictureRecord.layout.row(found), let record = PictureRecord(row.fields) else { return nil }
+        return (record, row[.content])
     }
 
     /// The images for a new post.

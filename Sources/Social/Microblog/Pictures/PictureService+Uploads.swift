@@ -2,6 +2,7 @@ import Blobs
 import InputFiles
 import Localization
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// The limits for pictures at this server, as they are now.
@@ -53,8 +54,8 @@ extension PictureService {
                 guard file.byteCount <= PictureFile.byteLimit else {
                     throw PictureError.tooManyBytes(limit: PictureFile.byteLimit)
                 }
-                let most = isOpen ? PictureFile.byteLimit : PictureFile.tupleByteLimit
-                return try await processor.process(file, PictureRequest(use, byteLimit: most))
+                let maximum = isOpen ? PictureFile.byteLimit : PictureFile.tupleByteLimit
+                return try await processor.process(file, PictureRequest(use, byteLimit: maximum))
             }
             return try await keep(made, isOpen: isOpen, description: description, as: user)
         } catch let error as VideoError {
@@ -113,7 +114,8 @@ extension PictureService {
             async let small = store(made?.small)
             var files = PictureRecord.Files(full: try await blobs.add(bytes), byteCount: bytes.count)
             files.small = try await small
-            (files.blurhash, files.isAnimated) = (made?.blurhash, made?.isAnimated ?? false)
+            files.blurhash = made?.blurhash
+            files.isAnimated = made?.isAnimated ?? false
             return files
         } catch let failure as BlobFailure {
             throw BlogError(storing: failure)

@@ -1,5 +1,6 @@
 import Blobs
 import Pictures
+import Semaphores
 
 /// The pictures, videos and sounds of posts and profiles: who may see them, how they are stored, and when they are deleted.
 ///
@@ -12,20 +13,26 @@ package final class PictureService: BlogService {
     let processor: PictureProcessor
     /// Nil without ffmpeg.
     let videos: VideoProcessor?
+    let videoCheck: VideoCheck
     /// Files during their upload.
     package let uploads: UploadSpace
     /// How long a picture stays that nothing shows.
     let looseImageMilliseconds: UInt64
     /// Limits how many pictures are processed at once, because each may take much memory.
-    let turns = ConcurrencyLimit(2, waiting: 64)
+    let turns = FairSemaphore.forPictures(permits: 2, waiting: 64)
     /// The same for video and audio, which take seconds to store.
-    let videoTurns = ConcurrencyLimit(2, waiting: 64)
+    let videoTurns = FairSemaphore.forPictures(permits: 2, waiting: 64)
 
     init(
         database: BlogDatabase, blobs: any BlobStore, processor: PictureProcessor, videos: VideoProcessor?,
-        uploads: UploadSpace, looseImageMilliseconds: UInt64
+        withoutVideo: VideoObstacle = .noProgram, uploads: UploadSpace, looseImageMilliseconds: UInt64
     ) {
-        (self.database, self.blobs, self.processor, self.videos) = (database, blobs, processor, videos)
-        (self.uploads, self.looseImageMilliseconds) = (uploads, looseImageMilliseconds)
+        self.database = database
+        self.blobs = blobs
+        self.processor = processor
+        self.videos = videos
+        self.uploads = uploads
+        self.looseImageMilliseconds = looseImageMilliseconds
+        videoCheck = VideoCheck(videos, withoutVideo: withoutVideo, pictures: processor, directory: uploads.directory)
     }
 }

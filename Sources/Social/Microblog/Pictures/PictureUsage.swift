@@ -5,7 +5,10 @@ package struct PictureUsage: Equatable, Sendable {
     package var count = 0
     package var bytes = 0
 
-    package init(count: Int = 0, bytes: Int = 0) { (self.count, self.bytes) = (count, bytes) }
+    package init(count: Int = 0, bytes: Int = 0) {
+        self.count = count
+        self.bytes = bytes
+    }
 
     /// The number of megabytes, rounded up.
     package static func megabytes(_ bytes: Int) -> Int { (bytes + (1 << 20) - 1) >> 20 }

@@ -13,18 +13,23 @@ package struct RemoteFile: Hashable, Sendable {
     init?(_ entries: [Value.MapEntry]) {
         guard let url = entries["url"]?.text else { return nil }
         self.url = url
-        (milliseconds, poster) = (entries["duration"]?.int, entries["poster"]?.text)
-        (blurhash, focus) = (entries["blurhash"]?.text, entries["focus"]?.text)
+        milliseconds = entries["duration"]?.int
+        poster = entries["poster"]?.text
+        blurhash = entries["blurhash"]?.text
+        focus = entries["focus"]?.text
     }
 
     fileprivate init(_ file: Note.Attachment, at url: String) {
-        (self.url, milliseconds) = (url, file.milliseconds)
-        (poster, blurhash, focus) = (file.poster, file.blurhash, file.focus.flatMap { $0.utf8.count <= 60 ? $0 : nil })
+        self.url = url
+        milliseconds = file.milliseconds
+        poster = file.poster
+        blurhash = file.blurhash
+        focus = file.focus.flatMap { $0.utf8.count <= 60 ? $0 : nil }
     }
 }
 
 extension AttachedPicture {
-    /// If the size is unknown, pages reserve the space that most photos need.
+    /// An unknown size is 0 by 0.
     init?(_ file: Note.Attachment) {
         guard let url = file.url, url.hasPrefix("https://") || url.hasPrefix("http://"), url.utf8.count <= 1_024 else {
             return nil
@@ -34,7 +39,7 @@ extension AttachedPicture {
         self.init(
             id: TupleID(Account.strangers | hash.value >> 3),
             description: RemoteText.cut(file.description, toBytes: 4 * FederationLimits.descriptionLength),
-            width: file.size?.width ?? 1_200, height: file.size?.height ?? (file.kind == .video ? 675 : 900))
+            width: file.size?.width ?? 0, height: file.size?.height ?? 0)
         remote = RemoteFile(file, at: url)
         // The proxy fetches only by https.
         kind = url.hasPrefix("https://") ? file.kind : .unknown

@@ -20,7 +20,10 @@ package final class UploadSpace: Sendable {
         private let name: AccountName
         private let byteCount = Mutex(0)
 
-        fileprivate init(_ space: UploadSpace, _ name: AccountName) { (self.space, self.name) = (space, name) }
+        fileprivate init(_ space: UploadSpace, _ name: AccountName) {
+            self.space = space
+            self.name = name
+        }
 
         deinit {
             let count = byteCount.withLock { $0 }
@@ -59,7 +62,10 @@ package final class UploadSpace: Sendable {
     private let limits: Limits
     private let state = Mutex(State())
 
-    init(directory: String, limits: Limits = Limits()) { (self.directory, self.limits) = (directory, limits) }
+    init(directory: String, limits: Limits = Limits()) {
+        self.directory = directory
+        self.limits = limits
+    }
 
     /// Makes a temporary file from bytes that are stored already.
     func file(of bytes: [UInt8]) throws -> TemporaryFile { try TemporaryFile(bytes, in: directory) }

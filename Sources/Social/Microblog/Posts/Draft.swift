@@ -3,10 +3,12 @@ import TupleSpace
 /// A post as its author sends it.
 package struct Draft: Equatable, Sendable {
     package var message: String
-    /// If nil, the topic is the first `#word` of the message, or else that of the parent post, or else `general`.
+    /// If nil, the topic is a private one that the message names, or else its first `#word`, or else that of the parent post, or else `general`.
     /// Replies to posts in a private topic stay in that topic.
     package var topic: String?
     package var answers: TupleID?
+    /// Whether a reply is for the parent's author even if it does not mention them. Apps write that mention themselves, and people delete it there.
+    package var addressesParent = true
     package var visibility = Visibility.public
     package var details = PostDetails()
     /// The post that this one quotes.
@@ -16,7 +18,14 @@ package struct Draft: Equatable, Sendable {
     package var written: UInt64?
 
     package init(message: String, topic: String? = nil, answers: TupleID? = nil) {
-        (self.message, self.topic, self.answers) = (message, topic, answers)
+        self.message = message
+        self.topic = topic
+        self.answers = answers
+    }
+
+    /// Whether the parent's author may read this reply without being mentioned. A direct reply that names nobody can be for nobody else.
+    var reachesParent: Bool {
+        addressesParent || visibility == .direct && !details.parts(of: message).contains(where: \.isMention)
     }
 
     /// This draft, and what remains of it if the parent post, the quoted post or both are gone.

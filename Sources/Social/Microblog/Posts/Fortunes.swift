@@ -67,16 +67,16 @@ package struct FortuneFile: Equatable, Sendable {
     /// The line as a terminal shows it: after a backspace, the next character replaces the last one, unless it only underlines it.
     private static func struckOver(_ scalars: String.UnicodeScalarView) -> [Unicode.Scalar] {
         var line: [Unicode.Scalar] = []
-        var place = 0
+        var offset = 0
         for scalar in scalars {
-            if scalar == "\u{8}", place > 0 {
-                place -= 1
-            } else if place < line.count {
-                if scalar != "_" { line[place] = scalar }
-                place += 1
+            if scalar == "\u{8}", offset > 0 {
+                offset -= 1
+            } else if offset < line.count {
+                if scalar != "_" { line[offset] = scalar }
+                offset += 1
             } else {
                 line.append(scalar)
-                place += 1
+                offset += 1
             }
         }
         return line

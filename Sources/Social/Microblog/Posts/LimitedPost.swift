@@ -3,6 +3,15 @@ import TupleSpace
 /// The data of a post that not every client may read: `(user, topic, message, id, details)` in `BlogSpaces.limited`. One tuple has everything
 /// that decides who sees the post, so that no server ever shows it too early.
 struct LimitedPost: Hashable, Sendable {
+    enum Column: CaseIterable { case author, topic, message, id, map }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.limited, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState
+    )
+    enum DeletedColumn: CaseIterable { case author, topic, message, id, map, deleter }
+    /// A post that was deleted a moment ago: see `PostService.restore`.
+    static let deletedLayout = RecordLayout<DeletedColumn>(
+        nil, in: BlogSpaces.limited, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromBackup)
+
     /// The id of the tuple. The post has another id if it was imported, or was in `blog` before.
     var tuple: TupleID
     var visibility = Visibility.public
@@ -24,14 +33,13 @@ struct LimitedPost: Hashable, Sendable {
     /// The value of the id field if the post has the id of its tuple.
     static let ownID = Value.int(0)
 
-    static let template = Template(Array(repeating: .any, count: 5))
+    static let template = layout.template()
 
-    /// Finds posts that were deleted a moment ago. Their last field is the user who deleted them: see `PostService.restore`.
-    static let deletedTemplate = Template(Array(repeating: .any, count: 6))
+    static let deletedTemplate = deletedLayout.template()
 
     /// Finds the post with this id, if its tuple has another id.
     static func template(called id: TupleID) -> Template {
-        Template([.any, .any, .any, .literal(.id(id.rawValue)), .any])
+        layout.template([.id: .id(id.rawValue)])
     }
 }
 

@@ -3,10 +3,10 @@ extension MessagePart {
     /// The address at the beginning of the text, without the punctuation that belongs to the sentence around it.
     /// - Parameter isEmphasized: whether a `_` stands before the address. A `_` at its end then closes the emphasis.
     static func address(_ text: Substring, isEmphasized: Bool) -> Substring? {
-        guard let scheme = ["https://", "http://"].first(where: { hasPrefix($0, text) }) else { return nil }
+        guard let scheme = schemes.first(where: { hasPrefix($0, text) }) else { return nil }
         let rest = text[text.utf8.index(text.startIndex, offsetBy: scheme.utf8.count)...]
         guard let first = rest.unicodeScalars.first, first.isWord || first == "[" else { return nil }
-        var (isBehindHost, brackets) = (false, [0, 0, 0])
+        var (isBehindHost, brackets) = (scheme == "magnet:?", [0, 0, 0])
         var found = run(rest) { scalar in
             guard scalar.isASCII else { return !scalar.endsAddress }
             if let kind = "([{".unicodeScalars.firstOffset(of: scalar) {
@@ -30,8 +30,12 @@ extension MessagePart {
         while let last = found.last, ".,;:!?'’*|([{".unicodeScalars.contains(last) || isEmphasized && last == "_" {
             found.removeLast()
         }
-        return found.isEmpty ? nil : text[..<found.endIndex]
+        return found.isEmpty || scheme == "xmpp:" && !found.contains(".") ? nil : text[..<found.endIndex]
     }
+
+    private static let schemes = [
+        "https://", "http://", "gemini://", "gopher://", "ipfs://", "ipns://", "magnet:?", "xmpp:",
+    ]
 
     /// The host of `@name@host`, with its port.
     static func host(_ text: Substring) -> Substring? {

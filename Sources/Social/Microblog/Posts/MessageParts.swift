@@ -11,7 +11,7 @@ package enum MessagePart: Equatable, Sendable {
     case mention(Substring)
     /// `@name@host`: a user of another instance.
     case handle(name: Substring, host: Substring)
-    /// An address that begins with `http://` or `https://`.
+    /// An address, such as `https://a.example` or `xmpp:ann@a.example`.
     case link(Substring)
 }
 
@@ -32,10 +32,12 @@ extension MessagePart {
             let scalar = scalars[index]
             if scalar == "`", index >= codeEnd, !before.isWord { codeEnd = endOfCode(Substring(scalars[index...])) }
             // Between backticks, `@media` is no mention, and `#include` no hashtag.
-            if index >= codeEnd || scalar.isASCIIWord, let part = part(in: message, at: index, scalar, behind: before) {
+            if index >= codeEnd || scalar.isASCIIWord, let part = part(in: message, at: index, scalar, after: before) {
                 if textStart < index { parts.append(.text(message[textStart..<index])) }
                 parts.append(part)
-                (index, textStart, before) = (part.endIndex, part.endIndex, "a")
+                index = part.endIndex
+                textStart = part.endIndex
+                before = "a"
             } else {
                 if scalar != "_", !scalar.isMark { before = scalar }
                 index = scalars.index(after: index)
@@ -48,11 +50,11 @@ extension MessagePart {
     /// The end of the code with which a text begins, or of its first backticks if nothing closes them. Only a fence may span lines.
     private static func endOfCode(_ text: Substring) -> String.Index {
         let signs = text.utf8.prefix { $0 == UInt8(ascii: "`") }
-        var (run, place) = (0, signs.endIndex)
-        while place < text.endIndex, signs.count >= 3 || text.utf8[place] != UInt8(ascii: "\n") {
-            run = text.utf8[place] == UInt8(ascii: "`") ? run + 1 : 0
-            place = text.utf8.index(after: place)
-            if run == min(signs.count, 3) { return place }
+        var (run, offset) = (0, signs.endIndex)
+        while offset < text.endIndex, signs.count >= 3 || text.utf8[offset] != UInt8(ascii: "\n") {
+            run = text.utf8[offset] == UInt8(ascii: "`") ? run + 1 : 0
+            offset = text.utf8.index(after: offset)
+            if run == min(signs.count, 3) { return offset }
         }
         return signs.endIndex
     }
@@ -64,6 +66,16 @@ extension MessagePart {
         case .handle(_, let host): host.endIndex
         }
     }
+
+    var isMention: Bool {
+        switch self {
+        case .mention, .handle: true
+        case .text, .hashtag, .link: false
+        }
+    }
+
+    /// Whether this names a person or a topic.
+    var isName: Bool { if case .hashtag = self { true } else { isMention } }
 
     /// The number of characters that do not count towards the length of a post, as clients know it: most of a long address, and a handle's host.
     package var uncounted: Int {
@@ -90,7 +102,7 @@ extension MessagePart {
     }
 
     private static func part(
-        in message: String, at index: String.Index, _ scalar: Unicode.Scalar, behind before: Unicode.Scalar
+        in message: String, at index: String.Index, _ scalar: Unicode.Scalar, after before: Unicode.Scalar
     ) -> MessagePart? {
         switch scalar {
         case "#", "\u{FF03}":
@@ -100,7 +112,7 @@ extension MessagePart {
         case "@", "\u{FF20}":
             guard !before.isWord || before.isOfScriptWithoutSpaces, before != "&", before != "/" else { return nil }
             return name(message[message.unicodeScalars.index(after: index)...])
-        case "h", "H":
+        case "h", "H", "g", "i", "m", "x":
             guard !(before.isASCII && before.isWord), before != "/" else { return nil }
             let isEmphasized = message[..<index].utf8.last == UInt8(ascii: "_")
             return address(message[index...], isEmphasized: isEmphasized).map { .link($0) }
@@ -162,7 +174,7 @@ extension Post {
     package static let noTopic = "general"
 
     /// The topic of a post whose author chose none: its first `#word`, or else `general`.
-    package static func usualTopic(of message: String) -> String {
+    package static func defaultTopic(of message: String) -> String {
         firstWord(of: message) ?? noTopic
     }
 

@@ -25,7 +25,9 @@ package struct Poll: Hashable, Sendable {
     ) throws(BlogError) {
         // Forms also send their empty fields.
         self.options = options.map(PostRules.plain(title:)).filter { !$0.isEmpty }
-        (self.isMultiple, self.hidesTotals, end) = (isMultiple, hidesTotals, 0)
+        self.isMultiple = isMultiple
+        self.hidesTotals = hidesTotals
+        end = 0
         if let problem = problem(lasting: seconds) { throw BlogError(.invalid, problem) }
         end = now + UInt64(seconds) * 1_000
     }
@@ -33,7 +35,8 @@ package struct Poll: Hashable, Sendable {
     /// The poll of a remote post; nil if it exceeds the limits.
     init?(_ remote: NotePoll, now: UInt64) {
         options = remote.options.map { RemoteText.cut($0.replacing("\n", with: " "), toBytes: Self.optionBytes) }
-        (isMultiple, hidesTotals) = (remote.isMultiple, false)
+        isMultiple = remote.isMultiple
+        hidesTotals = false
         end = min(remote.end ?? .max, remote.isClosed ? now : Self.endLimit - 1)
         guard options.count <= FederationLimits.pollOptions else { return nil }
     }

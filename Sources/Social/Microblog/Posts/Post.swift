@@ -5,6 +5,10 @@ import TupleSpace
 /// A public post without a warning is a tuple `(user, topic, message)` in the space `blog`, which any client can write and read. All others, and
 /// imported posts, are in a space that only servers can read: see `LimitedPost`.
 package struct Post: Hashable, Sendable, Identifiable {
+    enum Column: CaseIterable { case author, topic, message }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.posts, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState)
+
     package var id: TupleID
     package var user: AccountName
     package var topic: String

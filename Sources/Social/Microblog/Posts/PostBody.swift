@@ -28,9 +28,35 @@ extension FormattedText {
 extension PostDetails {
     /// The formatted text of a post with these details. Every reader of posts gets it from here.
     package func body(of words: String) -> FormattedText {
-        let text = FormattedText(words, storedSpans: remote?.spans)
-        // Any program may write a megabyte.
-        return isMarkdown && words.utf8.count <= 2 * PostRules.messageBytes ? FormattedText(markdown: text) : text
+        readsAsMarkdown(words) ? FormattedText(markdownSource: words) : FormattedText(words, storedSpans: remote?.spans)
+    }
+
+    /// Any program may write a megabyte.
+    private func readsAsMarkdown(_ words: String) -> Bool {
+        isMarkdown && words.utf8.count <= 2 * PostRules.messageBytes
+    }
+
+    /// The mentions, hashtags and links that a local post shows, and perhaps its other text. Readers, topics and notifications all follow from these.
+    func parts(of message: String) -> [MessagePart] {
+        guard readsAsMarkdown(message) else { return MessagePart.parts(of: message) }
+        let body = FormattedText(markdownSource: message)
+        return body.spans.flatMap { span -> [MessagePart] in
+            switch span.kind {
+            case .mention, .hashtag: MessagePart.parts(of: body[span.range])
+            case .link:
+                body.address(of: span).lowercased().hasPrefix("http") ? [.link(body.address(of: span)[...])] : []
+            default: []
+            }
+        }
+    }
+
+    func hashtags(in message: String) -> [String] {
+        parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
+    }
+
+    /// Whether Markdown changes whom or what a message names. Such a post must be a `LimitedPost`: the index reads a plain tuple before its details.
+    func changesNames(in message: String) -> Bool {
+        isMarkdown && parts(of: message).filter(\.isName) != MessagePart.parts(of: message).filter(\.isName)
     }
 }
 
@@ -49,10 +75,13 @@ extension PostContent {
     /// The topic, unless the author chose none.
     package var namedTopic: String? { topic.isEmpty || topic == Post.noTopic ? nil : topic }
 
-    /// The hashtags of the post and its topic, each once.
+    /// The topic as a hashtag; nil if the author neither wrote nor chose it.
+    var chosenTopic: String? { inheritsTopic ? nil : namedTopic }
+
+    /// The hashtags that the author wrote or chose, each once.
     package func hashtags(in body: FormattedText) -> [String] {
         var keys: Set<String> = []
-        return ((details.remote?.tags.hashtags ?? body.hashtags) + [namedTopic].compactMap { $0 }).filter {
+        return ((details.remote?.tags.hashtags ?? body.hashtags) + [chosenTopic].compactMap { $0 }).filter {
             keys.insert(Spelling.key($0)).inserted
         }
     }

@@ -62,7 +62,7 @@ package struct PostDetails: Hashable, Sendable {
 
     /// - Parameter image: one of the post's images. Otherwise, nothing changes.
     mutating func describe(_ image: TupleID, _ description: String) {
-        for place in images.indices where images[place].id == image { images[place].description = description }
+        for index in images.indices where images[index].id == image { images[index].description = description }
     }
 
     static func check(language: String) throws(BlogError) {

@@ -99,9 +99,9 @@ package enum PostRules {
 
     /// The name and position of the first forbidden character.
     private static func forbidden(in text: String, where isForbidden: (Unicode.Scalar) -> Bool) -> Phrase? {
-        guard let place = text.unicodeScalars.firstIndex(where: isForbidden) else { return nil }
-        let scalar = text.unicodeScalars[place]
-        let lines = text[..<place].split(separator: "\n", omittingEmptySubsequences: false)
+        guard let index = text.unicodeScalars.firstIndex(where: isForbidden) else { return nil }
+        let scalar = text.unicodeScalars[index]
+        let lines = text[..<index].split(separator: "\n", omittingEmptySubsequences: false)
         let (number, name) = ((lines.last?.count ?? 0) + 1, name(scalar))
         return text.contains("\n")
             ? Phrase("character \(number) of line \(lines.count), \(name)") : Phrase("character \(number), \(name)")
@@ -143,5 +143,8 @@ package struct PostError: Error, Equatable, Sendable, CustomStringConvertible {
     package var phrase: Phrase
     package var description: String { phrase.description }
 
-    package init(_ field: Field, _ phrase: Phrase) { (self.field, self.phrase) = (field, phrase) }
+    package init(_ field: Field, _ phrase: Phrase) {
+        self.field = field
+        self.phrase = phrase
+    }
 }

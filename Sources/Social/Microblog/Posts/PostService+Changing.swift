@@ -11,7 +11,7 @@ extension PostService {
 
     private func editOnce(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws
     {
-        guard let post = try await timelines.posts([id], for: user.name).first ?? nil else { throw BlogError.noPost }
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
         let old = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
         var (new, details) = (post, details)
@@ -21,18 +21,20 @@ extension PostService {
         )
         (details.replySeal, details.isMembersOnly) = (old.replySeal, post.isMembersOnly)
         if post.isMembersOnly {
-            let known = mentioned(in: post.message)
-            try refuseRemote(among: mentioned(in: message).filter { !known.contains($0) })
+            let known = mentioned(in: post.message, old)
+            try refuseRemote(among: mentioned(in: message, details).filter { !known.contains($0) })
         }
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
             of: old.words(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))
-        let limit = max(index.read { $0.settings.site.site.postLength }, min(length, Site.postLengths.upperBound))
+        let limit = max(index.read { $0.settings.site.postLength }, min(length, Site.postLengths.upperBound))
         let quoted = index.read { $0.claims(of: id.rawValue)?.quoted }.map { TupleID($0) }
         let former = quoted.map { QuotedAddress.split(old.words(of: post.message), quoting: $0) }
         let words = Self.words(message, details, quoting: quoted)
         new.message = details.message(former?.address?.added(to: words) ?? words)
-        new.topic = topic(of: post, saying: former?.words ?? old.words(of: post.message), now: words)
+        new.topic = topic(
+            of: post, formerly: old.hashtags(in: former?.words ?? old.words(of: post.message)).first,
+            now: details.hashtags(in: words).first)
         try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
         try check(details)
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
@@ -42,9 +44,9 @@ extension PostService {
         if post.limited != nil {
             new.limited?.details = details
             if post.visibility.isClosed, !post.isBackfilled {
-                new.limited?.audience = audience(of: post, saying: new.message)
+                new.limited?.audience = audience(of: post, saying: new.message, details)
             }
-        } else if !details.warning.isEmpty, await database.canUseLimited() {
+        } else if !details.warning.isEmpty || details.changesNames(in: new.message), await database.canUseLimited() {
             // Clients that do not support content warnings must not receive the hidden text.
             new.limited = LimitedPost(tuple: TupleID(0), details: details)
         }
@@ -68,23 +70,24 @@ extension PostService {
     }
 
     /// The people who may read a post that is not for everybody, after an edit. Everybody who could read it still can.
-    private func audience(of post: Post, saying message: String) -> [AccountName] {
+    private func audience(of post: Post, saying message: String, _ details: PostDetails) -> [AccountName] {
         let audience = post.limited?.audience ?? []
         // Drop the remote names that were never resolved, so that a wrong name can be corrected.
         let former = index.read { state in
             audience.filter { !$0.isRemote || state.federation.account(named: $0) != nil }
         }
         // While federation was off, a full name in a text was only a name. Its owner must not get the post because something else has changed.
-        let onlyNamed = Set(mentioned(in: post.message).filter(\.isRemote)).subtracting(audience)
-        return Set(former + mentioned(in: message).filter { !onlyNamed.contains($0) }).sorted()
+        let onlyNamed = Set(mentioned(in: post.message, post.limited?.details ?? PostDetails()).filter(\.isRemote))
+            .subtracting(audience)
+        return Set(former + mentioned(in: message, details).filter { !onlyNamed.contains($0) }).sorted()
     }
 
     /// If the first `#word` of a post is its topic, a new first word moves the post. But no post moves into or out of a topic with limited access.
-    private func topic(of post: Post, saying former: String, now words: String) -> String {
+    private func topic(of post: Post, formerly former: String?, now word: String?) -> String {
         let key = TopicTable.key(post.topic)
-        guard Post.firstWord(of: former).map(TopicTable.key) == key else { return post.topic }
+        guard former.map(TopicTable.key) == key else { return post.topic }
         return index.read { state in
-            let new = state.ownName(ofTopic: Post.usualTopic(of: words))
+            let new = state.ownName(ofTopic: word ?? Post.noTopic)
             let isOpen = [key, TopicTable.key(new)].allSatisfy { state.topicRights[$0] == nil }
             return isOpen && TopicTable.key(new) != key ? new : post.topic
         }
@@ -94,7 +97,7 @@ extension PostService {
     package func describe(_ id: TupleID, _ description: String, as user: SignedInUser) async throws -> AttachedPicture {
         let image = try await pictures.describe(id, description, as: user)
         for post in index.read({ $0.picturedPosts[user.name]?[id.rawValue] ?? [] }).sorted() {
-            guard let status = try await timelines.statuses([TupleID(post)], for: user.name).first,
+            guard let status = try await timelines.statuses([TupleID(post)], for: user.reader).first,
                 status.account.name == user.name, case .post(var content) = status.content
             else { continue }
             content.details.describe(id, description)

@@ -39,7 +39,9 @@ extension PostService {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
         let mayModerate = user.role >= .moderator && (user.session.kind != .application || user.isModerating)
         let reader = mayModerate ? index.read { $0.author(ofPost: id.rawValue) } ?? user.name : user.name
-        guard let post = try await timelines.posts([id], for: reader).first ?? nil else { throw BlogError.noPost }
+        guard let post = try await timelines.posts([id], for: .member(reader)).first ?? nil else {
+            throw BlogError.noPost
+        }
         let isOwn = post.user == user.name
         var steps: [Transaction.Step] = []
         if !isOwn {
@@ -48,8 +50,9 @@ extension PostService {
             }
             if let author = try await database.currentAccount(post.user), author.name == post.user {
                 try user.checkMayModerate(author)
-                let template = Template.strings(
-                    author.name.key, author.name.text, author.role.rawValue, nil, nil)
+                let template = Account.layout.template([
+                    .key: .string(author.name.key), .name: .name(author.name), .role: .string(author.role.rawValue),
+                ])
                 steps.append(.read(space: BlogSpaces.accounts, .init(template)))
             }
             if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
@@ -71,7 +74,8 @@ extension PostService {
                     lease: .milliseconds(undoMilliseconds)))
         }
         steps += images.prefix(BlogLimits.picturesPerPost).map { PictureService.step(toLeave: $0, by: post.user) }
-        try await take(post, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded, checks + steps)
+        try await take(
+            post, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded, canUndo: isKept, checks + steps)
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
             _ = try await server.take(id, from: BlogSpaces.posts)
@@ -87,7 +91,7 @@ extension PostService {
         }
         // The kept post contains its details, so this tuple is not needed to restore it.
         try await database.takeAll(
-            Template([.literal(.string("details")), .any, .literal(.id(id.rawValue)), .any]), BlogSpaces.relations)
+            FactKind.details.template(about: .id(id.rawValue)), BlogSpaces.relations)
         for (template, space) in Self.facts(of: id) {
             if isKept {
                 try await renew(template, space, lease: .milliseconds(whatIsSaidMilliseconds))
@@ -100,10 +104,11 @@ extension PostService {
 
     private func take(
         _ post: Post, as user: SignedInUser, atLeast role: Account.Role, authorizedBy guarded: Transaction.Guard?,
-        _ steps: [Transaction.Step]
+        canUndo: Bool, _ steps: [Transaction.Step]
     ) async throws {
         var transaction = try BlogTransaction(
-            for: user, atLeast: role, authorizedBy: guarded, steps, federating: .delete(post.id, by: post.user))
+            for: user, atLeast: role, authorizedBy: guarded, steps,
+            federating: .delete(post.id, by: post.user, canUndo: canUndo))
         guard let found = try await onlyOne(post) else {
             try await database.commit(transaction)
             let taken = try await server.take(post.tupleID, from: post.space)
@@ -157,12 +162,22 @@ extension PostService {
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
         }
+        if try await isDeletedElsewhere(id, by: author) {
+            await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)
+        }
+    }
+
+    private func isDeletedElsewhere(_ id: TupleID, by author: AccountName) async throws -> Bool {
+        guard index.read(\.federation.isOn) else { return false }
+        let fields = OutboxEntry(.delete, by: author.text, isByServer: true, object: id.rawValue).fields.prefix(3)
+        let sent = Template(fields.map { .literal($0) } + [.any, .any])
+        return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0
     }
 
     private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
         // Before the space was closed, anybody could have written such a tuple.
         guard await database.canUseLimited() else { return nil }
-        let template = Template([.any, .any, .any, .literal(.id(id.rawValue)), .any, .literal(.name(user.name))])
+        let template = LimitedPost.deletedLayout.template([.id: .id(id.rawValue), .deleter: .name(user.name)])
         return try await server.read(
             template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields

@@ -11,7 +11,7 @@ extension PostService {
     @discardableResult
     package func mark(_ id: TupleID, _ mark: Mark, _ isSet: Bool, as user: SignedInUser) async throws -> TupleID? {
         // Nobody may mark a post that they may not see.
-        guard let post = try await timelines.posts([id], for: user.name).first ?? nil else { throw BlogError.noPost }
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard mark != .boost || !isSet || !post.visibility.isClosed else {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
@@ -25,7 +25,7 @@ extension PostService {
             let post = state.boosts[id.rawValue]?.post ?? id.rawValue
             return (
                 TupleID(post),
-                state.canRead(post, user.name) ? nil : state.author(ofPost: post).map { state.author($0) }
+                state.canRead(post, user.reader) ? nil : state.author(ofPost: post).map { state.author($0) }
             )
         }
         guard let author else { return nil }

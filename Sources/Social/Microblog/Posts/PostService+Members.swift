@@ -4,7 +4,7 @@ import TupleSpace
 /// Members-only posts, which only signed-in local users can read, and which never leave the site.
 extension PostService {
     /// Whether a draft is for members only if its author does not say. Replies to remote posts are not, because nobody there would get them.
-    package func isUsuallyForMembers(_ draft: Draft) -> Bool {
+    package func isForMembersByDefault(_ draft: Draft) -> Bool {
         guard !draft.visibility.isClosed else { return false }
         return index.read { state in
             guard state.members.access != .open else { return false }
@@ -22,7 +22,7 @@ extension PostService {
         try database.requireFeatureLevel9()
         // Imported posts are never sent to anybody.
         guard draft.written == nil else { return }
-        try refuseRemote(among: [parent?.user].compactMap { $0 } + mentioned(in: draft.message))
+        try refuseRemote(among: [parent?.user].compactMap { $0 } + mentioned(in: draft.message, draft.details))
     }
 
     /// Refuses to address remote people in a members-only post. Its author would believe that they got it.

@@ -6,7 +6,7 @@ extension PostService {
     /// - Parameter choices: the numbers of the chosen options, from 0.
     /// - Returns: the post as the user sees it after the vote.
     package func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser) async throws -> Status {
-        let status = try await timelines.status(id, for: user.name)
+        let status = try await timelines.status(id, for: user.reader)
         let post = status.original.id
         guard let results = status.original.post.poll else { throw BlogError(.notFound, "This post has no poll.") }
         let choices = Set(choices).sorted()
@@ -28,7 +28,7 @@ extension PostService {
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }
-        let voted = try await self.timelines.status(post, for: user.name)
+        let voted = try await self.timelines.status(post, for: user.reader)
         guard voted.original.post.poll?.ownChoices == choices else {
             throw BlogError(.conflict, "The poll has just ended or been changed. Look at it again.")
         }
@@ -58,9 +58,8 @@ extension PostService {
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow {
-                let end = now - min(now, 1_000)
-                federation.refreshSoon(index.read { $0.polls.ends.due(at: end) }.map(\.item))
-                index.endPolls(upTo: end)
+                index.endPolls(upTo: now - min(now, 1_000))
+                index.change { federation.sendTotalsSoon(of: $0.polls.takeEnded()) }
             }
             await Task.pause(for: .seconds(1))
         }

@@ -34,8 +34,8 @@ extension PostService {
             try await pictures.show(
                 [], insteadOf: pictures.onlyShown(by: post.id, others, of: user.name), by: user.name)
         }
-        let status = index.read { $0.status(post, for: user.name) }
-        return try await timelines.withQuotes([status], for: user.name).first ?? status
+        let status = index.read { $0.status(post, for: user.reader) }
+        return try await timelines.withQuotes([status], for: user.reader).first ?? status
     }
 
     /// Checks a draft, and makes a post without an id of it. The parent post and the checked draft are returned, too.
@@ -44,18 +44,13 @@ extension PostService {
         var parent: Post?
         if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
         var draft = draft
-        if draft.visibility == .private, draft.written == nil, let parent,
-            isOnlyForItsAuthor(answerTo: parent, by: user)
-        {
-            draft.visibility = .direct
-        }
         if let parent { try await checkReply(in: &draft, to: parent.id.rawValue, as: user) }
         try await checkQuote(in: &draft, answering: parent, as: user)
         try checkMembers(in: &draft, answering: parent)
         let words = Self.words(draft.message, draft.details, quoting: draft.quoted?.post)
-        let topic = topic(of: draft, words, answering: parent, by: user)
+        let topic = try topic(of: draft, words, answering: parent, by: user)
         try PostRules.check(
-            user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.site.postLength })
+            user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
         try check(draft.details)
         // An imported post keeps all its attachments.
         if draft.written == nil { try draft.details.checkPlayers() }
@@ -67,11 +62,10 @@ extension PostService {
             try await database.openLimited()
             post.limited = LimitedPost(tuple: TupleID(0), details: draft.details)
         }
-        if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly {
+        if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
+            let isKnown = try await database.hasAnnouncedFollowersOnly()
             post.limited?.isShared = index.read { state in
-                // Otherwise anybody in the world could follow the author and read the post.
-                state.federation.isOn && state.requests.approves(user.name)
-                    && !state.isPrivate(topic: TopicTable.key(topic))
+                (isKnown || state.requests.approves(user.name)) && !state.isPrivate(topic: TopicTable.key(topic))
             }
         }
         if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.mayLeave(post) }) {
@@ -94,20 +88,13 @@ extension PostService {
         }
     }
 
-    /// Whether a reply for the user's followers must be a direct one. Followers-only posts reach no remote followers if
-    /// their author does not approve followers. Apps choose this visibility for replies to followers-only posts.
-    private func isOnlyForItsAuthor(answerTo parent: Post, by user: SignedInUser) -> Bool {
-        parent.user.isRemote && parent.visibility.isClosed
-            && index.read { $0.federation.isOn && !$0.requests.approves(user.name) }
-    }
-
     /// - Throws: `notFound` if the user may not see the post.
     private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
         if !index.read({ $0.isPresent(id.rawValue) }) { try await database.catchUp(.linearizable) }
         // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
         let post = index.read { $0.boosts[id.rawValue]?.post }.map(TupleID.init) ?? id
-        guard let parent = try await timelines.posts([post], for: user.name).first ?? nil else {
+        guard let parent = try await timelines.posts([post], for: user.reader).first ?? nil else {
             throw BlogError(.notFound, "The post that this replies to does not exist.")
         }
         return parent
@@ -117,7 +104,7 @@ extension PostService {
     /// message must not become public.
     /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
     ///   a moment ago.
-    package func usualVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
+    package func defaultVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
         guard index.isReady else { throw BlogError.reading }
         if let id, try await answered(id, by: user).visibility == .direct { return .direct }
         return index.read { $0.preferences(of: user.name).visibility }
@@ -138,10 +125,12 @@ extension PostService {
 
     private func topic(
         of draft: Draft, _ message: String, answering parent: Post?, by user: SignedInUser
-    ) -> String {
-        index.read { state in
-            let isPrivate = parent.map { !state.isVisible(TopicTable.key($0.topic), to: nil) } ?? false
-            let word = isPrivate ? nil : Post.firstWord(of: message)
+    ) throws(BlogError) -> String {
+        let isPrivate =
+            parent.map { parent in index.read { !$0.isVisible(TopicTable.key(parent.topic), to: nil) } } ?? false
+        let word =
+            isPrivate || draft.topic != nil ? nil : try topic(among: draft.details.hashtags(in: message), by: user)
+        return index.read { state in
             if draft.topic == nil, word == nil, !isPrivate, let parent,
                 state.topicRights[TopicTable.key(parent.topic)]?.mayPost(user) == false
             {
@@ -156,10 +145,29 @@ extension PostService {
         }
     }
 
+    /// The hashtag that chooses a post's topic. A private topic wins wherever it stands, so the order of hashtags never decides who reads. For
+    /// people who may not post there, its name is an ordinary word.
+    private func topic(among hashtags: [String], by user: SignedInUser) throws(BlogError) -> String? {
+        guard !hashtags.isEmpty else { return nil }
+        let (open, closed) = index.read { state -> (String?, [String]) in
+            func rights(_ word: String) -> TopicRights? {
+                state.topicRights[TopicTable.key(state.ownName(ofTopic: word))]
+            }
+            guard !state.topicRights.isEmpty else { return (hashtags.first, []) }
+            let closed = hashtags.filter { rights($0).map { $0.isPrivate && $0.mayPost(user) } ?? false }
+            return (hashtags.first { rights($0)?.isPrivate != true }, Set(closed.map(state.ownName(ofTopic:))).sorted())
+        }
+        guard closed.count < 2 else {
+            throw BlogError(
+                .invalid, "A post can be in only one private topic. Remove #\(closed[0]) or #\(closed[1]).")
+        }
+        return closed.first ?? open
+    }
+
     /// Returns nil for a post that every client may receive.
     private func limits(of draft: Draft, _ message: String, answering parent: Post?) async throws -> LimitedPost? {
         let isForAll = draft.visibility == .public && draft.written == nil && !draft.details.isMembersOnly
-        guard !isForAll || !draft.details.warning.isEmpty else { return nil }
+        guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
         do {
             try await database.openLimited()
         } catch let problem as BlogError where problem.kind == .notReady && isForAll {
@@ -170,19 +178,21 @@ extension PostService {
         limited.isBackfilled = draft.written != nil
         // A name in an imported post may belong to somebody else here.
         if draft.visibility.isClosed, !limited.isBackfilled {
-            // The author of the parent post may read the reply, even if it does not mention them. The same is true for
-            // the author of the quoted post.
+            // The post lists its whole audience as mentioned: see `mentionedAccounts`.
             let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post.rawValue) } }
-            let names = mentioned(in: message) + [parent?.user, quoted].compactMap { $0 }
+            let names =
+                mentioned(in: message, draft.details)
+                + [draft.reachesParent ? parent?.user : nil, quoted].compactMap { $0 }
             limited.audience = Array(Set(names)).sorted()
         }
         return limited
     }
 
     /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
-    func mentioned(in message: String) -> [AccountName] {
-        index.read { state in
-            MessagePart.parts(of: message).compactMap { part in
+    package func mentioned(in message: String, _ details: PostDetails) -> [AccountName] {
+        let parts = details.parts(of: message)
+        return index.read { state in
+            parts.compactMap { part in
                 switch part {
                 case .mention(let name): return state.accounts[AccountName(name).key]?.name
                 case .handle(let name, let host):

@@ -7,7 +7,7 @@ extension PostService {
     /// The post that a user wants to quote.
     /// - Throws: `notFound`, as Mastodon does, with the reason why the user may not quote it.
     package func quotable(_ id: TupleID, by user: SignedInUser) async throws -> Status {
-        guard let status = try await timelines.statuses([id], for: user.name).first else {
+        guard let status = try await timelines.statuses([id], for: user.reader).first else {
             throw index.read { $0.reason(whyNobodyShows: id.rawValue, to: user.name) }
         }
         let (post, author, content) = status.original
@@ -38,8 +38,9 @@ extension PostService {
         // Everybody who can read the quote should be able to read the quoted post.
         if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
         if post.details.isMembersOnly { draft.details.isMembersOnly = true }
-        guard draft.visibility == .direct, author.name != user.name, parent?.user != author.name,
-            !mentioned(in: draft.message).contains(author.name)
+        guard draft.visibility == .direct, author.name != user.name,
+            parent?.user != author.name || !draft.reachesParent,
+            !mentioned(in: draft.message, draft.details).contains(author.name)
         else { return }
         throw BlogError(.invalid, "Mention @\(author.name) to quote them in a post for mentioned people only.")
     }
@@ -79,7 +80,7 @@ extension PostService {
 
     /// Changes who may quote a post from now on. Existing quotes stay.
     package func setQuotePolicy(_ policy: QuotePolicy, of id: TupleID, as user: SignedInUser) async throws {
-        guard let post = try await timelines.posts([id], for: user.name).first ?? nil else { throw BlogError.noPost }
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
         let former = index.read { $0.claims(of: id.rawValue)?.quotePolicy } ?? .everybody
         guard policy != former, !post.visibility.isClosed else { return }
@@ -102,7 +103,7 @@ extension PostService {
         guard let known, quoted.map({ $0.rawValue == known }) ?? true else { throw BlogError.noRecord }
         guard author == user.name else {
             // A user who may not read the quote must not learn that it exists.
-            guard index.read({ $0.canRead(user.name)(quote.rawValue) }) else { throw BlogError.noRecord }
+            guard index.read({ $0.canRead(user.reader)(quote.rawValue) }) else { throw BlogError.noRecord }
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
@@ -135,19 +136,23 @@ extension BlogIndex.State {
         else { return [] }
         var entry = OutboxEntry(
             isApproved ? .acceptQuote : .revokeQuote, by: author.text, isByServer: true, object: quoted)
-        (entry.subject, entry.post) = (uri, quote)
+        entry.subject = uri
+        entry.post = quote
         guard quoter.isRemote else {
             return steps(toRefresh: quote) + (isApproved || !isPublic(quote) ? [] : [entry.step()])
         }
         // The id of the request is not stored, so the response names the quote as its instrument.
-        (entry.to, entry.uri) = (isApproved || !isForAll(quote) ? [quoter.text] : [], "\(uri)#quote-request")
+        entry.to = isApproved || !isForAll(quote) ? [quoter.text] : []
+        entry.uri = "\(uri)#quote-request"
         return GrantedApproval.steps(isApproved, .quote, uri, about: quoted, by: author) + [entry.step()]
     }
 
     /// Says why a user who wants to quote a post does not find it.
     fileprivate func reason(whyNobodyShows id: UInt64, to reader: AccountName) -> BlogError {
         let post = boosts[id]?.post ?? id
-        if let author = author(ofPost: post), isBlocked(author, reader), canRead(reader, despiteBlocks: true)(post) {
+        if let author = author(ofPost: post), isBlocked(author, .member(reader)),
+            canRead(.member(reader), despiteBlocks: true)(post)
+        {
             return BlogError(.notFound, "You cannot quote @\(author), because one of you blocks the other.")
         }
         return BlogError(.notFound, "The post that you want to quote does not exist.")

@@ -12,7 +12,8 @@ extension PostService {
         // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
         // read the post otherwise.
         let post = try await prepare(draft, as: user).post
-        (draft.topic, draft.details.isMembersOnly) = (post.topic, post.isMembersOnly)
+        draft.topic = post.topic
+        draft.details.isMembersOnly = post.isMembersOnly
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
         later.time = time
@@ -47,7 +48,10 @@ extension PostService {
     }
 
     package func reschedule(_ id: TupleID, to time: UInt64, as user: SignedInUser) async throws -> ScheduledPost {
-        try await database.change(id, as: user) { ($0.time, $0.isHeld) = (time, false) }
+        try await database.change(id, as: user) {
+            $0.time = time
+            $0.isHeld = false
+        }
     }
 
     package func cancel(scheduled id: TupleID, as user: SignedInUser) async throws {
@@ -112,7 +116,10 @@ extension PostService {
                 return false
             }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
-            guard now - min(now, later.time) < BlogLimits.latestPostMilliseconds else { return false }
+            guard now - min(now, later.time) < BlogLimits.latestPostMilliseconds else {
+                await tellAuthor(of: later, Phrase("No server was running at its time."))
+                return false
+            }
             guard !later.awaitsConversion else {
                 // The post goes to the end of the line, so that no others wait behind it.
                 index.change { $0.scheduledPosts.add(id.rawValue, at: now + 2_000) }
@@ -127,6 +134,9 @@ extension PostService {
             }
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)
+                let reason =
+                    hasFailed ? Phrase("Its file could not be converted.") : Phrase("Your account was suspended.")
+                await tellAuthor(of: later, reason)
                 return false
             }
             let session = SessionRecord(
@@ -137,13 +147,35 @@ extension PostService {
             // `signedOut` means that the guard found nothing: another server has published the post, or its author cancelled it.
             let kind = (error as? BlogError)?.kind
             if kind != .signedOut { log.record(error, failingTo: "publish a scheduled post") }
-            guard let failure = error as? Failure else { return kind == .notReady }
-            // A program may have written a tuple that is too large for a post. Do not retry it, because other posts would wait behind it.
-            return ![.notAllowed, .statementFailed, .tupleTooLarge, .invalidTuple, .malformed].contains(failure.code)
+            guard kind != .signedOut else { return false }
+            guard let reason = Self.reason(ofLasting: error) else { return true }
+            if let later = index.read({ $0.scheduled(id.rawValue) }) {
+                await log.attempt(to: "hold a scheduled post") { try await hold(later) }
+                await tellAuthor(of: later, reason)
+            }
+            return false
         }
     }
 
-    /// Keeps a post whose author is suspended, or whose attachment could not be converted. The author decides about it later.
+    /// The reason for the author; nil if another attempt may succeed.
+    private static func reason(ofLasting error: any Error) -> Phrase? {
+        switch error {
+        case let problem as BlogError: return problem.kind == .notReady ? nil : problem.phrase
+        case let problem as PostError: return problem.phrase
+        case let failure as Failure:
+            // A program may have written a tuple that is too large for a post. Do not retry it, because other posts would wait behind it.
+            let codes: [Failure.Code] = [.notAllowed, .statementFailed, .tupleTooLarge, .invalidTuple, .malformed]
+            return codes.contains(failure.code) ? Phrase("You may no longer post there, or a picture is gone.") : nil
+        default: return nil
+        }
+    }
+
+    /// All servers do this, and the author hears of it once for each time at which the post was due.
+    private func tellAuthor(of later: ScheduledPost, _ reason: Phrase) async {
+        await database.tell(later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time, reason)
+    }
+
+    /// Keeps a post that cannot be published. The author decides about it later.
     private func hold(_ later: ScheduledPost) async throws {
         var held = later
         held.isHeld = true

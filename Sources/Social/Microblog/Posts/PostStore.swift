@@ -7,7 +7,8 @@ package struct PostStore: Sendable {
 
     /// - Parameter postLength: see `Site.postLength`. Only servers may read that setting from the store.
     package init(store: any TupleStore, postLength: Int = Site.postLengths.lowerBound) {
-        (self.store, self.postLength) = (store, postLength)
+        self.store = store
+        self.postLength = postLength
     }
 
     /// Writes a post in its plain form.
@@ -129,5 +130,8 @@ package struct Activity: Equatable, Sendable {
     package var topics: [Entry]
     package var users: [Entry]
 
-    init(topics: [Entry], users: [Entry]) { (self.topics, self.users) = (topics, users) }
+    init(topics: [Entry], users: [Entry]) {
+        self.topics = topics
+        self.users = users
+    }
 }

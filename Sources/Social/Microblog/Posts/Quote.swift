@@ -28,7 +28,9 @@ package struct Quote: Equatable, Sendable {
     @Boxed package var status: Status?
 
     package init(_ state: State, _ post: TupleID, by author: AccountName) {
-        (self.state, self.post, self.author) = (state, post, author)
+        self.state = state
+        self.post = post
+        self.author = author
     }
 
     /// Whether the reader may read the quoted post.
@@ -41,7 +43,10 @@ package struct QuotedAddress: Equatable, Sendable {
     package var post: TupleID
     package var url: String
 
-    package init(_ post: TupleID, url: String) { (self.post, self.url) = (post, url) }
+    package init(_ post: TupleID, url: String) {
+        self.post = post
+        self.url = url
+    }
 
     private static let sign = "RE: "
 

@@ -21,7 +21,9 @@ struct RemoteContent: Hashable, Sendable {
         tags.mentions = entries["mentions"]?.pairs.map { Mention(id: $0, name: $1) } ?? []
         if case .list(let words)? = entries["tags"] { tags.hashtags = words.compactMap(\.text) }
         tags.emoji = entries["emoji"]?.pairs.map { CustomEmoji($0, url: $1) } ?? []
-        (link, quote, quoteApproval) = (entries["card"]?.text, entries["quote"]?.text, entries["approval"]?.text)
+        link = entries["card"]?.text
+        quote = entries["quote"]?.text
+        quoteApproval = entries["approval"]?.text
     }
 
     var entries: [Value.MapEntry] {

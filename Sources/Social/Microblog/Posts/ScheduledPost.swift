@@ -16,13 +16,16 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     package var draft: Draft
     /// Whether an attachment is being converted. The index knows this; it is not stored.
     package fileprivate(set) var awaitsConversion = false
-    /// Whether the author was suspended at that time, or a conversion had failed. The post then waits until the author publishes or moves it.
+    /// Whether the post could not be published at its time. The post then waits until the author publishes or moves it.
     var isHeld = false
     /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
     private var mark: UInt64
 
     init(by name: AccountName, _ draft: Draft, at time: UInt64) {
-        (by, self.draft, self.time, mark) = (name, draft, time, .random(in: 0..<1 << 62))
+        by = name
+        self.draft = draft
+        self.time = time
+        mark = .random(in: 0..<1 << 62)
     }
 
     private func pollMilliseconds(from start: UInt64) -> UInt64 {
@@ -34,10 +37,10 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     package var pollSeconds: Int { Int((pollMilliseconds(from: time) + 500) / 1_000) }
 
     /// Whether the post was not published at its time.
-    package func isMissed(at now: UInt64) -> Bool { isHeld || !awaitsConversion && time + Self.usualDelay < now }
+    package func isMissed(at now: UInt64) -> Bool { isHeld || !awaitsConversion && time + Self.defaultDelay < now }
 
     /// The time that publishing takes at most while all servers run.
-    private static let usualDelay: UInt64 = 60_000
+    private static let defaultDelay: UInt64 = 60_000
 
     var template: Template { record(by: by).template }
 }
@@ -68,12 +71,16 @@ extension ScheduledPost: ChangeableRecord {
         draft = Draft(
             message: message, topic: entries["topic"]?.text, answers: entries["answers"]?.id.map(TupleID.init))
         draft.visibility = visibility
+        draft.addressesParent = entries["only-named"] != .bool(true)
         draft.details = PostDetails(entries["details"]?.entries ?? [])
         if let post = entries["quoted"]?.id, let url = entries["quoted-address"]?.text, url.utf8.count <= 2_048 {
             draft.quoted = QuotedAddress(TupleID(post), url: url)
         }
         draft.quotePolicy = entries["quote-policy"]?.text.flatMap(QuotePolicy.init) ?? .everybody
-        (self.id, by, self.time, mark) = (id, record.by, time, entries["mark"]?.id ?? 0)
+        self.id = id
+        by = record.by
+        self.time = time
+        mark = entries["mark"]?.id ?? 0
         isHeld = entries["held"] == .bool(true)
     }
 
@@ -83,7 +90,8 @@ extension ScheduledPost: ChangeableRecord {
         let post = Value.map([
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
             "answers": draft.answers.map { .id($0.rawValue) }, "visibility": .string(draft.visibility.rawValue),
-            "details": draft.details.value, "mark": .id(mark), "held": isHeld ? .bool(true) : nil,
+            "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value, "mark": .id(mark),
+            "held": isHeld ? .bool(true) : nil,
             "quoted": draft.quoted.map { .id($0.post.rawValue) },
             "quoted-address": draft.quoted.map { .string($0.url) },
             "quote-policy": draft.quotePolicy == .everybody ? nil : .string(draft.quotePolicy.rawValue),

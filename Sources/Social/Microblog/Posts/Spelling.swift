@@ -16,6 +16,15 @@ package enum Spelling {
         return key.isEmpty ? CaseFolding.fold(name) : String(key)
     }
 
+    /// A key without the accents on Latin letters. In other scripts, such marks are letters of their own.
+    static func withoutAccents(_ key: String) -> String {
+        if key.utf8.allSatisfy({ $0 < 0x80 }) { return key }
+        var bare = String.UnicodeScalarView()
+        for scalar in key.decomposedStringWithCanonicalMapping.unicodeScalars
+        where !(0x300...0x36F).contains(scalar.value) || bare.last?.isASCII != true { bare.append(scalar) }
+        return String(bare).precomposedStringWithCanonicalMapping
+    }
+
     /// The names under which the rights of a topic are stored: the name as it is written, and the forms that policies look up for other
     /// spellings. Policies know only `CaseFolding`, whose results never change.
     static func all(ofTopic name: String) -> [String] {

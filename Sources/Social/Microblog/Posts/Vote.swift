@@ -13,7 +13,10 @@ struct Vote: Equatable, Sendable {
     var question: UInt64
 
     init(by name: AccountName, post: TupleID, choices: [Int], question: UInt64) {
-        (by, self.post, self.choices, self.question) = (name, post.rawValue, choices, question)
+        by = name
+        self.post = post.rawValue
+        self.choices = choices
+        self.question = question
     }
 
     /// - Returns: nil for a record of another kind, and for impossible choices.

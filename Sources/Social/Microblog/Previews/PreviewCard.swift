@@ -27,7 +27,10 @@ package struct PreviewCard: Equatable, Sendable {
     /// The picture with its address. It is nil until the card is shown.
     package var picture: ShownPicture?
 
-    package init(link: String, page: String? = nil) { (self.link, self.page) = (link, page ?? link) }
+    package init(link: String, page: String? = nil) {
+        self.link = link
+        self.page = page ?? link
+    }
 
     /// The card with texts that fit into a line each, whatever a page says.
     func plain() -> PreviewCard {
@@ -64,20 +67,24 @@ package struct PreviewCard: Equatable, Sendable {
 
     /// Finds the card of a link.
     static func template(of link: String) -> Template {
-        Template([.literal(.name(owner)), .any, .literal(.string(link)), .any, .any, .any])
+        PictureRecord.layout.template([.owner: .name(owner), .description: .string(link)])
     }
 
     /// Finds all cards.
-    static let all = Template([.literal(.name(owner))] + Array(repeating: .any, count: 5))
+    static let all = PictureRecord.layout.template([.owner: .name(owner)])
 
     init?(_ fields: [Value]) {
-        guard fields.count == 6, fields[0].name == Self.owner, let link = fields[2].text,
-            let entries = fields[5].entries?["preview"]?.entries
+        guard let row = PictureRecord.layout.row(fields), row[.owner].name == Self.owner,
+            let link = row[.description].text, let entries = row[.content].entries?["preview"]?.entries
         else { return nil }
         func text(_ key: String) -> String { entries[key]?.text ?? "" }
         self.init(link: link, page: entries["page"]?.text)
-        (title, description, site, author) = (text("title"), text("description"), text("site"), text("author"))
-        (language, published) = (entries["language"]?.text, entries["published"]?.id)
+        title = text("title")
+        description = text("description")
+        site = text("site")
+        author = text("author")
+        language = entries["language"]?.text
+        published = entries["published"]?.id
         pictureDescription = text("picture")
     }
 

@@ -7,11 +7,12 @@ package enum PreviewChoice: String, Sendable {
     /// The choice of a new site: on if it has a public address with https. Trials and tests have none.
     case usual
 
-    private static let kind = "link previews"
-    fileprivate static let template = Template([.literal(.string(kind)), .type(.string)])
+    static let layout = RecordLayout<ChoiceColumn>(
+        "link previews", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    fileprivate static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let choice = fields[1].text.flatMap(Self.init) else {
+        guard Self.layout.matches(fields), let choice = fields[1].text.flatMap(Self.init) else {
             return nil
         }
         self = choice
@@ -21,14 +22,14 @@ package enum PreviewChoice: String, Sendable {
     var steps: [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(Self.template)),
-            .write([.string(Self.kind), .string(rawValue)], to: BlogSpaces.settings),
+            .write([Self.layout.tag, .string(rawValue)], to: BlogSpaces.settings),
         ]
     }
 }
 
 extension BlogIndex.State {
     var makesPreviews: Bool {
-        PreviewChoice.makesPreviews(previews.choice?.choice, at: settings.addresses.values.lazy.map(\.address))
+        PreviewChoice.makesPreviews(previews.choice.value, at: settings.addresses.values.lazy.map(\.address))
     }
 }
 
@@ -55,7 +56,7 @@ extension PreviewService {
 
     /// Whether an admin has decided about previews, or has no choice.
     package var isDecided: Bool {
-        !database.sendsRequests || index.read { [.on, .off].contains($0.previews.choice?.choice) }
+        !database.sendsRequests || index.read { [.on, .off].contains($0.previews.choice.value) }
     }
 
     package func turn(on isOn: Bool, by user: SignedInUser) async throws {

@@ -17,7 +17,7 @@ package struct TrendingPage: Sendable {
 
 extension PreviewService {
     /// The pages to which most people linked, in posts that the reader may see.
-    package func trending(limit: Int, offset: Int, for reader: AccountName?) -> [TrendingPage] {
+    package func trending(limit: Int, offset: Int, for reader: Reader?) -> [TrendingPage] {
         index.read { state in
             guard state.makesPreviews else { return [] }
             let sorted = state.linkedPages(for: reader).map { page in
@@ -43,11 +43,11 @@ extension PreviewService {
 }
 
 extension BlogIndex.State {
-    fileprivate func linkedPages(for reader: AccountName?) -> [TrendingPage] {
+    fileprivate func linkedPages(for reader: Reader?) -> [TrendingPage] {
         let today = clock.now / Self.day
         var pages: [String: TrendingPage] = [:]
         let isListed = isListed(for: reader)
-        for id in newestLocal(StatusPage.lookedAt, for: reader) {
+        for id in newestLocal(StatusPage.lookedAt, for: reader.name) {
             let day = min(clock.time(of: TupleID(id)) / Self.day, today)
             guard day + 7 > today else { break }
             guard let card = previews.links[id].flatMap({ previews.cards[$0]?.card }), !card.title.isEmpty,

@@ -1,5 +1,6 @@
 import Blobs
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// Previews of the pages to which posts link. Servers fetch the pages (`PreviewFetcher`). Here are the rules, and what all servers share.
@@ -20,7 +21,7 @@ package struct PreviewService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     /// Processes one picture at a time.
-    let turns: ConcurrencyLimit
+    let turns: FairSemaphore
 
     // MARK: - Making previews
 
@@ -45,7 +46,7 @@ package struct PreviewService: BlogService {
 
     /// The work of making one preview.
     package func claim(for link: PreviewedLink) -> Claim {
-        Claim([.string("link preview"), .id(link.digest)], in: BlogSpaces.settings, of: database)
+        Claim(.linkPreview, .id(link.digest), of: database)
     }
 
     /// Gives a preview to all servers, in place of a former one.

@@ -16,8 +16,7 @@ struct PreviewTable: Sendable {
     private(set) var cards: [UInt64: Entry] = [:]
     /// The links of the latest posts, oldest first. Their previews may come a moment later.
     private(set) var latest: [(post: UInt64, link: PreviewedLink)] = []
-    /// The admins' choice, and the id of its tuple; nil if they have made none.
-    private(set) var choice: (id: UInt64, choice: PreviewChoice)?
+    private(set) var choice = Latest<PreviewChoice>()
 
     mutating func set(_ link: PreviewedLink, of post: UInt64) {
         links[post] = link.digest
@@ -43,6 +42,6 @@ struct PreviewTable: Sendable {
     }
 
     mutating func set(_ choice: PreviewChoice, _ id: UInt64, isPresent: Bool) {
-        if isPresent { self.choice = (id, choice) } else if self.choice?.id == id { self.choice = nil }
+        self.choice.apply(choice, id, isPresent: isPresent)
     }
 }

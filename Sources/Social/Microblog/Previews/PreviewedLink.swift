@@ -25,9 +25,10 @@ package struct PreviewedLink: Hashable, Sendable {
     static func host(of address: String) -> String? {
         let parts = address.split(separator: "://", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, let port = ["http": "80", "https": "443"][parts[0].lowercased()] else { return nil }
-        let place = parts[1].prefix { $0 != "/" && $0 != "?" }.split(separator: ":", omittingEmptySubsequences: false)
-        guard place.count == 1 || place.count == 2 && place[1] == port else { return nil }
-        let host = place[0].lowercased()
+        let authority = parts[1].prefix { $0 != "/" && $0 != "?" }.split(
+            separator: ":", omittingEmptySubsequences: false)
+        guard authority.count == 1 || authority.count == 2 && authority[1] == port else { return nil }
+        let host = authority[0].lowercased()
         // No top-level domain begins with a digit.
         guard host.contains("."), !host.contains("@"), let last = host.split(separator: ".").last?.unicodeScalars.first,
             last.isWord, !("0"..."9").contains(last)

@@ -20,9 +20,11 @@ package struct FollowOptions: Equatable, Sendable {
     /// Unites the settings for somebody whom the user both follows and mutes.
     package func adding(_ other: FollowOptions) -> FollowOptions {
         var all = self
-        (all.wantsNews, all.hidesBoosts) = (wantsNews || other.wantsNews, hidesBoosts || other.hidesBoosts)
+        all.wantsNews = wantsNews || other.wantsNews
+        all.hidesBoosts = hidesBoosts || other.hidesBoosts
         if languages.isEmpty { all.languages = other.languages }
-        (all.hearsMuted, all.mutedUntil) = (hearsMuted || other.hearsMuted, mutedUntil ?? other.mutedUntil)
+        all.hearsMuted = hearsMuted || other.hearsMuted
+        all.mutedUntil = mutedUntil ?? other.mutedUntil
         return all
     }
 

@@ -45,9 +45,11 @@ extension PeopleCollection: ChangeableRecord {
         guard record.kind == .collection, record.values.count == 2, let name = record.values[0].text,
             let entries = record.values[1].entries
         else { return nil }
-        (self.id, self.name) = (id, name)
+        self.id = id
+        self.name = name
         description = entries["description"]?.text ?? ""
-        (language, topic) = (entries["language"]?.text, entries["topic"]?.text)
+        language = entries["language"]?.text
+        topic = entries["topic"]?.text
         isSensitive = entries["sensitive"] == .bool(true)
         isDiscoverable = entries["discoverable"] != .bool(false)
         mark = entries["mark"]?.id ?? 0

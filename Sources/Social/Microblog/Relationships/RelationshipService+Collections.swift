@@ -4,10 +4,10 @@ import TupleSpace
 /// Collections of people whom users recommend.
 extension RelationshipService {
     /// The collections of a user, the newest first. Others see only those that are listed on the profile.
-    package func collections(of name: AccountName, for reader: AccountName?) -> [ShownCollection] {
+    package func collections(of name: AccountName, for reader: Reader?) -> [ShownCollection] {
         index.read { state in
             let known = (state.personal[name]?.collections ?? [:]).values.sorted { $0.id > $1.id }
-            return known.filter { $0.isDiscoverable || name == reader }.compactMap {
+            return known.filter { $0.isDiscoverable || name == reader.name }.compactMap {
                 state.shown($0, of: name, to: reader)
             }
         }
@@ -18,13 +18,13 @@ extension RelationshipService {
         index.read { state in
             state.personal.flatMap { owner, personal in
                 personal.collections.values.filter { personal.collected[$0.id.rawValue]?[user.name] != nil }
-                    .compactMap { state.shown($0, of: owner, to: user.name) }
+                    .compactMap { state.shown($0, of: owner, to: user.reader) }
             }.sorted { $0.collection.id > $1.collection.id }
         }
     }
 
     /// - Throws: `notFound` if there is no such collection, or the reader may not see its owner's profile.
-    package func collection(_ id: TupleID, for reader: AccountName?) throws -> ShownCollection {
+    package func collection(_ id: TupleID, for reader: Reader?) throws -> ShownCollection {
         let found = index.read { state -> ShownCollection? in
             guard case .record(let record)? = state.facts[id.rawValue],
                 let collection = state.personal[record.by]?.collections[id.rawValue]
@@ -33,6 +33,16 @@ extension RelationshipService {
         }
         guard let found else { throw BlogError.noRecord }
         return found
+    }
+
+    /// The collection to which a notification says that the reader was added; nil for other notifications.
+    package func collection(of notification: BlogIndex.Notification, for reader: Reader?) -> ShownCollection? {
+        guard notification.kind == .addedToCollection, let reader else { return nil }
+        return index.read { state in
+            state.collection(of: notification, for: reader.name).flatMap {
+                state.shown($0, of: notification.from, to: reader)
+            }
+        }
     }
 
     /// Makes a collection with all these people, or none.
@@ -75,7 +85,7 @@ extension RelationshipService {
     }
 
     package func deleteCollection(_ id: TupleID, as user: SignedInUser) async throws {
-        let people = PersonalRecord.template(.collected, by: user.name, of: .id(id.rawValue), more: 1)
+        let people = PersonalRecord.Kind.collected.template(by: user.name, about: .id(id.rawValue))
         // Delete the people first. If the server crashes here, the user still finds the collection, and can delete it again.
         try await database.takeAll(people, BlogSpaces.relations)
         try await database.delete(PeopleCollection.self, id, as: user)
@@ -131,6 +141,15 @@ extension RelationshipService {
 }
 
 extension BlogIndex.State {
+    /// Nil if the collection no longer shows the user.
+    func collection(of notification: BlogIndex.Notification, for name: AccountName) -> PeopleCollection? {
+        guard case .record(let record)? = facts[notification.id], let id = record.values.first?.id,
+            let personal = personal[notification.from], personal.collected[id]?[name] == notification.id,
+            canCollect(name, by: notification.from)
+        else { return nil }
+        return personal.collections[id]
+    }
+
     /// Whether a user can recommend somebody. People who do not want to be found are not recommended, nor are those who block the user.
     fileprivate func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
         guard let account = accounts[name.key], account.name == name, account.standing == .active else { return false }
@@ -144,7 +163,7 @@ extension BlogIndex.State {
 
     /// Returns nil if the owner's account is not active, or the owner and the reader do not see each other.
     fileprivate func shown(
-        _ collection: PeopleCollection, of owner: AccountName, to reader: AccountName?
+        _ collection: PeopleCollection, of owner: AccountName, to reader: Reader?
     ) -> ShownCollection? {
         let isSeen = isSeen(by: reader)
         guard let account = accounts[owner.key], account.standing == .active, isSeen(owner) else { return nil }

@@ -18,7 +18,7 @@ extension RelationshipService {
     func steps(
         to followOptions: FollowOptions, about other: AccountName, by name: AccountName
     ) -> [Transaction.Step] {
-        let former = PersonalRecord.template(.followOptions, by: name, of: .name(other), more: 1)
+        let former = PersonalRecord.Kind.followOptions.template(by: name, about: .name(other))
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
         guard followOptions != FollowOptions() else { return [taken] }
         let since = index.read { $0.followers.watchers[other]?[name] }
@@ -51,10 +51,13 @@ extension RelationshipService {
     func resetFollowOptions(about name: AccountName, after relation: Relation, as user: SignedInUser) async throws {
         var followOptions = followOptions(of: user.name, about: name)
         if relation == .mute {
-            (followOptions.hearsMuted, followOptions.mutedUntil) = (false, nil)
+            followOptions.hearsMuted = false
+            followOptions.mutedUntil = nil
             return try await setFollowOptions(followOptions, about: name, as: user)
         }
-        (followOptions.wantsNews, followOptions.hidesBoosts, followOptions.languages) = (false, false, [])
+        followOptions.wantsNews = false
+        followOptions.hidesBoosts = false
+        followOptions.languages = []
         try await setFollowOptions(followOptions, about: name, as: user)
         let personal = index.read { $0.personal[user.name] }
         let lists = (personal?.members ?? [:]).filter { $0.value[name] != nil }.keys.sorted()
@@ -117,7 +120,7 @@ extension RelationshipService {
             return try await database.set(
                 PersonalRecord(.mutedThread, by: user.name, [.id(id.rawValue)]), false, as: user)
         }
-        let post = try await timelines.status(id, for: user.name).original.id
+        let post = try await timelines.status(id, for: user.reader).original.id
         let (first, muted) = index.read { state in
             (state.beginning(ofThreadWith: post.rawValue), state.personal[user.name]?.mutedThreads ?? [:])
         }

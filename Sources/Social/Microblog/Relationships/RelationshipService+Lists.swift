@@ -10,7 +10,7 @@ extension RelationshipService {
             guard let personal = state.personal[name], let person = state.person(name) else { return [] }
             let lists = personal.lists.values.sorted { $0.id < $1.id }
             guard let member else { return lists }
-            guard state.isOnList(member, of: person) else { return [] }
+            guard state.mayBeOnList(member, of: person) else { return [] }
             return lists.filter { personal.members[$0.id.rawValue]?[member] != nil }
         }
     }
@@ -38,7 +38,7 @@ extension RelationshipService {
 
     package func deleteList(_ id: TupleID, as user: SignedInUser) async throws {
         try await database.delete(UserList.self, id, as: user)
-        let members = PersonalRecord.template(.listMember, by: user.name, of: .id(id.rawValue), more: 1)
+        let members = PersonalRecord.Kind.listMember.template(by: user.name, about: .id(id.rawValue))
         try await database.takeAll(members, BlogSpaces.own)
     }
 
@@ -49,7 +49,7 @@ extension RelationshipService {
         _ = try list(id, of: name)
         return timelines.accounts(page) { state in
             guard let person = state.person(name) else { return nil }
-            return state.personal[name]?.members[id.rawValue]?.filter { state.isOnList($0.key, of: person) }
+            return state.personal[name]?.members[id.rawValue]?.filter { state.mayBeOnList($0.key, of: person) }
         }
     }
 
@@ -59,7 +59,7 @@ extension RelationshipService {
         let (known, count, stranger) = index.read { state in
             let members = state.personal[user.name]?.members ?? [:]
             let person = state.person(user.name)
-            let stranger = names.first { name in !(person.map { state.isOnList(name, of: $0) } ?? false) }
+            let stranger = names.first { name in !(person.map { state.mayBeOnList(name, of: $0) } ?? false) }
             return (members[id.rawValue] ?? [:], members.values.reduce(0) { $0 + $1.count }, stranger)
         }
         if let stranger {

@@ -42,11 +42,12 @@ extension RelationshipService {
             let own = state.person(user.name)
             return (
                 state.federation.isCutOff(name) || state.person(name)?.blocked[user.name] != nil
-                    || own?.blockedHosts.contain(name, state.federation) ?? false,
+                    || own?.blocked[name] != nil || own?.blockedHosts.contain(name, state.federation) ?? false,
                 state.successor(of: name)
             )
         }
         if isBlocked { throw BlogError(.notAllowed, "You cannot follow \(name).") }
+        if index.read({ $0.accounts.suspended.contains(name) }) { throw BlogError.noAccount }
         if let successor { throw BlogError(.notAllowed, "\(name) has moved. Follow \(successor) instead.") }
         let (following, asked) = index.read { state in
             (state.person(user.name)?.following ?? [:], state.requests.asked[user.name] ?? [])

@@ -6,13 +6,13 @@ import TupleSpace
 extension RelationshipService {
     /// The people who wait for a user's approval, newest first.
     package func requests(to name: AccountName, _ page: StatusPage) -> AccountList {
-        timelines.accounts(page, where: { $0.isSeen(by: name) }) { $0.requests.waiting[name] }
+        timelines.accounts(page, where: { $0.isSeen(by: .member(name)) }) { $0.requests.waiting[name] }
     }
 
     package func requestCount(to name: AccountName) -> Int {
         index.read { state in
             guard let waiting = state.requests.waiting[name] else { return 0 }
-            return waiting.keys.count(where: state.isSeen(by: name))
+            return waiting.keys.count(where: state.isSeen(by: .member(name)))
         }
     }
 

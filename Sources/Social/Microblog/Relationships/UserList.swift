@@ -45,7 +45,8 @@ extension UserList: ChangeableRecord {
         guard record.kind == .list, record.values.count == 2, let title = record.values[0].text,
             let entries = record.values[1].entries
         else { return nil }
-        (self.id, self.title) = (id, title)
+        self.id = id
+        self.title = title
         replies = entries["replies"]?.text.flatMap(Replies.init) ?? .list
         isExclusive = entries["exclusive"] == .bool(true)
         mark = entries["mark"]?.id ?? 0

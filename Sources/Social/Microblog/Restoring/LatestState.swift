@@ -39,17 +39,46 @@ struct LatestState: Equatable, Sendable {
     var decisions: [[Value]] = []
     /// Pairs of a kind and a value: see `RestoreService.safeguards`.
     var safeguards: [[Value]] = []
+    /// Nil in a state of release 0.2.0.
+    var rights: CarriedRights?
 
     /// Finds the tuples for `passwords`.
-    static let passwordTemplate = Template([.any, .literal(.string("scrypt"))] + Array(repeating: .any, count: 5))
+    static let passwordTemplate = PasswordRecord.layout.template()
 
     init(time: UInt64) { self.time = time }
 
     // MARK: - As bytes
 
     private static let kind = "latest state 1"
-    /// The maximum number of posts in one tuple of the encoded form.
-    private static let postsPerTuple = 50_000
+    /// The maximum number of ids in one tuple of the encoded form.
+    private static let idsPerTuple = 50_000
+
+    /// Ids grow with time, so their distances take few bytes.
+    /// - Parameter ids: in ascending order.
+    static func packed(_ ids: [UInt64]) -> [Value] {
+        var last: UInt64 = 0
+        return stride(from: 0, to: ids.count, by: idsPerTuple).map { start in
+            var distances = ByteWriter()
+            for id in ids[start..<min(start + idsPerTuple, ids.count)] {
+                distances.writeVarint(id - last)
+                last = id
+            }
+            return .bytes(distances.take())
+        }
+    }
+
+    /// Adds the ids of one value of `packed`.
+    /// - Returns: false if the value is damaged.
+    static func unpack(_ value: Value, into ids: inout [UInt64]) -> Bool {
+        (value.bytes ?? []).withUnsafeBytes { bytes -> Bool in
+            var reader = ByteReader(bytes)
+            while !reader.isAtEnd {
+                guard let distance = try? reader.readVarint() else { return false }
+                ids.append((ids.last ?? 0) &+ distance)
+            }
+            return true
+        }
+    }
 
     /// Encodes the state as tuples, each with its length before it. The last one is a signature.
     /// - Parameter secret: the cluster's secret, which a restored site has, too.
@@ -77,16 +106,8 @@ struct LatestState: Equatable, Sendable {
         for fields in safeguards { add([.string("safeguard")] + fields) }
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
-        var last: UInt64 = 0
-        for start in stride(from: 0, to: posts.count, by: Self.postsPerTuple) {
-            // Ids grow with time, so their distances take few bytes.
-            var distances = ByteWriter()
-            for id in posts[start..<min(start + Self.postsPerTuple, posts.count)] {
-                distances.writeVarint(id - last)
-                last = id
-            }
-            add([.string("posts"), .bytes(distances.take())])
-        }
+        for ids in Self.packed(posts) { add([.string("posts"), ids]) }
+        for fields in rights?.tuples ?? [] { add(fields) }
         let signature = SHA256.authenticationCode(of: writer.bytes, key: secret)
         add([.string("signature"), .bytes(signature)])
         return writer.take()
@@ -107,7 +128,7 @@ struct LatestState: Equatable, Sendable {
                         continue
                     }
                     let signature = SHA256.authenticationCode(of: Array(bytes[..<start]), key: secret)
-                    return reader.isAtEnd && Secret.isSame(fields[1].bytes ?? [], signature)
+                    return reader.isAtEnd && ConstantTime.areEqual(fields[1].bytes ?? [], signature)
                 }
             } catch {
                 // The bytes are damaged, so the result is nil.
@@ -150,20 +171,9 @@ struct LatestState: Equatable, Sendable {
         case ("safeguard", 3): safeguards.append(Array(fields[1...]))
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
-        case ("posts", 2):
-            var last = posts.last ?? 0
-            let isWhole = (fields[1].bytes ?? []).withUnsafeBytes { raw -> Bool in
-                var reader = ByteReader(raw)
-                while !reader.isAtEnd {
-                    // Damaged bytes make the whole state invalid.
-                    guard let distance = try? reader.readVarint() else { return false }
-                    last &+= distance
-                    posts.append(last)
-                }
-                return true
-            }
-            return isWhole
-        default: return false
+        case ("posts", 2): return Self.unpack(fields[1], into: &posts)
+        case ("rights", 1): rights = CarriedRights()
+        default: return rights?.read(fields) ?? false
         }
         return true
     }

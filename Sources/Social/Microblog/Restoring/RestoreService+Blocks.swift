@@ -5,9 +5,10 @@ import TupleSpace
 /// follow and read again, and nobody would know.
 extension RestoreService {
     func addBlocks(to latest: inout LatestState) async throws {
-        for kind in ["block", "mute", PersonalRecord.Kind.blockedHost.rawValue] {
-            latest.blocks += try await database.readAll(.strings(kind, nil, nil), from: BlogSpaces.own).map(
-                \.tuple.fields)
+        for template in [
+            FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
+        ] {
+            latest.blocks += try await database.readAll(template, from: BlogSpaces.own).map(\.tuple.fields)
         }
         // A mute for a limited time must not come back for good.
         latest.blocks.removeAll { fields in
@@ -17,7 +18,7 @@ extension RestoreService {
         guard index.read({ $0.federation.setting != nil }) else { return }
         latest.rules = try await database.readAll(FederationAdmin.anyRule, from: FederationSpaces.rules)
             .compactMap { HostRule($0.tuple.fields) }.filter { [.block, .limit].contains($0.kind) }
-        let names = Set(latest.blocks.compactMap { $0[2].name } + latest.rules.map { AccountName($0.host) }).filter(
+        let names = Set(latest.blocks.compactMap { $0.last?.name } + latest.rules.map { AccountName($0.host) }).filter(
             \.isRemote)
         latest.actors = names.sorted().compactMap { name in index.read { $0.federation.account(named: name)?.remote } }
     }

@@ -81,11 +81,13 @@ extension RestoreService {
         try await database.catchUp(.local)
         index.read { latest.update(from: $0) }
         for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
-            latest.passwords[stored.tuple.fields[0].text ?? ""] = stored.tuple.fields
+            latest.passwords[PasswordRecord.layout.row(stored)?[.key].text ?? ""] = stored.tuple.fields
         }
         latest.factors = try await sessions.secondFactors.all(.local)
         try await addBlocks(to: &latest)
         latest.safeguards = try await safeguards()
+        // Release 0.2.0 could not read the state, and a server may still go back to it.
+        if database.hasFeatureLevel10 { latest.rights = try await carriedRights() }
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()

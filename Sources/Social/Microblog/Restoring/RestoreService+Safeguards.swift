@@ -8,7 +8,7 @@ extension RestoreService {
     func safeguards() async throws -> [[Value]] {
         // An earlier release could not read the state, and a server may still go back to one.
         guard database.hasFeatureLevel9 else { return [] }
-        let signUp: [Value] = [.string("sign-up"), .string(try await accounts.signUpRule().rawValue)]
+        let signUp = SignUpSetting.layout.fields(.string(try await accounts.signUpRule().rawValue))
         let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
         let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
         let lists = try await subscriptions()?.all ?? []
@@ -28,14 +28,15 @@ extension RestoreService {
 
     func repeatSafeguards(of later: LatestState, beside now: LatestState) async throws {
         for fields in later.safeguards where !now.safeguards.contains(fields) {
-            guard fields[0].text == Self.blocklistKind else {
+            guard let kind = fields.first else { continue }
+            guard kind.text == Self.blocklistKind else {
                 let former = Transaction.Step.takeIfAny(
-                    space: BlogSpaces.settings, .init(Template([.literal(fields[0]), .any])))
+                    space: BlogSpaces.settings, .init(Template([.literal(kind), .any])))
                 try await database.commit(BlogTransaction([former, .write(fields, to: BlogSpaces.settings)]))
                 continue
             }
             // The list's rules are repeated with all others. Without the subscription, nobody could take them back.
-            guard var lists = try await subscriptions(), let address = fields[1].text else { continue }
+            guard var lists = try await subscriptions(), let address = fields.last?.text else { continue }
             lists.all.append(BlocklistSubscription(address: address))
             try await database.commit(BlogTransaction(lists.steps))
         }

@@ -1,6 +1,12 @@
+import Localization
 import TupleSpace
 
 /// Keeps what a later restore must know, and finishes a restore: people stay signed in, and admins learn what the restore undid.
+///
+/// A restored cluster begins with the backup's tuples. This service then applies each record's `RestoreRule`. It first drops the records that
+/// may have been used since. It keeps the site closed meanwhile (`RestoreStage`).
+/// If a `LatestState` from after the backup exists, it compares that with the restored site, repeats the changes that
+/// protect people, and lists the rest as `UndoneAction`s. After a failure it starts again from the top, so each step must be safe to repeat.
 package struct RestoreService: BlogService {
     let database: BlogDatabase
     let sessions: SessionService
@@ -12,6 +18,8 @@ package struct RestoreService: BlogService {
     /// Nil if this server did not begin with the data of another cluster.
     let restored: RestoredData?
     let saved = SavedState()
+    /// See `stage()`.
+    let isOver = Latch()
 
     // MARK: - After a restore
 
@@ -29,53 +37,26 @@ package struct RestoreService: BlogService {
     private func finish(_ restored: RestoredData) async throws {
         let known = try await storedOrigin(.linearizable)
         guard known?.restored != restored.time else { return }
+        try await database.submit(BlogTransaction(RestoreStage.steps(to: .running)))
         // Do this first, before people add new ones.
         let tokens = try await tokensOfBackup(restored)
-        try await MailQueue(database: database).dropMails(ofBackupRestoredAt: restored.time)
+        try await MailQueue(database: database).giveUp(before: restored.time, .restored)
+        let links = try await database.dropOneTimeRecords(before: restored.time)
+        if links > 0 {
+            try await list([UndoneAction(.endedLinks, "", detail: String(links))], restoredAt: restored.time)
+        }
         try await sessions.secondFactors.beginRestore(restored)
         let later = try await laterState(of: restored)
         if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
-        var factors: [String: SecondFactors] = [:]
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
-        if var later {
-            let now = try await latestState()
-            later.dropCredentials(exceptOf: accountKeys(existingAt: max(restored.time, later.time)))
-            // A backup that is newer than the other state has nothing to learn from it.
-            if now.isOlder(than: later, restoredAt: restored.time, clock) {
-                try await AccessService(database: database).restore(later.access)
-                factors = later.factors
-                // No backup can know of itself.
-                if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 {
-                    try await backups.site.remember(last)
-                }
-                try await MailQueue(database: database).restoreMailboxes(of: later, beside: now)
-                try await reopenSessions(of: later, beside: now, restoredAt: restored.time)
-                try await repeatBlocks(of: later, beside: now)
-                try await repeatSafeguards(of: later, beside: now)
-                let renewed = try await passwordsSince(min(restored.time, later.time + 1))
-                let actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
-                    action.kind != .password || !renewed.contains(action.name.key)
-                }
-                let known = try await actionsOfEarlierAttempt(restored.time)
-                let new = actions.filter { action in
-                    !known.contains {
-                        ($0.kind, $0.name, $0.session, $0.posts) == (
-                            action.kind, action.name, action.session, action.posts
-                        )
-                    }
-                }
-                for var action in new.prefix(max(0, BlogLimits.undoneActions - known.count)) {
-                    if action.posts.count == 1 {
-                        action.detail = try await excerpt(of: action.posts[0], by: action.name)
-                    }
-                    _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
-                }
-                for action in actions { try await enforce(action) }
-                try await repeatDecisions(of: later)
-            }
-        }
+        var factors: [String: SecondFactors] = [:]
+        if let later { factors = try await repeatChanges(of: later, tokens, restoredAt: restored.time) }
         try await sessions.secondFactors.finishRestore(restored, later: factors)
+        // A cluster without accounts is in use for queues or locks, and has no admin to ask.
+        let hasAccounts = try await database.isSetUp(.linearizable)
+        let awaitsAdmin = later == nil && hasAccounts
+        try await tellMembers(restoredAt: restored.time, isUnknown: awaitsAdmin)
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),
@@ -83,7 +64,78 @@ package struct RestoreService: BlogService {
             // A backup contains the claim of the server that made it. The next backup must not wait until the claim expires.
             backups.claim.removal,
         ]
-        try await database.submit(BlogTransaction(steps))
+        try await database.submit(BlogTransaction(steps + RestoreStage.steps(to: awaitsAdmin ? .awaitsAdmin : nil)))
+    }
+
+    /// Repeats what protects people, and lists what the restore undid.
+    /// - Parameter tokens: those of the backup.
+    /// - Returns: the second factors from after the backup; none if they are unknown.
+    private func repeatChanges(of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: UInt64)
+        async throws -> [String: SecondFactors]
+    {
+        var now = try await latestState()
+        // A backup that is newer than the other state has nothing to learn from it.
+        guard now.isOlder(than: latest, restoredAt: restored, clock) else { return [:] }
+        try await AccessService(database: database).restore(latest.access)
+        let newcomers = try await recreateAccounts(of: latest, beside: now, restoredAt: restored)
+        if !newcomers.isEmpty { now = try await latestState() }
+        let keys = accountKeys(existingAt: latest.time).union(newcomers.map(\.key))
+        var later = latest
+        later.dropCredentials(exceptOf: keys)
+        let renewed = try await passwordsSince(min(restored, later.time + 1))
+        var actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
+            action.kind != .password || !renewed.contains(action.name.key)
+        }
+        actions += newcomers.map { UndoneAction(.lostAccount, $0) }
+        // List everything first. Another attempt would no longer find what this one has repeated.
+        if let rights = later.rights {
+            let changes = try await changes(toReach: rights, at: later.time)
+            try await list(actions + changes.actions, restoredAt: restored)
+            try await apply(changes, rights)
+        } else {
+            try await list(actions, restoredAt: restored)
+        }
+        // No backup can know of itself.
+        if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 { try await backups.site.remember(last) }
+        try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys)
+        try await reopenSessions(of: later, beside: now, restoredAt: restored)
+        try await repeatBlocks(of: later, beside: now)
+        try await repeatSafeguards(of: later, beside: now)
+        for action in actions { try await enforce(action) }
+        try await repeatDecisions(of: later)
+        return later.factors
+    }
+
+    /// Adds actions to the admins' list, unless an earlier attempt did that.
+    private func list(_ actions: [UndoneAction], restoredAt restored: UInt64) async throws {
+        let known = try await actionsOfEarlierAttempt(restored)
+        let new = actions.filter { action in !known.contains(where: action.isSame(as:)) }
+        for var action in new.prefix(max(0, BlogLimits.undoneActions - known.count)) {
+            if action.kind == .deletedPosts, action.posts.count == 1 {
+                action.detail = try await excerpt(of: action.posts[0], by: action.name)
+            }
+            _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
+        }
+    }
+
+    /// Tells all members to which time the site went back, unless nobody has lost anything.
+    /// - Parameter isUnknown: whether nothing tells what happened after the backup.
+    private func tellMembers(restoredAt restored: UInt64, isUnknown: Bool) async throws {
+        let undone = try await actionsOfEarlierAttempt(restored)
+        let losses: [UndoneAction.Kind] = [.deletedPosts, .editedPosts, .lostPosts, .lostAccount]
+        guard isUnknown || undone.contains(where: { losses.contains($0.kind) }) else { return }
+        // A backup does not know its own time. Its last post or entry of the activity log comes closest.
+        let end = clock.firstID(at: restored)
+        let entry = try await database.audit(limit: 1, before: end).first?.id.rawValue
+        let post = index.read { $0.posts.ids.last { $0 < end.rawValue } }
+        let time = Decision.text(ofTime: clock.time(of: TupleID(max(entry ?? 0, post ?? 0))))
+        let names = index.read { $0.accounts.values.map(\.name) }
+        await withTaskGroup(of: Void.self) { group in
+            for (number, name) in names.enumerated() {
+                if number >= 32 { await group.next() }
+                group.addTask { await database.tell(name, of: .restored, key: restored, Phrase(verbatim: time)) }
+            }
+        }
     }
 
     private struct InvalidState: Error, CustomStringConvertible {
@@ -107,7 +159,8 @@ package struct RestoreService: BlogService {
     /// somebody who changed it since.
     private func passwordsSince(_ time: UInt64) async throws -> Set<String> {
         let stored = try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials)
-        return Set(stored.filter { clock.time(of: $0.id) >= time }.compactMap { $0.tuple.fields[0].text })
+        return Set(
+            stored.filter { clock.time(of: $0.id) >= time }.compactMap { PasswordRecord.layout.row($0)?[.key].text })
     }
 
     /// The undone actions that an earlier attempt listed before it failed. Those of an earlier restore go, because the
@@ -126,7 +179,8 @@ package struct RestoreService: BlogService {
 
     /// The beginning of a deleted post, for admins. Posts that not everybody may read are no business of theirs.
     private func excerpt(of post: TupleID, by author: AccountName) async throws -> String {
-        guard let post = try await posts.timelines.posts([post], for: author).first ?? nil, post.visibility == .public
+        guard let post = try await posts.timelines.posts([post], for: .member(author)).first ?? nil,
+            post.visibility == .public
         else { return "" }
         return String(PostRules.plain(title: post.message).prefix(100))
     }
@@ -148,7 +202,7 @@ package struct RestoreService: BlogService {
             let isBrowser = session.kind == .browser
             guard hasAccount, !isBrowser || away < SessionRecord.browserLifetimeMilliseconds else { continue }
             let lease = isBrowser ? .milliseconds(SessionRecord.browserLifetimeMilliseconds - away) : session.lease
-            let same = Template.strings(digest.text, nil, nil, nil, nil, nil)
+            let same = SessionRecord.template(digest: digest)
             do {
                 try await database.commit(
                     BlogTransaction(
@@ -175,10 +229,15 @@ package struct RestoreService: BlogService {
             case .role where !isLastAdmin:
                 let role = Account.Role(rawValue: action.detail)
                 _ = try await accounts.change(action.name, byOperator: "operator", role: role)
+            // An admin may want the account back, so its deletion is not repeated.
+            case .deletedAccount where !isLastAdmin:
+                _ = try await accounts.change(action.name, byOperator: "operator", standing: .suspended)
             case .suspension, .deletedAccount: _ = try await sessions.endSessions(of: action.name)
             case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
-            case .role, .deletedPosts: break
+            case .role, .deletedPosts, .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices,
+                .endedLinks:
+                break
             }
         } catch let problem as BlogError {
             // Somebody is changing this account. An admin can still do it again.
@@ -241,6 +300,7 @@ package struct RestoreService: BlogService {
                 BlogTransaction(
                     for: user, atLeast: .admin,
                     Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
+        case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks: break
         case .deletedPosts:
             for post in action.posts {
                 do {
@@ -252,7 +312,7 @@ package struct RestoreService: BlogService {
 }
 
 extension LatestState {
-    /// If the backup lacks an account, somebody else may sign up with its name during the restore. The new account must not inherit the sessions
+    /// If the backup lacks an account, an operator may give its name to somebody else during the restore. The new account must not inherit the sessions
     /// and second factors of the lost one.
     fileprivate mutating func dropCredentials(exceptOf keys: Set<String>) {
         sessions = sessions.filter { keys.contains($0.value.name.key) }
@@ -266,77 +326,5 @@ extension LatestState {
             return time > later.time && time < restored
         }
         return !sessions.values.contains { isNewer($0.id) } && !posts.contains { isNewer(TupleID($0)) }
-    }
-}
-
-extension BlogIndex.State {
-    /// Up to this number of deleted posts of one author are listed one by one.
-    private static let postsOneByOne = 10
-
-    /// Everything that has ended or was deleted in the later state, and is here again.
-    /// - Parameters:
-    ///   - now: the state as it was restored.
-    ///   - tokens: those of the backup.
-    fileprivate func undone(
-        since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: ClusterClock
-    ) -> [UndoneAction] {
-        var actions: [UndoneAction] = []
-        // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
-        var gone: Set<AccountName> = []
-        var deleted: Set<AccountName> = []
-        for (key, account) in accounts.byKey.sorted(by: { $0.key < $1.key }) where account.standing == .active {
-            guard clock.time(of: account.id) <= later.time else { continue }
-            guard let new = later.accounts[key], new.standing != .deleted else {
-                gone.insert(account.name)
-                deleted.insert(account.name)
-                actions.append(UndoneAction(.deletedAccount, account.name))
-                continue
-            }
-            if new.standing == .suspended {
-                gone.insert(account.name)
-                actions.append(UndoneAction(.suspension, account.name, detail: later.reasons[key] ?? ""))
-            }
-            if new.role != account.role { actions.append(UndoneAction(.role, account.name, detail: new.role.rawValue)) }
-            if let password = later.passwords[key], now.passwords[key] != password {
-                var action = UndoneAction(.password, account.name)
-                action.password = password
-                actions.append(action)
-            }
-        }
-        // Some browsers may have been away for so long that their sessions expired. To end those again does no harm.
-        for session in accounts.sessions.values.sorted(by: { $0.id < $1.id })
-        where later.sessions[session.digest] == nil {
-            guard clock.time(of: session.id) <= later.time, !gone.contains(session.name) else { continue }
-            var action = UndoneAction(.signOut, session.name, detail: session.application)
-            action.session = session.digest
-            actions.append(action)
-        }
-        // The end of a session also ends its token.
-        let ended = Set(actions.compactMap(\.session))
-        for token in tokens where !later.tokens.contains(token.digest) && !ended.contains(token.digest) {
-            guard !gone.contains(AccountName(token.user)) else { continue }
-            var action = UndoneAction(.token, AccountName(token.user))
-            action.session = token.digest
-            actions.append(action)
-        }
-        return actions + deletedPosts(since: later, now, clock).filter { !deleted.contains($0.name) }
-    }
-
-    private func deletedPosts(
-        since later: LatestState, _ now: LatestState, _ clock: ClusterClock
-    ) -> [UndoneAction] {
-        let kept = Set(later.posts)
-        var deleted: [AccountName: [TupleID]] = [:]
-        for id in now.posts where !kept.contains(id) && clock.time(of: TupleID(id)) <= later.time {
-            if let author = author(ofPost: id) { deleted[author, default: []].append(TupleID(id)) }
-        }
-        return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneAction] in
-            let atOnce = ids.count <= Self.postsOneByOne ? 1 : BlogLimits.undonePosts
-            return stride(from: 0, to: ids.count, by: atOnce).map { start in
-                var action = UndoneAction(.deletedPosts, name)
-                action.posts = Array(ids[start..<min(start + atOnce, ids.count)])
-                return action
-            }
-        }
     }
 }

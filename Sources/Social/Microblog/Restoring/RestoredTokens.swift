@@ -3,21 +3,20 @@ import TupleSpace
 /// Tokens do not tell their age. So the first attempt to finish a restore notes which ones came with the backup. If it fails, a later attempt leaves
 /// those alone that people have made since.
 ///
-/// The notes are in the settings, as `("restored tokens", time of the restore, number, count, digests)`, and end after a month.
+/// The notes are `RestoredTokenList`s, and end after a month.
 extension RestoreService {
-    private static let kind = Value.string("restored tokens")
     private static let lease = Timeout.milliseconds(30 * 86_400_000)
     private static let (digestLength, digestsPerTuple) = (64, 10_000)
 
     /// The tokens of the backup that still exist.
     func tokensOfBackup(_ restored: RestoredData) async throws -> [TokenRecord] {
         let all = try await admin.allTokens()
-        let template = Template([.literal(Self.kind), .literal(.id(restored.time)), .any, .any, .any])
+        let template = RestoredTokenList.layout.template([.time: .id(restored.time)])
         let notes = try await server.readAllPages(
             template, from: BlogSpaces.settings, consistency: .linearizable
-        ).map(\.tuple.fields)
-        if let count = notes.first?[3].int, Set(notes.map { $0[2].int }).count == count {
-            let digests = Set(notes.flatMap { Self.digests(in: $0[4].text ?? "") })
+        ).compactMap { RestoredTokenList.layout.row($0) }
+        if let count = notes.first?[.count].int, Set(notes.map { $0[.number].int }).count == count {
+            let digests = Set(notes.flatMap { Self.digests(in: $0[.digests].text ?? "") })
             return all.filter { digests.contains($0.digest.text) }
         }
         // An earlier attempt may have ended before it had noted all.
@@ -28,9 +27,9 @@ extension RestoreService {
                 .map(\.digest.text).joined()
             let steps: [Transaction.Step] = [
                 .write(
-                    [
-                        Self.kind, .id(restored.time), .int(Int64(number)), .int(Int64(count)), .string(digests),
-                    ], to: BlogSpaces.settings, lease: Self.lease)
+                    RestoredTokenList.layout.fields(
+                        .id(restored.time), .int(Int64(number)), .int(Int64(count)), .string(digests)),
+                    to: BlogSpaces.settings, lease: Self.lease)
             ]
             try await database.submit(BlogTransaction(steps))
         }

@@ -10,29 +10,38 @@ package struct RestoredData: Sendable {
     package var later: [UInt8]
 
     package init(cluster: String, time: UInt64, later: [UInt8]) {
-        (self.cluster, self.time, self.later) = (cluster, time, later)
+        self.cluster = cluster
+        self.time = time
+        self.later = later
     }
 }
 
 /// The cluster in which a restored site began. Kept as `("origin", map)` in the settings; other sites have no such tuple.
 struct SiteOrigin: Equatable, Sendable {
+    static let layout = RecordLayout<MapColumn>(
+        "origin", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        afterRestore: .custom("replaced, with the same cluster"))
+
     var cluster: String
     /// When the last restore was finished: the `RestoredData.time`.
     var restored: UInt64
 
-    static let template = Template([.literal(.string("origin")), .type(.map)])
+    static let template = layout.template(last: .map)
 
-    init(cluster: String, restored: UInt64) { (self.cluster, self.restored) = (cluster, restored) }
+    init(cluster: String, restored: UInt64) {
+        self.cluster = cluster
+        self.restored = restored
+    }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == "origin", let entries = fields[1].entries,
+        guard let entries = Self.layout.row(fields)?[.map].entries,
             let cluster = entries["cluster"]?.text
         else { return nil }
         self.init(cluster: cluster, restored: entries["restored"]?.id ?? 0)
     }
 
     var fields: [Value] {
-        [.string("origin"), .map(["cluster": .string(cluster), "restored": .id(restored)])]
+        [Self.layout.tag, .map(["cluster": .string(cluster), "restored": .id(restored)])]
     }
 }
 
@@ -41,7 +50,7 @@ extension RestoreService {
     /// id. Otherwise everybody would be signed out, and feed readers would show all posts as new.
     /// - Parameter cluster: the id of the present cluster.
     package func siteID(in cluster: String) async -> String {
-        var known = index.read { $0.settings.origin?.origin }
+        var known = index.read { $0.settings.origin.value }
         if !index.isReady {
             known = await log.attempt(to: "read the site's origin") { try await storedOrigin(.local) } ?? nil
         }

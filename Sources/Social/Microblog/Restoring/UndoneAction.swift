@@ -3,6 +3,10 @@ import TupleSpace
 /// Something that people did after the backup from which the site was restored, so that the restore undid it. Kept as `("undone", map)` in the
 /// settings.
 package struct UndoneAction: Equatable, Sendable, Identifiable {
+    static let layout: RecordLayout<MapColumn> = RecordLayout<MapColumn>(
+        "undone", in: BlogSpaces.settings, onAccountDeletion: withAccount,
+        afterRestore: .custom("replaced by the actions that this restore undid"))
+
     package enum Kind: String, Sendable, CaseIterable {
         // In the order in which admins see them.
         case deletedAccount = "deleted account"
@@ -14,6 +18,27 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         /// A token without a session was revoked.
         case token
         case deletedPosts = "deleted posts"
+        /// The posts show an earlier text.
+        case editedPosts = "edited posts"
+        /// The detail is their number.
+        case lostPosts = "lost posts"
+        /// Somebody joined after the backup. Their account is back, but empty.
+        case lostAccount = "lost account"
+        /// The detail is the space, or the topic.
+        case policy
+        case topicRights = "topic rights"
+        /// Follows, preferences or other records of a person that decide about access.
+        case personalChoices = "personal choices"
+        /// Invitations and links have ended. The detail is their number.
+        case endedLinks = "ended links"
+
+        /// Whether an admin can do it again. The other kinds only inform.
+        package var canBeRepeated: Bool {
+            switch self {
+            case .deletedAccount, .suspension, .role, .password, .signOut, .token, .deletedPosts: true
+            case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks: false
+            }
+        }
     }
 
     package var id = TupleID(0)
@@ -29,10 +54,27 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     var password: [Value] = []
 
     init(_ kind: Kind, _ name: AccountName, detail: String = "") {
-        (self.kind, self.name, self.detail) = (kind, name, detail)
+        self.kind = kind
+        self.name = name
+        self.detail = detail
     }
 
-    static let template = Template([.literal(.string("undone")), .type(.map)])
+    /// The excerpt of a deleted post is added only when the action is stored, so it does not count.
+    func isSame(as other: UndoneAction) -> Bool {
+        (kind, name, session, posts) == (other.kind, other.name, other.session, other.posts)
+            && (kind == .deletedPosts || detail == other.detail)
+    }
+
+    static let template = layout.template(last: .map)
+
+    /// An action may hold the hash of a password, or the text of a post.
+    private static let withAccount: DeletionRule<MapColumn> = .custom("goes with the account that it concerns") {
+        name, accounts in
+        for stored in try await accounts.database.readAll(UndoneAction.template, from: BlogSpaces.settings)
+        where UndoneAction(stored)?.name == name {
+            _ = try await accounts.server.take(stored.id, from: BlogSpaces.settings)
+        }
+    }
 
     var fields: [Value] {
         let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0.rawValue) })
@@ -40,7 +82,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
             "what": .string(kind.rawValue), "name": .name(name), "detail": .string(detail), "posts": ids,
             "session": session.map { .string($0.text) }, "password": password.isEmpty ? nil : .list(password),
         ]
-        return [.string("undone"), .map(entries)]
+        return Self.layout.fields(.map(entries))
     }
 
     init?(_ stored: StoredTuple) {

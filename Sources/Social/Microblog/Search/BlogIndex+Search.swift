@@ -35,9 +35,9 @@ extension BlogIndex.State {
 
     /// Returns a test whether a post meets all conditions that are not `isExact`.
     /// - Parameter query: a query from `resolved`.
-    func meets(_ query: PostQuery, for reader: AccountName?) -> (UInt64) -> Bool {
+    func meets(_ query: PostQuery, for reader: Reader?) -> (UInt64) -> Bool {
         let (authors, canRead) = (Set(query.authors), canRead(reader))
-        let person = reader.flatMap { numbers[$0] }.map(Int.init)
+        let person = reader.name.flatMap { numbers[$0] }.map(Int.init)
         let rest = query.parts.filter { part in
             if case .from = part.condition { return part.isExcluded }
             return !part.condition.isExact && part.condition != .anywhere
@@ -45,7 +45,7 @@ extension BlogIndex.State {
         return { id in
             guard authors.isEmpty || author(ofPost: id).map(authors.contains) ?? false else { return false }
             return rest.allSatisfy { part in
-                meets(part.condition, id, reader, person, canRead) != part.isExcluded
+                meets(part.condition, id, reader.name, person, canRead) != part.isExcluded
             }
         }
     }

@@ -77,8 +77,8 @@ package struct PostQuery: Equatable, Sendable {
     package var mistakes: [Part] { parts.filter { $0.mistake != nil } }
 
     /// The search with another text in place of this part, or without it.
-    package func text(replacing place: Int, by text: String? = nil) -> String {
-        parts.enumerated().compactMap { $0 == place ? text : $1.text }.joined(separator: " ")
+    package func text(replacing offset: Int, by text: String? = nil) -> String {
+        parts.enumerated().compactMap { $0 == offset ? text : $1.text }.joined(separator: " ")
     }
 
     // MARK: - Splitting

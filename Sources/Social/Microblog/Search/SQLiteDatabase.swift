@@ -85,13 +85,13 @@ struct SQLiteDatabase: ~Copyable {
     ) throws(Problem) {
         let prepared = try prepare(statement)
         defer { sqlite3_reset(prepared) }
-        for (place, parameter) in zip(1..., parameters) {
+        for (index, parameter) in zip(1..., parameters) {
             switch parameter {
-            case .int(let number): sqlite3_bind_int64(prepared, Int32(place), number)
+            case .int(let number): sqlite3_bind_int64(prepared, Int32(index), number)
             case .text(let text):
                 // SQLITE_TRANSIENT: SQLite makes its own copy of the text.
                 sqlite3_bind_text(
-                    prepared, Int32(place), text, Int32(text.utf8.count),
+                    prepared, Int32(index), text, Int32(text.utf8.count),
                     unsafeBitCast(-1, to: sqlite3_destructor_type.self))
             }
         }

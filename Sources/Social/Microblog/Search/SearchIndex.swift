@@ -194,7 +194,7 @@ package final class SearchIndex: Sendable {
         }
         if known != nil, source.table != nil {
             // Each edit of a post leaves a tuple with the earlier version.
-            let edits = Template([.literal(.string("edit")), .any, .any, .any, .any])
+            let edits = FactKind.edit.template()
             try await forEachPage(of: edits, in: BlogSpaces.relations, after: TupleID(UInt64(newestBefore)), store) {
                 edits in
                 for case .edit(_, let post, _, _)? in edits.map({ Fact($0.tuple.fields) }) {

@@ -19,9 +19,9 @@ enum SearchSource: Int64, CaseIterable, Sendable {
 
     var template: Template {
         switch self {
-        case .details: Template([.literal(.string("details")), .any, .any, .any])
-        case .replies: Template([.literal(.string("reply")), .any, .any, .any, .any])
-        case .quotes: Template([.literal(.string("quote")), .any, .any, .any])
+        case .details: FactKind.details.template()
+        case .replies: FactKind.reply.template()
+        case .quotes: FactKind.quote.template()
         case .posts: Timeline.everyone.template
         case .limited: LimitedPost.template
         }

@@ -4,7 +4,7 @@
 /// words it reads only these. With a common word in a million posts, that takes 13 ms and 0.1 ms.
 extension SQLiteDatabase {
     /// With more words than these, the search is left to FTS5.
-    static let mostCompletions = 24
+    static let maximumCompletions = 24
     /// The bytes of the longest word.
     private static let longestCompletion = 256
 
@@ -22,7 +22,7 @@ extension SQLiteDatabase {
                 // FTS5 cuts very long words, even within a character. The loop would find a cut word for ever.
                 guard word.utf8.count <= Self.longestCompletion else { return nil }
                 if !found.contains(where: { $0.utf8.elementsEqual(word.utf8) }) { found.append(word) }
-                guard found.count <= Self.mostCompletions else { return nil }
+                guard found.count <= Self.maximumCompletions else { return nil }
                 least = word + "\u{1}"
             }
         }

@@ -168,16 +168,20 @@ private struct SearchClaim {
 
     init?(_ tuple: StoredTuple) {
         id = tuple.id
-        let fields = tuple.tuple.fields
-        if fields.count == 4, fields[0].text == "quote", let name = fields[1].name, let post = fields[2].id {
-            (user, self.post, traits) = (name, TupleID(post), SearchWords.sign(of: .quote))
-            return
-        }
-        switch Fact(fields) {
+        switch Fact(tuple.tuple.fields) {
+        case .quote(let name, let post, _)?:
+            user = name
+            self.post = TupleID(post)
+            traits = SearchWords.sign(of: .quote)
         case .details(let name, let post, let details)?:
-            (user, self.post, words, traits) = (name, TupleID(post), details.searchWords, details.searchTraits)
+            user = name
+            self.post = TupleID(post)
+            words = details.searchWords
+            traits = details.searchTraits
         case .reply(let name, let post, _, let author)?:
-            (user, self.post, traits) = (name, TupleID(post), "\(SearchWords.sign(of: .reply)) \(author)")
+            user = name
+            self.post = TupleID(post)
+            traits = "\(SearchWords.sign(of: .reply)) \(author)"
         default: return nil
         }
     }

@@ -102,7 +102,8 @@ package struct FactorEnrolment: BlogService {
                     .invalid,
                     "Moderators and admins need a second factor here. Add another one before you remove this one.")
             }
-            (factors.recoveryCodes, factors.wereDropped) = ([], false)
+            factors.recoveryCodes = []
+            factors.wereDropped = false
         }
         try await save(factors, for: user, [proof.step, .auditEntry("remove second factor", user.name, user.name)])
     }
@@ -120,6 +121,7 @@ package struct FactorEnrolment: BlogService {
         empty.version = max(clock.now, old.version + 1)
         transaction.add(contentsOf: empty.replacement)
         transaction.add(.auditEntry("reset second factors", administrator.name, account.name))
+        transaction.add(contentsOf: await database.steps(toTell: account.name, of: .factorsChanged))
         try await database.commit(transaction)
         try await sessions.endBrowserSessions(of: account.name)
         return true
@@ -127,14 +129,16 @@ package struct FactorEnrolment: BlogService {
 
     private static func renewCodes(of factors: inout SecondFactors) -> [String] {
         let codes = (0..<BlogLimits.recoveryCodes).map { _ in RecoveryCode.make() }
-        (factors.recoveryCodes, factors.wereDropped) = (codes.map(RecoveryCode.digest), false)
+        factors.recoveryCodes = codes.map(RecoveryCode.digest)
+        factors.wereDropped = false
         return codes
     }
 
     private func save(_ factors: SecondFactors, for user: SignedInUser, _ steps: [Transaction.Step]) async throws {
+        let notice = await database.steps(toTell: user.name, of: .factorsChanged)
         do {
             try await database.commit(
-                BlogTransaction(for: user, atLeast: .user, steps + factors.steps(at: clock.now)))
+                BlogTransaction(for: user, atLeast: .user, steps + notice + factors.steps(at: clock.now)))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.expiredTicket }
     }
 }

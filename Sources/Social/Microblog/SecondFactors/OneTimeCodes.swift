@@ -33,7 +33,9 @@ package struct AuthenticatorKey: Sendable {
         // Arabic and Japanese keyboards have digits of their own.
         let digits = typed.filter { !$0.isWhitespace }.map { $0.wholeNumberValue.map { String($0) } ?? "?" }.joined()
         let current = max(1, now / Self.stepMilliseconds)
-        return (current - 1...current + 1).last { code(at: $0).map { Secret.isSame($0.utf8, digits.utf8) } ?? false }
+        return (current - 1...current + 1).last {
+            code(at: $0).map { ConstantTime.areEqual($0.utf8, digits.utf8) } ?? false
+        }
     }
 }
 

@@ -33,6 +33,7 @@ package struct Passkey: Equatable, Sendable {
     /// The function that checks a signature; nil if the key's algorithm is not supported.
     var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
         #if TLS
+        // A key that one algorithm cannot read belongs to another, and a signature that cannot be read is wrong.
         if let key = try? P256.Signing.PublicKey(derRepresentation: publicKey) {
             return { signature, message in
                 guard let parsed = try? P256.Signing.ECDSASignature(derRepresentation: signature) else { return false }
@@ -63,19 +64,22 @@ package struct RelyingParty: Sendable {
     /// The origins whose pages may ask for passkeys.
     var origins: [String]
 
-    package init(host: String, origins: [String]) { (self.host, self.origins) = (host, origins) }
+    package init(host: String, origins: [String]) {
+        self.host = host
+        self.origins = origins
+    }
 }
 
 /// A browser's response to a challenge, as `passkeys.js` sends it. The checks follow WebAuthn Level 2, sections 7.1 and 7.2.
 ///
-/// The site accepts any maker's authenticator, so it asks for no attestation. The browser extracts the public key (section 5.2.1.1).
+/// The site accepts any maker's authenticator, so it asks for no attestation.
 package struct PasskeyResponse: Sendable {
     package enum Ceremony: String, Sendable {
         case registration = "webauthn.create"
         case authentication = "webauthn.get"
     }
 
-    private static let (userPresent, userVerified): (UInt8, UInt8) = (1, 4)
+    private static let (userPresent, userVerified, hasCredential): (UInt8, UInt8, UInt8) = (1, 4, 0x40)
     /// The authenticator data begins with the hash of the host, a byte of flags, and the counter.
     private static let (flags, counter) = (32, 33..<37)
 
@@ -88,6 +92,7 @@ package struct PasskeyResponse: Sendable {
 
     /// - Throws: `notAllowed` if the response is malformed, or was made for another site or ceremony.
     package init(_ text: String, to ceremony: Ceremony, at party: RelyingParty) throws(BlogError) {
+        // Whatever is wrong with the response, its sender gets the same refusal.
         guard text.utf8.count <= BlogLimits.passkeyResponseBytes, let json = try? JSONParser.parse(Array(text.utf8))
         else { throw .wrongPasskey }
         func bytes(_ name: String) -> [UInt8] {
@@ -111,6 +116,14 @@ package struct PasskeyResponse: Sendable {
     var counter: UInt64 { authenticatorData[Self.counter].reduce(0) { $0 << 8 | UInt64($1) } }
 
     func newPasskey(label: String, at now: UInt64) throws(BlogError) -> Passkey {
+        // Some password managers give the browser no key of its own, so that one counts only if the authenticator data has none.
+        var publicKey = publicKey
+        if authenticatorData[Self.flags] & Self.hasCredential != 0 {
+            guard let credential = AttestedCredential(authenticatorData[Self.counter.upperBound...]),
+                Secret.text(of: credential.id) == id, let key = credential.publicKey
+            else { throw .wrongPasskey }
+            publicKey = key
+        }
         let passkey = Passkey(id: id, label: label, host: host, added: now, publicKey: publicKey, counter: counter)
         guard publicKey.count <= BlogLimits.passkeyBytes, passkey.verifier != nil else { throw .wrongPasskey }
         return passkey

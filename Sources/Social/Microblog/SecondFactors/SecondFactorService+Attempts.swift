@@ -5,10 +5,7 @@ import TupleSpace
 ///
 /// The limits on wrong passwords are not enough: each server counts alone, and so does each browser that has signed in before.
 extension SecondFactorService {
-    private static let attemptKind = "code attempt"
-
-    /// Finds `("code attempt", account key, id of the password's tuple, number)` in the credentials.
-    static func attempts(of name: AccountName) -> Template { .strings(attemptKind, name.key, nil, nil) }
+    static func attempts(of name: AccountName) -> Template { CodeAttempt.layout.template([.key: .string(name.key)]) }
 
     /// Records an attempt before its code is checked, so that parallel guesses count, too. A new password starts a new count.
     /// - Returns: the step that removes the record if the code is right.
@@ -18,9 +15,7 @@ extension SecondFactorService {
         else { throw BlogError.expiredTicket }
         let known = try await database.readAll(Self.attempts(of: name), from: space).map(\.tuple.fields)
         for number in 0..<BlogLimits.wrongCodesPerDay {
-            let fields: [Value] = [
-                .string(Self.attemptKind), .string(name.key), .id(password.id.rawValue), .int(Int64(number)),
-            ]
+            let fields = CodeAttempt.layout.fields(.string(name.key), .id(password.id.rawValue), .int(Int64(number)))
             guard !known.contains(fields) else { continue }
             let steps: [Transaction.Step] = [
                 .absent(space: space, .init(exactly: fields)),

@@ -2,9 +2,7 @@ import TupleSpace
 
 /// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.
 extension SecondFactorService {
-    private static let markerKind = "restored factors"
-    /// `("restored factors", time of the restore, whether it is done)` in the credentials. It also stops servers that join meanwhile.
-    static let restoreMarker = Template.strings(markerKind, nil, nil)
+    static let restoreMarker = FactorRestoreMark.layout.template()
 
     enum RestoreProgress {
         case notBegun, running, done
@@ -13,9 +11,9 @@ extension SecondFactorService {
     }
 
     func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
-        let marker = try await credential(Self.restoreMarker, consistency)
-        if marker?[2] == .bool(false) { return .running }
-        guard let restoredAt, marker?[1].id != restoredAt else { return .done }
+        let marker = try await credential(Self.restoreMarker, consistency).flatMap { FactorRestoreMark.layout.row($0) }
+        if marker?[.isDone] == .bool(false) { return .running }
+        guard let restoredAt, marker?[.time].id != restoredAt else { return .done }
         // Earlier releases finished their restores without a marker.
         let origin = try await server.read(
             SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
@@ -47,7 +45,9 @@ extension SecondFactorService {
             if let newer = later[key], newer.version >= old.version {
                 next = newer
             } else if !old.passkeys.isEmpty || !old.recoveryCodes.isEmpty {
-                (next.passkeys, next.recoveryCodes, next.wereDropped) = ([], [], true)
+                next.passkeys = []
+                next.recoveryCodes = []
+                next.wereDropped = true
                 steps = [.auditEntry("drop second factors", "operator", account.name)]
             }
             next.usedStep = max(next.usedStep, min(restored.time, clock.now) / AuthenticatorKey.stepMilliseconds)
@@ -61,7 +61,7 @@ extension SecondFactorService {
         try await database.submit(
             BlogTransaction([
                 .takeIfAny(space: BlogSpaces.credentials, .init(Self.restoreMarker)),
-                .write([.string(Self.markerKind), .id(restored.time), .bool(isDone)], to: BlogSpaces.credentials),
+                .write(FactorRestoreMark.layout.fields(.id(restored.time), .bool(isDone)), to: BlogSpaces.credentials),
             ]))
     }
 }

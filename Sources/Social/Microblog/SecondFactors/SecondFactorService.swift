@@ -47,15 +47,16 @@ package struct SecondFactorService: BlogService {
         var (next, steps) = (factors, [Transaction.Step]())
         switch response {
         case .passkey(let response):
-            guard let place = factors.passkeys.firstIndex(where: response.isSigned) else {
+            guard let position = factors.passkeys.firstIndex(where: response.isSigned) else {
                 throw BlogError.wrongPasskey
             }
-            next.passkeys[place].counter = response.counter
+            next.passkeys[position].counter = response.counter
             steps += try await ticket(response.challenge, for: .challenge).steps
         case .code(let typed):
-            if let place = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {
-                next.recoveryCodes.remove(at: place)
+            if let position = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {
+                next.recoveryCodes.remove(at: position)
                 steps.append(.auditEntry("use recovery code", name, name))
+                steps += await database.steps(toTell: name, of: .recoveryCodeUsed)
             } else {
                 guard let key = try await appKey(of: factors) else { throw BlogError.wrongCode }
                 steps.append(try await recordAttempt(by: name))
@@ -72,15 +73,12 @@ package struct SecondFactorService: BlogService {
 
     enum Purpose {
         case challenge
-        /// The second step of a sign-in. A new password ends the ticket.
-        case signIn(passwordHash: [UInt8])
         /// The addition of a factor in this session.
         case enrolment(SignedInUser)
 
         fileprivate var text: String {
             switch self {
             case .challenge: "challenge"
-            case .signIn(let hash): "sign-in \(Secret.text(of: hash))"
             case .enrolment(let user): "enrolment \(user.session.digest)"
             }
         }
@@ -100,18 +98,21 @@ package struct SecondFactorService: BlogService {
     /// A restore forgets which tickets were used, so it changes their keys.
     private func key(for purpose: Purpose) async throws -> [UInt8] {
         let restored = try await credential(Self.restoreMarker, .local)?[1].id ?? 0
-        return try await derivedKey("ticket \(restored) \(purpose.text)")
+        return Self.key("ticket \(restored) \(purpose.text)", from: try await database.currentSecret())
     }
 
-    func sealingKey(of accountKey: String) async throws -> [UInt8] { try await derivedKey("app \(accountKey)") }
+    func sealingKey(of accountKey: String) async throws -> [UInt8] {
+        Self.key("app \(accountKey)", from: try await database.currentSecret())
+    }
 
-    private func derivedKey(_ label: String) async throws -> [UInt8] {
-        SHA256.authenticationCode(of: Array("second factors:\(label)".utf8), key: try await database.clusterSecret())
+    private static func key(_ label: String, from secret: [UInt8]) -> [UInt8] {
+        SHA256.authenticationCode(of: Array("second factors:\(label)".utf8), key: secret)
     }
 
     private func appKey(of factors: SecondFactors) async throws -> AuthenticatorKey? {
         guard let sealed = factors.sealedKey else { return nil }
-        return SecretBox.open(sealed, key: try await sealingKey(of: factors.key)).map { AuthenticatorKey(bytes: $0) }
+        let keys = try await database.allSecrets().map { Self.key("app \(factors.key)", from: $0) }
+        return keys.lazy.compactMap { SecretBox.open(sealed, key: $0) }.first.map { AuthenticatorKey(bytes: $0) }
     }
 
     // MARK: - Staff
@@ -162,12 +163,5 @@ package struct SecondFactorService: BlogService {
             throw BlogError(
                 .invalid, "This program was built without TLS, so it has no second factors. Use the package.")
         }
-    }
-
-    /// Deletes the tuples of a deleted account.
-    func deleteAll(of name: AccountName) async throws {
-        try await database.takeAll(Self.attempts(of: name), BlogSpaces.credentials)
-        try await database.takeAll(SecondFactors.template(key: name.key), BlogSpaces.credentials)
-        try await database.takeAll(Template(exactly: StaffFactorRule.marker(of: name.key)), BlogSpaces.settings)
     }
 }

@@ -6,7 +6,10 @@ import TupleSpace
 /// Every use replaces the tuple, so only one server can accept a code. The tuple stays when the last factor is removed, because a restore
 /// compares versions.
 package struct SecondFactors: Equatable, Sendable {
-    private static let kind = "second factors"
+    enum Column: CaseIterable { case key, version, map }
+    static let layout = RecordLayout<Column>(
+        "second factors", in: BlogSpaces.credentials, onAccountDeletion: .removeByKey(in: .key),
+        afterRestore: .fromLatestState)
 
     let key: String
     /// The time of the last change, which grows even if the clock does not; 0 if there is no tuple.
@@ -30,13 +33,16 @@ package struct SecondFactors: Equatable, Sendable {
     init(key: String) { self.key = key }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 4, fields[0].text == Self.kind, let key = fields[1].text, let version = fields[2].id,
+        guard Self.layout.matches(fields), let key = fields[1].text, let version = fields[2].id,
             let entries = fields[3].entries, case .list(let keys)? = entries["passkeys"],
             case .list(let codes)? = entries["recovery"]
         else { return nil }
-        (self.key, self.version) = (key, version)
-        (passkeys, recoveryCodes) = (keys.compactMap { Passkey($0) }, codes.compactMap(\.text))
-        (sealedKey, usedStep) = (entries["app"]?.bytes, entries["step"]?.id ?? 0)
+        self.key = key
+        self.version = version
+        passkeys = keys.compactMap { Passkey($0) }
+        recoveryCodes = codes.compactMap(\.text)
+        sealedKey = entries["app"]?.bytes
+        usedStep = entries["step"]?.id ?? 0
         wereDropped = entries["dropped"] != nil
         guard passkeys.count == keys.count else { return nil }
     }
@@ -46,10 +52,10 @@ package struct SecondFactors: Equatable, Sendable {
             "passkeys": .list(passkeys.map(\.value)), "recovery": .list(recoveryCodes.map { .string($0) }),
             "app": sealedKey.map { .bytes($0) }, "step": .id(usedStep), "dropped": wereDropped ? .bool(true) : nil,
         ]
-        return [.string(Self.kind), .string(key), .id(version), .map(entries)]
+        return [Self.layout.tag, .string(key), .id(version), .map(entries)]
     }
 
-    static func template(key: String? = nil) -> Template { .strings(kind, key, nil, nil) }
+    static func template(key: String? = nil) -> Template { layout.template([.key: key.map { .string($0) }]) }
 
     private var sameVersion: Template { Template(fields.prefix(3).map { .literal($0) } + [.any]) }
 
@@ -80,14 +86,20 @@ package struct SecondFactors: Equatable, Sendable {
 
 /// Whether staff need a second factor, and who has one. The index reads both from the settings, because it does not follow the credentials.
 struct StaffFactorRule: Sendable {
-    static let requirement: [Value] = [.string("second factor required"), .string("staff")]
-    private static let markerKind = Value.string("has second factor")
+    static let layout = RecordLayout<ChoiceColumn>(
+        "second factor required", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
+    enum MarkerColumn: CaseIterable { case key }
+    static let markerLayout = RecordLayout<MarkerColumn>(
+        "has second factor", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key),
+        afterRestore: .custom("follows `second factors`"))
+    static let requirement = layout.fields(.string("staff"))
 
     private(set) var isRequired = false
     /// The keys of the accounts that have a second factor.
     private(set) var protected: Set<String> = []
 
-    static func marker(of key: String) -> [Value] { [markerKind, .string(key)] }
+    static func marker(of key: String) -> [Value] { markerLayout.fields(.string(key)) }
 
     func isUnmet(by account: Account) -> Bool {
         isRequired && account.role > .user && !protected.contains(account.name.key)
@@ -95,7 +107,7 @@ struct StaffFactorRule: Sendable {
 
     mutating func change(_ fields: [Value], isPresent: Bool) {
         if fields == Self.requirement { isRequired = isPresent }
-        guard fields.count == 2, fields[0] == Self.markerKind, let key = fields[1].text else { return }
+        guard let key = Self.markerLayout.row(fields)?[.key].text else { return }
         if isPresent { protected.insert(key) } else { protected.remove(key) }
     }
 }

@@ -1,7 +1,7 @@
 import Sodium
 import TupleSpace
 
-/// A signed text that works once, at any server, for a few minutes: a challenge for a passkey, or the proof that a password was just entered.
+/// A signed text that works once, at any server, for a few minutes: a challenge for a passkey, or a session's right to add a factor.
 ///
 /// Only used tickets are stored, so visitors cannot fill the cluster by asking for them.
 struct Ticket: Sendable {
@@ -19,15 +19,16 @@ struct Ticket: Sendable {
     init(_ text: String, key: [UInt8], at now: UInt64) throws(BlogError) {
         let parts = String(decoding: Secret.bytes(of: text) ?? [], as: UTF8.self).split(separator: ".")
         guard parts.count == 3, let expiry = UInt64(parts[0]), now < expiry,
-            Secret.isSame(parts[2].utf8, ClientApplication.sign("\(parts[0]).\(parts[1])", key).utf8)
+            ConstantTime.areEqual(parts[2].utf8, ClientApplication.sign("\(parts[0]).\(parts[1])", key).utf8)
         else { throw .expiredTicket }
-        (nonce, self.text) = (String(parts[1]), text)
+        nonce = String(parts[1])
+        self.text = text
     }
 
     /// The steps that use the ticket up. Their record outlasts the ticket, in case the clock is set back.
     var steps: [Transaction.Step] {
         // Only a digest is stored, because an authenticator app's key follows from its ticket.
-        let used: [Value] = [.string("used ticket"), .string(Secret.digest(nonce).text)]
+        let used = UsedTicket.layout.fields(.string(Secret.digest(nonce).text))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: used)),
             .write(used, to: BlogSpaces.credentials, lease: .milliseconds(12 * BlogLimits.ticketMilliseconds)),

@@ -74,7 +74,7 @@ package struct ClientApplication: Equatable, Sendable {
         let halves = id.split(separator: ".")
         // Anybody can send any id, so a malformed one is no fault of the server.
         guard id.utf8.count <= 8_000, halves.count == 2,
-            Secret.isSame(halves[1].utf8, Self.sign("id:" + halves[0], key).utf8),
+            ConstantTime.areEqual(halves[1].utf8, Self.sign("id:" + halves[0], key).utf8),
             let bytes = Secret.bytes(of: String(halves[0])), case .array(let items)? = try? JSONParser.parse(bytes)
         else { return nil }
         let fields = items.compactMap { if case .string(let text) = $0 { text } else { nil } }
@@ -85,7 +85,10 @@ package struct ClientApplication: Equatable, Sendable {
     }
 
     package init(name: String, redirects: [String], scopes: Scopes, website: String) {
-        (self.name, self.redirects, self.scopes, self.website) = (name, redirects, scopes, website)
+        self.name = name
+        self.redirects = redirects
+        self.scopes = scopes
+        self.website = website
     }
 
     package static func secret(ofID id: String, _ key: [UInt8]) -> String { sign("secret:" + id, key) }

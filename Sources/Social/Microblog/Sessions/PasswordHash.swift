@@ -22,7 +22,7 @@ struct PasswordHash: Equatable, Sendable {
     }
 
     func matches(_ password: String) throws -> Bool {
-        Secret.isSame(hash, try Self.derive(password, salt, cost))
+        ConstantTime.areEqual(hash, try Self.derive(password, salt, cost))
     }
 
     private static func derive(_ password: String, _ salt: [UInt8], _ cost: Cost) throws -> [UInt8] {
@@ -48,7 +48,8 @@ struct PasswordHash: Equatable, Sendable {
             (1...16).contains(parallelism), let salt = fields[4].bytes, let hash = fields[5].bytes, hash.count == 32
         else { return nil }
         cost = Cost(rounds: rounds, blockSize: blockSize, parallelism: parallelism)
-        (self.salt, self.hash) = (salt, hash)
+        self.salt = salt
+        self.hash = hash
     }
 }
 

@@ -19,11 +19,6 @@ package struct Secret: Sendable {
         return digest
     }
 
-    /// Takes the same time wherever the bytes differ, so that it does not reveal the secret.
-    package static func isSame(_ a: some Collection<UInt8>, _ b: some Collection<UInt8>) -> Bool {
-        zip(a, b).reduce(a.count ^ b.count) { $0 | Int($1.0 ^ $1.1) } == 0
-    }
-
     /// URL-safe Base64 (RFC 4648, section 5) without padding.
     package static func text(of bytes: some Sequence<UInt8>) -> String {
         Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")

@@ -3,6 +3,10 @@ import TupleSpace
 
 /// A session of a browser, of an application that acts for a user, or of a program with a key. Its id is the tuple's.
 package struct SessionRecord: Equatable, Sendable, Identifiable {
+    enum Column: CaseIterable { case digest, user, kind, application, scopes, origin }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.sessions, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromLatestState)
+
     package enum Kind: String, Sendable {
         /// A browser's cookie.
         case browser
@@ -28,8 +32,13 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         id: TupleID = TupleID(0), digest: TokenDigest, name: AccountName, kind: Kind, application: String,
         scopes: Scopes = .all, origin: String = ""
     ) {
-        (self.id, self.digest, self.name, self.kind) = (id, digest, name, kind)
-        (self.application, self.scopes, self.origin) = (application, scopes, origin)
+        self.id = id
+        self.digest = digest
+        self.name = name
+        self.kind = kind
+        self.application = application
+        self.scopes = scopes
+        self.origin = origin
     }
 
     init?(_ stored: StoredTuple) {
@@ -44,6 +53,13 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
 
     var fields: [Value] {
         [digest.text, name.text, kind.rawValue, application, scopes.text, origin].map { .string($0) }
+    }
+
+    static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template {
+        layout.template([
+            .digest: digest.map { .string($0.text) }, .user: name.map { .name($0) },
+            .kind: kind.map { .string($0.rawValue) },
+        ])
     }
 
     var lease: Timeout { kind == .browser ? .milliseconds(Self.browserLifetimeMilliseconds) : .forever }
@@ -88,7 +104,8 @@ package struct Scopes: Hashable, Sendable {
         // `profile` reveals who the user is, and nothing else.
         if scope == "profile" { return names.contains { ["profile", "read", "read:accounts"].contains($0) } }
         // `follow` is an older scope, which covers follows, mutes and blocks.
-        let isFollow = ["write:follows", "write:mutes", "write:blocks", "read:follows"].contains(scope)
+        let isFollow = ["write:follows", "write:mutes", "write:blocks", "read:follows", "read:mutes", "read:blocks"]
+            .contains(scope)
         // `admin:read` covers `admin:read:accounts`, and `admin` covers both.
         return names.contains { name in
             scope.hasPrefix(name) && [nil, UInt8(ascii: ":")].contains(scope.utf8.dropFirst(name.utf8.count).first)
@@ -113,7 +130,10 @@ package struct SignedInUser: Equatable, Sendable {
         (session.scopes.allow("admin") || isModerating) && !lacksSecondFactor ? account.role : .user
     }
 
-    package init(account: Account, session: SessionRecord) { (self.account, self.session) = (account, session) }
+    package init(account: Account, session: SessionRecord) {
+        self.account = account
+        self.session = session
+    }
 
     /// The same user with all rights of their role.
     /// - Parameter scope: the scope that the request needs, such as `admin:write:reports`.

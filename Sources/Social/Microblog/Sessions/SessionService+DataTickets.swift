@@ -4,9 +4,8 @@ import TupleSpace
 extension SessionService {
     private static let dataTicketMilliseconds: UInt64 = 3_600_000
 
-    /// `("data", digest of the ticket, name, who made it)` in `BlogSpaces.credentials`.
     static func dataTicket(digest: String? = nil, of name: AccountName? = nil) -> Template {
-        .strings("data", digest, name?.text, nil)
+        DataTicket.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
     }
 
     /// Makes a ticket that is valid for an hour, and logs that.
@@ -15,7 +14,7 @@ extension SessionService {
         let ticket = Secret(prefix: "")
         let steps: [Transaction.Step] = [
             .write(
-                ["data", ticket.digest.text, account.name.text, who.text].map { .string($0) },
+                DataTicket.layout.fields(.string(ticket.digest.text), .name(account.name), .name(who)),
                 to: BlogSpaces.credentials,
                 lease: .milliseconds(Self.dataTicketMilliseconds)),
             .auditEntry("export data", who, account.name),
@@ -30,7 +29,7 @@ extension SessionService {
         let found = try await server.read(
             Self.dataTicket(digest: Secret.digest(ticket).text), from: BlogSpaces.credentials, timeout: .none,
             consistency: .linearizable)
-        guard let name = found.tuple?.tuple.fields[2].name else { return nil }
+        guard let name = DataTicket.layout.row(found.tuple)?[.user].name else { return nil }
         return try await database.currentAccount(name)
     }
 }

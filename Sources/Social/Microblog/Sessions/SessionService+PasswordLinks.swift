@@ -5,9 +5,8 @@ import TupleSpace
 extension SessionService {
     private static let passwordLinkMilliseconds: UInt64 = 86_400_000
 
-    /// `("choose", digest of the code, name, who made it)`.
     static func passwordLink(digest: String? = nil, of name: AccountName? = nil) -> Template {
-        .strings("choose", digest, name?.text, nil)
+        PasswordLink.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
     }
 
     /// Makes a link for an admin. Earlier links for the same person end.
@@ -23,10 +22,11 @@ extension SessionService {
                     PasswordResets.endLink(of: account.name),
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
-                        ["choose", code.digest.text, account.name.text, user.name.text].map { .string($0) },
+                        PasswordLink.layout.fields(.string(code.digest.text), .name(account.name), .name(user.name)),
                         to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
                     .auditEntry("password link", user.name, account.name),
                 ]))
+        await database.tell(account.name, of: .passwordLink)
         return code.text
     }
 
@@ -39,7 +39,8 @@ extension SessionService {
         let found = try await server.read(
             Self.passwordLink(digest: Secret.digest(code).text), from: BlogSpaces.credentials, timeout: .none,
             consistency: .linearizable)
-        guard let fields = found.tuple?.tuple.fields, let name = fields[2].name, let host = fields[3].name,
+        guard let link = PasswordLink.layout.row(found.tuple), let name = link[.user].name,
+            let host = link[.maker].name,
             let account = try await database.currentAccount(name), let admin = try await database.currentAccount(host),
             // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.
             admin.role == .admin || host == name, admin.standing == .active

@@ -6,7 +6,8 @@ struct PasswordProof: Sendable {
     var account: Account
     /// Finds the stored hash.
     fileprivate var credential: Template
-    var hash: [UInt8]
+    /// Differs for each password that the account has had.
+    var salt: [UInt8]
 
     /// Fails if the password has changed since. Every transaction that relies on the proof must include this step.
     var step: Transaction.Step { .read(space: BlogSpaces.credentials, .init(credential)) }
@@ -15,7 +16,7 @@ struct PasswordProof: Sendable {
 /// Checking and changing passwords. A check takes long, so the transactions after it verify that the password is still the same.
 extension SessionService {
     static func credential(of name: AccountName) -> Template {
-        Template([.literal(.string(name.key))] + Array(repeating: .any, count: 6))
+        PasswordRecord.layout.template([.key: .string(name.key)])
     }
 
     /// - Throws: `notAllowed`, with the same message whether the account exists or not.
@@ -34,7 +35,9 @@ extension SessionService {
         guard account.standing == .active || evenIfSuspended else {
             throw try await database.refusal(ofSuspended: account.name)
         }
-        return PasswordProof(account: account, credential: Template(exactly: found), hash: found.last?.bytes ?? [])
+        return PasswordProof(
+            account: account, credential: Template(exactly: found),
+            salt: PasswordRecord.layout.row(found)?[.salt].bytes ?? [])
     }
 
     /// Asks for an admin's password before something that cannot be undone, and logs the action.
@@ -74,13 +77,14 @@ extension SessionService {
     ) async throws -> [Transaction.Step] {
         if let problem = PasswordRules.problem(password, of: name.text) { throw BlogError(.invalid, problem.sentence) }
         let hash = try await passwords.hash(password)
+        let notice = await database.steps(toTell: name, of: .passwordChanged)
         return [
             .write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials),
             // End open links, so that nobody can use one that they find later in the user's mail.
             PasswordResets.endLink(of: name),
             .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: name))),
             .auditEntry("password", who, name),
-        ]
+        ] + notice
     }
 
     /// Sets a new password for an operator, if a user forgot the old one. It signs the user out everywhere, and ends all tokens.

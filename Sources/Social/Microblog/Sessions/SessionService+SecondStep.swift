@@ -42,18 +42,25 @@ extension SessionService {
             let steps = try await authorization(by: proof, code: nil, for: .browser)
             return .done(try await open(proof.account, .browser, application: application, asking: steps))
         } catch let problem as BlogError where problem == .codeNeeded {
-            let ticket = try await secondFactors.newTicket(for: .signIn(passwordHash: proof.hash))
-            return .pending(try await pendingSignIn(of: name, ticket: ticket))
+            let ticket = Secret(prefix: "")
+            let fields = PendingSignInRecord.layout.fields(
+                .string(ticket.digest.text), .name(proof.account.name), .bytes(proof.salt))
+            let lease = Timeout.milliseconds(BlogLimits.ticketMilliseconds)
+            try await database.submit(BlogTransaction([.write(fields, to: BlogSpaces.credentials, lease: lease)]))
+            return .pending(try await pendingSignIn(of: name, ticket: ticket.text))
         }
     }
 
     /// - Throws: `expiredTicket` unless `beginSignIn` made the ticket for this account and its present password.
     package func pendingSignIn(of name: AccountName, ticket: String) async throws -> PendingSignIn {
         guard let password = try await secondFactors.credential(Self.credential(of: name)),
-            let hash = password.last?.bytes,
+            let salt = PasswordRecord.layout.row(password)?[.salt],
             let account = try await database.currentAccount(name)
         else { throw BlogError.expiredTicket }
-        let steps = try await secondFactors.ticket(ticket, for: .signIn(passwordHash: hash)).steps
+        let pending = Template(
+            exactly: PendingSignInRecord.layout.fields(.string(Secret.digest(ticket).text), .name(account.name), salt))
+        guard try await secondFactors.credential(pending) != nil else { throw BlogError.expiredTicket }
+        let steps = [Transaction.Step.take(space: BlogSpaces.credentials, .init(pending))]
         return PendingSignIn(
             ticket: ticket, factors: try await secondFactors.factors(of: name), account: account,
             steps: steps + [.read(space: BlogSpaces.credentials, .init(exactly: password))])
@@ -66,11 +73,26 @@ extension SessionService {
         return try await open(pending.account, .browser, application: application, asking: pending.steps + steps)
     }
 
+    /// Checks a suspended person, who has no session, as a sign-in would. So they can download their data.
+    /// - Parameter code: the second factor, if the account has one.
+    package func suspendedAccount(named name: AccountName, password: String, code: String?) async throws -> Account {
+        let proof = try await checkPassword(password, of: name, evenIfSuspended: true)
+        guard proof.account.standing == .suspended else {
+            throw BlogError(.conflict, "This account is not suspended. You can sign in.")
+        }
+        let name = proof.account.name
+        let steps = try await authorization(by: proof, code: code, for: .browser)
+        do {
+            try await database.commit(BlogTransaction(steps + [.auditEntry("export data", name, name)]))
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        return proof.account
+    }
+
     /// Signs a browser in without a password. The authenticator must have verified its user, or a found security key would be enough.
     package func signIn(with response: PasskeyResponse, application: String) async throws -> NewSession {
         guard response.isUserVerified, let id = response.account else { throw BlogError.wrongPasskey }
         let found = try await server.readAll(
-            .strings(nil, nil, nil, nil, nil), from: BlogSpaces.accounts, page: Page(only: id),
+            Account.layout.template(), from: BlogSpaces.accounts, page: Page(only: id),
             consistency: .linearizable)
         guard let account = found.tuples.first.flatMap(Account.init), account.standing != .deleted else {
             throw BlogError.wrongPasskey

@@ -34,8 +34,11 @@ package struct ApplicationGrant: Equatable, Sendable {
     package var challenge: String
 
     package init(client: String, application: String, redirect: String, scopes: Scopes, challenge: String) {
-        (self.client, self.application, self.redirect) = (client, application, redirect)
-        (self.scopes, self.challenge) = (scopes, challenge)
+        self.client = client
+        self.application = application
+        self.redirect = redirect
+        self.scopes = scopes
+        self.challenge = challenge
     }
 }
 
@@ -103,7 +106,7 @@ extension SessionService {
         let digest = Secret.digest(secret)
         if let known = index.user(by: digest) { return known }
         // The session may be so new that this server's index does not know it.
-        let template = Template.strings(digest.text, nil, nil, nil, nil, nil)
+        let template = SessionRecord.template(digest: digest)
         let found = try await server.read(
             template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable
         ).tuple
@@ -119,7 +122,7 @@ extension SessionService {
 
     /// The user's sessions, newest first.
     package func sessions(of user: SignedInUser) async throws -> [SessionRecord] {
-        let template = Template.strings(nil, user.name.text, nil, nil, nil, nil)
+        let template = SessionRecord.template(of: user.name)
         return try await server.readAll(
             template, from: BlogSpaces.sessions, page: Page(limit: Limits.pageTuples, order: .newest)
         ).tuples.compactMap(SessionRecord.init)
@@ -158,20 +161,33 @@ extension SessionService {
     /// Ends all sessions and tokens of a user, except perhaps the current session. Codes for applications end, too.
     @discardableResult
     package func endSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws -> Revocation {
-        let codes = Template.strings("code", nil, name.text, nil, nil, nil, nil, nil)
-        while try await server.takeAll(codes, from: BlogSpaces.sessions, page: Page(limit: 100)).more {}
-        let sessions = try await end(Template.strings(nil, name.text, nil, nil, nil, nil), but: kept)
+        try await endCodes(of: name)
+        let sessions = try await end(SessionRecord.template(of: name), but: kept)
         return Revocation(sessions: sessions, tokens: try await endTokens(of: name, but: kept))
     }
 
     func endBrowserSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws {
-        _ = try await end(.strings(nil, name.text, SessionRecord.Kind.browser.rawValue, nil, nil, nil), but: kept)
+        _ = try await end(SessionRecord.template(of: name, kind: .browser), but: kept)
+    }
+
+    /// Signs a user's apps out if the new role is higher. Their tokens were given to a person with fewer rights, perhaps for a stolen password.
+    /// Call this before the role changes, in case the server crashes, and again afterwards.
+    /// - Returns: the number of apps.
+    func endApplications(of account: Account, beforeRole role: Account.Role) async throws -> Int {
+        guard role > account.role else { return 0 }
+        try await endCodes(of: account.name)
+        return try await end(SessionRecord.template(of: account.name, kind: .application))
+    }
+
+    private func endCodes(of name: AccountName) async throws {
+        let codes = AuthorizationCode.layout.template([.user: .name(name)])
+        while try await server.takeAll(codes, from: BlogSpaces.sessions, page: Page(limit: 100)).more {}
     }
 
     /// Ends a user's keys and tokens, because their rights have changed.
     @discardableResult
     func endKeys(of name: AccountName) async throws -> Revocation {
-        let keys = Template.strings(nil, name.text, SessionRecord.Kind.key.rawValue, nil, nil, nil)
+        let keys = SessionRecord.template(of: name, kind: .key)
         return Revocation(sessions: try await end(keys), tokens: try await endTokens(of: name))
     }
 
@@ -202,17 +218,13 @@ extension SessionService {
     package func grant(_ grant: ApplicationGrant, by user: SignedInUser) async throws -> String {
         if user.lacksSecondFactor { throw BlogError.staffNeedFactor }
         let code = Secret(prefix: "")
-        let fields = [
-            "code", code.digest.text, user.name.text, grant.client, grant.application, grant.redirect,
-            grant.scopes.text,
-            grant.challenge,
-        ]
+        let fields = AuthorizationCode(for: grant, by: user.name).fields(digest: code.digest)
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .user,
                 [
                     .write(
-                        fields.map { .string($0) }, to: BlogSpaces.sessions,
+                        fields, to: BlogSpaces.sessions,
                         lease: .milliseconds(BlogLimits.codeMilliseconds))
                 ]))
         return code.text
@@ -226,18 +238,19 @@ extension SessionService {
         _ code: String, client: String, redirect: String, verifier: String?, hasShownSecret: Bool
     ) async throws -> NewSession {
         let digest = Secret.digest(code).text
-        let template = Template.strings("code", digest, nil, nil, nil, nil, nil, nil)
+        let template = AuthorizationCode.layout.template([.digest: .string(digest)])
         let found = try await server.read(
             template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable)
-        guard let fields = found.tuple?.tuple.fields.compactMap(\.text), fields.count == 8 else {
+        guard let issued = AuthorizationCode(found.tuple) else {
             try await takeBack(whatWasGivenFor: digest)
             throw Self.usedCode
         }
+        let grant = issued.grant
         let isRight =
-            fields[7].isEmpty
-            ? hasShownSecret : verifier.map { Secret.text(of: SHA256.hash($0)) == fields[7] } ?? false
-        guard isRight, fields[3] == client, fields[5] == redirect,
-            let account = try await database.currentAccount(AccountName(fields[2]))
+            grant.challenge.isEmpty
+            ? hasShownSecret : verifier.map { Secret.text(of: SHA256.hash($0)) == grant.challenge } ?? false
+        guard isRight, grant.client == client, grant.redirect == redirect,
+            let account = try await database.currentAccount(issued.user)
         else {
             // A wrong attempt uses up the code.
             _ = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 1))
@@ -246,7 +259,7 @@ extension SessionService {
         do {
             // The transaction that opens the session takes the code. So signing out everywhere ends either the code or the session.
             return try await open(
-                account, .application, application: fields[4], scopes: Scopes(fields[6]), origin: digest,
+                account, .application, application: grant.application, scopes: grant.scopes, origin: digest,
                 authorizedBy: .take(space: BlogSpaces.sessions, .init(template)))
         } catch let problem as BlogError where problem == Self.usedCode {
             try await takeBack(whatWasGivenFor: digest)
@@ -255,7 +268,7 @@ extension SessionService {
     }
 
     private func takeBack(whatWasGivenFor digest: String) async throws {
-        let template = Template.strings(nil, nil, nil, nil, nil, digest)
+        let template = SessionRecord.layout.template([.origin: .string(digest)])
         let taken = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 10))
         if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
         for record in taken.tuples.compactMap(SessionRecord.init) { try await endPush(of: record) }

@@ -4,12 +4,13 @@ import TupleSpace
 package enum FirstStep: String, CaseIterable, Sendable {
     case name, rules, about, previews, look, access, announcement, security, mail, people, servers, backup
 
-    fileprivate static let kind = Value.string("first step")
+    static let layout = RecordLayout<ChoiceColumn>(
+        "first step", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }
 
 extension SiteService {
     package func skippedSteps() async throws -> [FirstStep] {
-        let template = Template([.literal(FirstStep.kind), .type(.string)])
+        let template = FirstStep.layout.template(last: .string)
         return try await server.readAll(
             template, from: BlogSpaces.settings, page: Page(limit: 100), consistency: .local
         ).tuples
@@ -17,7 +18,7 @@ extension SiteService {
     }
 
     package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
-        let fields = [FirstStep.kind, .string(step.rawValue)]
+        let fields = FirstStep.layout.fields(.string(step.rawValue))
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .admin,

@@ -1,6 +1,9 @@
 import RichText
 
 extension FormattedText {
-    /// Reads a text that an admin wrote in Markdown.
-    package init(markdownSource text: String) { self.init(markdown: FormattedText(plain: text)) }
+    /// Reads Markdown, and then finds mentions, hashtags and bare links in the text that remains.
+    package init(markdownSource text: String) {
+        self.init(markdown: text)
+        addReferences { FormattedText(plain: $0).spans }
+    }
 }

@@ -12,9 +12,9 @@ package struct Site: Equatable, Sendable {
     package static let ruleLimit = 20
     package static let ruleLength = 300
 
-    package static let usualName = "Starling"
+    package static let defaultName = "Starling"
 
-    package var name = usualName
+    package var name = defaultName
     /// One sentence for visitors and search engines.
     package var description = ""
     /// A longer text, in paragraphs.
@@ -65,8 +65,8 @@ package struct Site: Equatable, Sendable {
     package init() {}
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries else { return nil }
-        name = entries["name"]?.text ?? Self.usualName
+        guard Self.layout.matches(fields), let entries = fields[1].entries else { return nil }
+        name = entries["name"]?.text ?? Self.defaultName
         description = entries["description"]?.text ?? ""
         about = entries["about"]?.text ?? ""
         contact = entries["contact"]?.text ?? ""
@@ -77,16 +77,19 @@ package struct Site: Equatable, Sendable {
     }
 
     /// The first field of `("privacy", Markdown)` in the settings. Older programs would drop the text from the site's own tuple.
-    static let privacyKind = "privacy"
-    private static let kind = "site"
-    static let template = Template([.literal(.string(kind)), .type(.map)])
+    static let layout = RecordLayout<MapColumn>(
+        "site", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    enum PrivacyColumn: CaseIterable { case text }
+    static let privacyLayout = RecordLayout<PrivacyColumn>(
+        "privacy", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    static let template = layout.template(last: .map)
 
     var fields: [Value] {
         func text(_ text: String) -> Value? { text.isEmpty ? nil : .string(text) }
         return [
-            .string(Self.kind),
+            Self.layout.tag,
             .map([
-                "name": name == Self.usualName ? nil : text(name), "description": text(description),
+                "name": name == Self.defaultName ? nil : text(name), "description": text(description),
                 "about": text(about), "contact": text(contact),
                 "markdown about": isAboutMarkdown ? .bool(true) : nil,
                 "markdown rules": areRulesMarkdown ? .bool(true) : nil,
@@ -100,7 +103,7 @@ package struct Site: Equatable, Sendable {
     func plain() -> Site {
         var site = self
         site.name = PostRules.plain(title: name)
-        if site.name.isEmpty { site.name = Self.usualName }
+        if site.name.isEmpty { site.name = Self.defaultName }
         site.description = PostRules.plain(title: description)
         site.about = PostRules.plain(message: about)
         site.contact = PostRules.plain(title: contact)

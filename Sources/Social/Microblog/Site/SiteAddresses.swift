@@ -6,20 +6,24 @@ struct ServedAddress: Equatable, Sendable {
     /// The address, such as `https://starling.example`.
     var address: String
 
-    init(server: String, address: String) { (self.server, self.address) = (server, address) }
+    init(server: String, address: String) {
+        self.server = server
+        self.address = address
+    }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
+        guard Self.layout.matches(fields), let entries = fields[1].entries,
             let server = entries["server"]?.text, let address = entries["address"]?.text
         else { return nil }
         self.init(server: server, address: address)
     }
 
-    private static let kind = "public-address"
-    static let template = Template([.literal(.string(kind)), .type(.map)])
+    static let layout = RecordLayout<MapColumn>(
+        "public-address", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [.string(Self.kind), .map(["server": .string(server), "address": .string(address)])]
+        [Self.layout.tag, .map(["server": .string(server), "address": .string(address)])]
     }
 }
 

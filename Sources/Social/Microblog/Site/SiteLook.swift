@@ -10,7 +10,9 @@ package struct SiteLook: Sendable {
     package var thumbnail: SitePicture? { pictures[.cover] ?? pictures[.icon] ?? pictures[.logo] }
 
     /// The first field of `("accent", 0xRRGGBB)` in the settings.
-    static let accentKind = "accent"
+    enum AccentColumn: CaseIterable { case colour }
+    static let accentLayout = RecordLayout<AccentColumn>(
+        "accent", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }
 
 /// A picture of the site. It belongs to no user, so it outlasts the admin who uploaded it. Its record's description names its kind.
@@ -29,7 +31,9 @@ package struct SitePicture: Sendable {
 
         var removal: Transaction.Step {
             .takeIfAny(
-                space: BlogSpaces.media, .init(Template.strings(SitePicture.owner.text, nil, rawValue, nil, nil, nil)))
+                space: BlogSpaces.media,
+                .init(
+                    PictureRecord.layout.template([.owner: .name(SitePicture.owner), .description: .string(rawValue)])))
         }
     }
 
@@ -41,7 +45,9 @@ package struct SitePicture: Sendable {
 
     init?(_ record: PictureRecord, id: UInt64) {
         guard record.owner == Self.owner, let kind = Kind(rawValue: record.description) else { return nil }
-        (self.id, self.kind, self.record) = (TupleID(id), kind, record)
+        self.id = TupleID(id)
+        self.kind = kind
+        self.record = record
     }
 
     package var path: String { "/site/\(kind.rawValue)?v=\(id)" }
@@ -51,21 +57,23 @@ package struct SitePicture: Sendable {
 }
 
 extension SiteService {
-    private static let accent = Template.strings(SiteLook.accentKind, nil)
+    private static let accent = SiteLook.accentLayout.template()
 
-    package var look: SiteLook { index.read { SiteLook(theme: $0.settings.theme?.theme, pictures: $0.media.site) } }
+    package var look: SiteLook { index.read { SiteLook(theme: $0.settings.theme.value, pictures: $0.media.site) } }
 
     /// - Parameter colour: nil for Starling's own colours.
     package func setAccent(_ colour: Colour?, by admin: Administrator) async throws {
         var steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(Self.accent))]
         if let colour {
-            steps.append(.write([.string(SiteLook.accentKind), .int(Int64(colour.number))], to: BlogSpaces.settings))
+            steps.append(.write(SiteLook.accentLayout.fields(.int(Int64(colour.number))), to: BlogSpaces.settings))
         }
         try await database.commit(steps + [.auditEntry("site look", admin.name, "", "accent")], byAdmin: admin)
     }
 
     /// Reads the accent colour from the cluster, for programs without an index.
-    package func readAccent() async throws -> Colour? { try await read(Self.accent)?[1].int.map { Colour($0) } }
+    package func readAccent() async throws -> Colour? {
+        try await read(Self.accent).flatMap { SiteLook.accentLayout.row($0) }?[.colour].int.map { Colour($0) }
+    }
 
     package func remove(_ kind: SitePicture.Kind, by admin: Administrator) async throws {
         try await database.commit(
@@ -81,7 +89,8 @@ extension PictureService {
         guard let found = try await stored(upload), found.record.owner == user.name else { throw BlogError.noRecord }
         var record = found.record
         guard record.kind == .image else { throw BlogError(.videoOrSound) }
-        (record.owner, record.description) = (SitePicture.owner, kind.rawValue)
+        record.owner = SitePicture.owner
+        record.description = kind.rawValue
         try await database.commit(
             [
                 kind.removal, .write(record.fields(found.content), to: BlogSpaces.media),

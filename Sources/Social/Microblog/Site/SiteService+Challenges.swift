@@ -8,7 +8,7 @@ import TupleSpace
 /// `starling acme answer` writes it to a file for its own server, and then requests it from that server, which shares
 /// it.
 extension SiteService {
-    private static let challenges = "acme-challenges"
+    private static let challenges = ChallengeResponse.layout.space
     private static let closed = Policy(
         write: Rule([[.user(BlogSpaces.server)]]), read: Rule([[.user(BlogSpaces.server)]]),
         take: Rule([[.user(BlogSpaces.server)]]))
@@ -41,8 +41,9 @@ extension SiteService {
         // The space must be closed to users. Otherwise, a stranger could get a certificate for our host name.
         guard try await admin.policy(of: Self.challenges).policy == Self.closed else { return nil }
         let found = try await server.read(
-            .strings(token, nil), from: Self.challenges, timeout: .none, consistency: .linearizable)
-        return found.tuple?.tuple.fields[1].text
+            ChallengeResponse.layout.template([.token: .string(token)]), from: Self.challenges, timeout: .none,
+            consistency: .linearizable)
+        return ChallengeResponse.layout.row(found.tuple)?[.response].text
     }
 
     private func ownAnswer(toChallenge token: String) -> String? {
@@ -57,13 +58,14 @@ extension SiteService {
         if try await admin.policy(of: Self.challenges).policy != Self.closed {
             _ = try await admin.setPolicy(Self.closed, of: Self.challenges)
             // Anybody may have written the tuples that are there already.
-            let any = Template([.any, .any])
+            let any = ChallengeResponse.layout.template()
             while try await server.takeAll(any, from: Self.challenges, page: Page(limit: 1_000)).more {}
         }
         let steps: [Transaction.Step] = [
-            .takeIfAny(space: Self.challenges, .init(.strings(token, nil))),
+            .takeIfAny(space: Self.challenges, .init(ChallengeResponse.layout.template([.token: .string(token)]))),
             .write(
-                [.string(token), .string(answer)], to: Self.challenges, lease: .milliseconds(Self.answerMilliseconds)),
+                ChallengeResponse.layout.fields(.string(token), .string(answer)), to: Self.challenges,
+                lease: .milliseconds(Self.answerMilliseconds)),
         ]
         try await database.submit(BlogTransaction(steps))
     }

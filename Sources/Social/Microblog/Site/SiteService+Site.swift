@@ -1,17 +1,18 @@
 import TupleSpace
 
 extension SiteService {
-    package var current: Site { index.read { $0.settings.site.site } }
+    package var current: Site { index.read { $0.settings.site } }
 
     /// When an admin last changed the site's description, in milliseconds since 1970; nil: never.
     package var siteChanged: UInt64? {
-        let id = index.read { $0.settings.site.id }
-        return id == 0 ? nil : clock.time(of: TupleID(id))
+        index.read { $0.settings.description.id }.map { clock.time(of: TupleID($0)) }
     }
 
     /// The admins' privacy text in Markdown, and when they wrote it; nil if the site has the standard text.
     package var privacy: (text: String, changed: UInt64)? {
-        index.read { $0.settings.privacy }.map { ($0.text, clock.time(of: TupleID($0.id))) }
+        let latest = index.read { $0.settings.privacy }
+        guard let text = latest.value, let id = latest.id else { return nil }
+        return (text, clock.time(of: TupleID(id)))
     }
 
     /// Changes the site's description at every server.
@@ -36,11 +37,12 @@ extension SiteService {
             .takeIfAny(space: BlogSpaces.settings, .init(Site.template)),
             .write(site.fields, to: BlogSpaces.settings), .auditEntry("describe the site", admin.name, site.name),
         ]
+        if site.fields == former.fields, try await readPrivacy() == privacy ?? "" { steps = [] }
         if let privacy, try await readPrivacy() != privacy {
             try database.requireFeatureLevel9()
-            steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Template.strings(Site.privacyKind, nil))))
+            steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Site.privacyLayout.template())))
             if !privacy.isEmpty {
-                steps.append(.write([.string(Site.privacyKind), .string(privacy)], to: BlogSpaces.settings))
+                steps.append(.write(Site.privacyLayout.fields(.string(privacy)), to: BlogSpaces.settings))
             }
         }
         try await database.commit(steps, byAdmin: admin)
@@ -49,7 +51,9 @@ extension SiteService {
     /// Reads the site's description from the cluster, for programs without an index.
     package func readSite() async throws -> Site { try await read(Site.template).flatMap { Site($0) } ?? Site() }
 
-    package func readPrivacy() async throws -> String { try await read(.strings(Site.privacyKind, nil))?[1].text ?? "" }
+    package func readPrivacy() async throws -> String {
+        try await read(Site.privacyLayout.template()).flatMap { Site.privacyLayout.row($0) }?[.text].text ?? ""
+    }
 
     func read(_ setting: Template) async throws -> [Value]? {
         try await server.read(setting, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable).tuple?

@@ -19,7 +19,7 @@ extension SiteService {
         for arity in 2...3 {
             let any = Template(Array(repeating: .any, count: arity))
             let names = try await server.readAllPages(any, from: BlogSpaces.topics)
-                .compactMap { $0.tuple.fields[1].text }.filter { TopicTable.key($0) == key }
+                .compactMap(TopicRight.topic).filter { TopicTable.key($0) == key }
             if let name = Spelling.written(names) { return name }
         }
         return nil
@@ -37,14 +37,14 @@ extension SiteService {
     package func rights(of topic: String) async throws -> TopicRights {
         let topic = try await ownName(ofTopic: topic)
         func names(_ kind: String) async throws -> [AccountName] {
-            let template = Template.strings(kind, topic, nil)
+            let template = TopicRight.grants(kind, in: topic)
             return try await server.readAll(template, from: BlogSpaces.topics, page: Page(limit: Limits.pageTuples))
                 .tuples
-                .compactMap { $0.tuple.fields[2].name }
+                .compactMap(TopicRight.user)
         }
         func isPresent(_ kind: String) async throws -> Bool {
             try await server.read(
-                Template.strings(kind, topic), from: BlogSpaces.topics, timeout: .none, consistency: .linearizable
+                TopicRight.limits(kind, of: topic), from: BlogSpaces.topics, timeout: .none, consistency: .linearizable
             ).tuple != nil
         }
         var rights = TopicRights()
@@ -57,9 +57,9 @@ extension SiteService {
 
     /// All topics with limited access, in ascending order.
     package func topicsForSome() async throws -> [String] {
-        let any = Template.strings(nil, nil)
+        let any = TopicRight.limits()
         let found = try await server.readAll(any, from: BlogSpaces.topics, page: Page(limit: Limits.pageTuples)).tuples
-        let names = Dictionary(grouping: found.compactMap { $0.tuple.fields[1].text }, by: TopicTable.key)
+        let names = Dictionary(grouping: found.compactMap(TopicRight.topic), by: TopicTable.key)
         return names.compactMap { Spelling.written($0.value) }.sorted()
     }
 

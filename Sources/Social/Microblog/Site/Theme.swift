@@ -7,13 +7,13 @@ package struct Theme: Equatable, Sendable {
     package struct Palette: Equatable, Sendable {
         package var accent, accentInk, wash, paper, sheet, line: Colour
 
-        fileprivate var rule: String {
-            ":root{--accent:\(accent.text);--accent-ink:\(accentInk.text);--accent-wash:\(wash.text);"
+        fileprivate var declarations: String {
+            "{--accent:\(accent.text);--accent-ink:\(accentInk.text);--accent-wash:\(wash.text);"
                 + "--paper:\(paper.text);--sheet:\(sheet.text);--line:\(line.text)}"
         }
     }
 
-    package static let usualAccent = Colour(0x0b5c66)
+    package static let defaultAccent = Colour(0x0b5c66)
 
     /// The colour that the admin chose.
     package let accent: Colour
@@ -37,7 +37,8 @@ package struct Theme: Equatable, Sendable {
             paper: black.mixed(with: night, 0.02), sheet: Colour(0x181b1f).mixed(with: night, 0.03),
             line: Colour(0x2a2e34).mixed(with: night, 0.05))
         style =
-            "\(light.rule)@media (prefers-color-scheme:dark){\(dark.rule)}"
+            ":root\(light.declarations)@media (prefers-color-scheme:dark){:root:not(.light)\(dark.declarations)}"
+            + ":root.dark\(dark.declarations)"
             + ".brand svg .body{fill:var(--accent)}.brand svg .wing{fill:var(--edge)}"
         digest = Base64.encode(SHA256.hash(Array(style.utf8)))
     }

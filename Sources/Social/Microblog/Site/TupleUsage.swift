@@ -19,8 +19,8 @@ extension SiteService {
     }
 
     private func everybody() async throws -> [AccountName] {
-        let accounts = try await server.readAllPages(.strings(nil, nil, nil, nil, nil), from: BlogSpaces.accounts)
-        var names = Set(accounts.compactMap { $0.tuple.fields[1].name })
+        let accounts = try await server.readAllPages(Account.layout.template(), from: BlogSpaces.accounts)
+        var names = Set(accounts.compactMap { Account.layout.row($0)?[.name].name })
         let tokens = try await admin.allTokens()
         names.formUnion(tokens.map { AccountName($0.user) })
         return names.sorted()

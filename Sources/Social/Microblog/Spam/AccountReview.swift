@@ -8,7 +8,21 @@ import TupleSpace
 enum AccountReview: String, Sendable {
     case held, released
 
-    func fields(of name: AccountName) -> [Value] { [.string(rawValue), .name(name)] }
+    enum Column: CaseIterable { case actor }
+    var layout: RecordLayout<Column> {
+        RecordLayout(
+            rawValue, in: FederationSpaces.rules, onAccountDeletion: .unaffected,
+            afterRestore: self == .held ? .addedFromLatestState : .ifInLatestState)
+    }
+
+    func fields(of name: AccountName) -> [Value] { layout.fields(.name(name)) }
+
+    /// Nil for a tuple of another kind.
+    static func read(_ fields: [Value]) -> (review: AccountReview, name: AccountName)? {
+        guard fields.count == 2, let review = fields[0].text.flatMap(AccountReview.init), let name = fields[1].name
+        else { return nil }
+        return (review, name)
+    }
 
     /// The steps fail unless the account is held.
     static func steps(toRelease name: AccountName) -> [Transaction.Step] {

@@ -32,14 +32,21 @@ package struct RefusedPost: Sendable {
     /// The beginning of the text; empty for a private post.
     package var excerpt: String
 
-    fileprivate static let kind = "refused post"
+    enum Column: CaseIterable { case author, reason, detail, excerpt }
+    static let layout = RecordLayout<Column>(
+        "refused post", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        afterRestore: .fromBackup)
 
-    static func template(by author: AccountName? = nil) -> Template { .strings(kind, author?.text, nil, nil, nil) }
+    static func template(by author: AccountName? = nil) -> Template {
+        layout.template([.author: author.map { .name($0) }])
+    }
 
     init?(_ stored: StoredTuple) {
         let fields = stored.tuple.fields
         guard fields.count == 5, let author = fields[1].name, let excerpt = fields[4].text else { return nil }
-        (id, self.author, self.excerpt) = (stored.id, author, excerpt)
+        id = stored.id
+        self.author = author
+        self.excerpt = excerpt
         switch fields[2].text {
         case "word": reason = .word(fields[3].text ?? "")
         case "link": reason = .link(fields[3].text ?? "")
@@ -73,7 +80,7 @@ extension BlogDatabase {
     private func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
         let isOpen = !post.visibility.isClosed && !index.read { $0.isPrivate(topic: TopicTable.key(post.topic)) }
         let fields: [Value] =
-            [.string(RefusedPost.kind), .name(post.user)] + reason.fields + [.string(isOpen ? post.spamExcerpt : "")]
+            [RefusedPost.layout.tag, .name(post.user)] + reason.fields + [.string(isOpen ? post.spamExcerpt : "")]
         let (space, all) = (BlogSpaces.settings, RefusedPost.template())
         await log.attempt(to: "record a refused post") {
             guard try await readAll(Template(exactly: fields), from: space).isEmpty else { return }

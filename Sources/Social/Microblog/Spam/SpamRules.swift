@@ -23,13 +23,14 @@ package struct SpamRules: Equatable, Sendable {
     /// The number of changes. A form with an older number would overwrite another admin's change.
     package internal(set) var version = 0
 
-    private static let kind = "spam rules"
-    static let template = Template.strings(kind, nil)
+    static let layout = RecordLayout<MapColumn>(
+        "spam rules", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+    static let template = layout.template()
 
     init() {}
 
     init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == Self.kind, let map = fields[1].entries else { return nil }
+        guard Self.layout.matches(fields), let map = fields[1].entries else { return nil }
         func lines(_ key: String) -> [String] { (map[key]?.text ?? "").split(separator: "\n").map(String.init) }
         (words, links, mentions) = (lines("words"), lines("links"), map["mentions"]?.int ?? 0)
         hold = map["hold"]?.text.flatMap(Hold.init) ?? .off
@@ -42,7 +43,7 @@ package struct SpamRules: Equatable, Sendable {
             "mentions": .int(Int64(mentions)), "hold": .string(hold.rawValue), "since": .id(holdsSince),
             "version": .int(Int64(version)),
         ])
-        return [.string(Self.kind), map]
+        return [Self.layout.tag, map]
     }
 
     /// Removes a word or link in any spelling.

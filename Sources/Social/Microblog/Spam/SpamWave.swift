@@ -77,7 +77,8 @@ private struct WaveSearch {
     private static let samples = 3
 
     init(_ query: SpamWave.Query, _ service: SpamService) async throws {
-        (self.query, self.service) = (query, service)
+        self.query = query
+        self.service = service
         let text = SpamFilter.singleSpaced(query.text.trimmed)
         words = text.isEmpty ? nil : SoughtWords([.init(word: SoughtWord(text), isWhole: false)])
         instance =
@@ -85,18 +86,17 @@ private struct WaveSearch {
             ? nil : HostRule(.block, try FederationAdmin.name(ofInstance: query.instance))
         rules = try await service.federationAdmin.currentRules()
         held = try await service.database.readAll(
-            .strings(AccountReview.held.rawValue, nil), from: FederationSpaces.rules
+            AccountReview.held.layout.template(), from: FederationSpaces.rules
         )
-        .compactMap { $0.tuple.fields[1].name }
-        let topics = try await service.database.readAll(.strings(TopicRight.isPrivate, nil), from: BlogSpaces.topics)
-        privateTopics = Set(topics.compactMap { $0.tuple.fields[1].text }.map(TopicTable.key))
+        .compactMap { AccountReview.held.layout.row($0)?[.actor].name }
+        privateTopics = try await service.privateTopics()
     }
 
     mutating func readQueue() async throws {
         for name in held.reversed() {
             guard var author = try await author(name) else { continue }
             let posts = try await service.server.readAll(
-                .strings(name.text, nil, nil, nil, nil), from: BlogSpaces.limited,
+                LimitedPost.layout.template([.author: .name(name)]), from: BlogSpaces.limited,
                 page: Page(limit: Self.samples, order: .newest), consistency: .local
             ).tuples.compactMap { Post($0, in: BlogSpaces.limited) }
             guard matches([author.account.shortName]) || posts.contains(where: { matches($0) }) else { continue }
@@ -115,9 +115,9 @@ private struct WaveSearch {
         var places: [AccountName: Int] = [:]
         for post in all.prefix(BlogLimits.selection) {
             guard let author = known[post.user] ?? nil else { continue }
-            let (place, isPrivate) = (places[post.user] ?? wave.authors.count, isPrivate(post))
-            if places.updateValue(place, forKey: post.user) == nil { wave.authors.append(author) }
-            wave.authors[place].add(post, isPrivate: isPrivate)
+            let (position, isPrivate) = (places[post.user] ?? wave.authors.count, isPrivate(post))
+            if places.updateValue(position, forKey: post.user) == nil { wave.authors.append(author) }
+            wave.authors[position].add(post, isPrivate: isPrivate)
         }
     }
 

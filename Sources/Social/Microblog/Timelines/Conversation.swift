@@ -35,7 +35,9 @@ struct ConversationMark: Equatable, Sendable {
         guard record.values.count == 3, let id = record.values[0].id, let read = record.values[1].id,
             let removed = record.values[2].id
         else { return nil }
-        (conversation, readUpTo, removedUpTo) = (id, read, removed)
+        conversation = id
+        readUpTo = read
+        removedUpTo = removed
     }
 
     /// Whether a conversation with this last post is unread. After their own post, users can only mark it as unread themselves.
@@ -65,7 +67,9 @@ extension BlogIndex.State {
         var isUnread: Bool
 
         fileprivate init(_ last: Direct, _ mark: ConversationMark, of name: AccountName) {
-            (id, people, self.last) = (last.conversation, last.others, last.post)
+            id = last.conversation
+            people = last.others
+            self.last = last.post
             isUnread = mark.isUnread(last.post, isOwn: last.author == name)
         }
     }
@@ -85,11 +89,11 @@ extension BlogIndex.State {
         return count
     }
 
-    func conversationNews(for name: AccountName) -> ConversationNews {
-        guard let person = person(name), !person.directs.isEmpty else { return ConversationNews() }
+    func conversationNews(for name: AccountName) -> UnreadConversations {
+        guard let person = person(name), !person.directs.isEmpty else { return UnreadConversations() }
         return knownConversations.news(for: name) {
             let marks = conversationMarks(of: person)
-            var (news, seen, roots) = (ConversationNews(), Set<UInt64>(), [UInt64: UInt64]())
+            var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [UInt64: UInt64]())
             forEachDirect(of: person, between: (nil, nil), upTo: Self.recentDirects, &roots) { direct in
                 let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
                 if direct.post <= max(mark.readUpTo, mark.removedUpTo) { news.read.insert(direct.post) }
@@ -119,7 +123,7 @@ extension BlogIndex.State {
         of person: BlogIndex.Person, between bounds: (above: UInt64?, below: UInt64?), upTo limit: Int,
         _ roots: inout [UInt64: UInt64], _ visit: (Direct) -> Bool
     ) -> UInt64? {
-        let isListed = isListed(for: person.name)
+        let isListed = isListed(for: .member(person.name))
         var (rest, last) = (limit, UInt64?.none)
         person.directs.forEach(above: bounds.above, below: bounds.below, newestFirst: true) { post in
             guard rest > 0 else { return false }
@@ -156,16 +160,16 @@ extension BlogIndex.State {
     /// the same for some thousand replies.
     /// - Parameter roots: the roots of posts that were examined before.
     func root(of post: UInt64, _ roots: inout [UInt64: UInt64]) -> UInt64 {
-        var (path, place) = ([post], post)
-        while roots[place] == nil, path.count < Self.longestWalk, let parent = parent(of: place)?.post,
-            parent < place
+        var (path, current) = ([post], post)
+        while roots[current] == nil, path.count < Self.longestWalk, let parent = parent(of: current)?.post,
+            parent < current
         {
-            place = parent
-            path.append(place)
+            current = parent
+            path.append(current)
             // Stop at one post in a thousand, chosen by the milliseconds in its id.
-            if path.count > Self.longestWalk / 2, place >> 16 % 1_000 == 0 { break }
+            if path.count > Self.longestWalk / 2, current >> 16 % 1_000 == 0 { break }
         }
-        let root = roots[place] ?? place
+        let root = roots[current] ?? current
         for post in path { roots[post] = root }
         return root
     }

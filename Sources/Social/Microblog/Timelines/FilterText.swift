@@ -136,15 +136,15 @@ extension FilterText {
     /// sentence without a space behind it.
     private static func withEnds(_ text: [Unicode.Scalar]) -> [Unicode.Scalar] {
         var (marked, isMostlySmall) = (text, Bool?.none)
-        for place in text.indices.dropFirst().dropLast() {
-            guard let end = text[place].asEnd, text[place - 1].isWord, text[place + 1].isWord else { continue }
-            if text[place] == "." {
-                if text[place + 1].properties.isUppercase { marked[place] = end }
+        for index in text.indices.dropFirst().dropLast() {
+            guard let end = text[index].asEnd, text[index - 1].isWord, text[index + 1].isWord else { continue }
+            if text[index] == "." {
+                if text[index + 1].properties.isUppercase { marked[index] = end }
                 continue
             }
             let words = [
-                Capitals(text[..<place].reversed().prefix(while: \.isWord)),
-                Capitals(text[(place + 1)...].prefix(while: \.isWord)),
+                Capitals(text[..<index].reversed().prefix(while: \.isWord)),
+                Capitals(text[(index + 1)...].prefix(while: \.isWord)),
             ]
             guard words.contains(where: \.isAcronym) else { continue }
             // In a text that is all in capitals, every word looks like an acronym.
@@ -153,7 +153,7 @@ extension FilterText {
                 isMostlySmall = isSmall
                 guard isSmall else { continue }
             }
-            marked[place] = end
+            marked[index] = end
         }
         return marked
     }

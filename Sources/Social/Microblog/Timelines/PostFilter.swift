@@ -28,7 +28,9 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
         fileprivate let sought: SoughtWord
 
         package init(_ text: String, isWhole: Bool, id: UInt64? = nil) {
-            (self.id, self.text, self.isWhole) = (id ?? PostFilter.newID(), text, isWhole)
+            self.id = id ?? PostFilter.newID()
+            self.text = text
+            self.isWhole = isWhole
             sought = SoughtWord(text.trimmed)
         }
     }
@@ -38,7 +40,10 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
         package let id: UInt64
         package let post: TupleID
 
-        package init(_ post: TupleID, id: UInt64? = nil) { (self.id, self.post) = (id ?? PostFilter.newID(), post) }
+        package init(_ post: TupleID, id: UInt64? = nil) {
+            self.id = id ?? PostFilter.newID()
+            self.post = post
+        }
     }
 
     package var id = TupleID(0)
@@ -52,7 +57,10 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     /// A random number that makes the tuple unique: transactions find tuples by their content, and two filters may have the same.
     private var mark = PostFilter.newID()
 
-    package init(title: String, places: [Place]) { (self.title, self.places) = (title, places) }
+    package init(title: String, places: [Place]) {
+        self.title = title
+        self.places = places
+    }
 
     /// A new id for a word or post, unique among the user's filters. JavaScript clients read it as a number, which is exact up to 2^53.
     fileprivate static func newID() -> UInt64 { .random(in: 1..<1 << 53) }
@@ -195,7 +203,7 @@ extension Status {
     /// The same post with those of the reader's filters that match it.
     func filtered(by filters: FilterSet) -> Status {
         let (id, _, post) = original
-        let topic = post.topic == Post.noTopic ? "" : "#\(post.topic)"
+        let topic = post.chosenTopic.map { "#\($0)" } ?? ""
         let further = (post.details.poll?.options ?? []) + post.details.furtherWords(of: post.words)
         let text = FilterText(
             [post.details.warning, post.words, topic] + further + post.details.images.map(\.description))

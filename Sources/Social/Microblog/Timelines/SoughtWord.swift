@@ -38,21 +38,21 @@ struct SoughtWord: Equatable, Sendable {
     }
 
     /// Whether the letters of the word, which end at this place of a text, are this word there, and not a part of another one.
-    func stands(in text: [Unicode.Scalar], endingAt place: Int, isWhole: Bool) -> Bool {
+    func stands(in text: [Unicode.Scalar], endingAt offset: Int, isWhole: Bool, _ dots: inout DotsInRuns) -> Bool {
         guard let first = letters.first, let last = letters.last else { return false }
-        if place + 1 < text.count, text[place + 1].changesLetter { return false }
+        if offset + 1 < text.count, text[offset + 1].changesLetter { return false }
         guard isWhole else { return true }
-        let begins = !first.isWord || isEnd(of: text, at: place - letters.count, -1)
-        return begins && (!last.isWord || last.isKorean || isEnd(of: text, at: place + 1, 1))
+        let begins = !first.isWord || isEnd(of: text, at: offset - letters.count, -1, &dots)
+        return begins && (!last.isWord || last.isKorean || isEnd(of: text, at: offset + 1, 1, &dots))
     }
 
     // MARK: - Whole words
 
     /// Whether the word ends before this place of a text.
     /// - Parameter way: the direction in which the text goes on: 1 behind the word, -1 before it.
-    private func isEnd(of text: [Unicode.Scalar], at place: Int, _ way: Int) -> Bool {
-        guard text.indices.contains(place) else { return true }
-        let (sign, next) = (text[place], place + way)
+    private func isEnd(of text: [Unicode.Scalar], at offset: Int, _ way: Int, _ dots: inout DotsInRuns) -> Bool {
+        guard text.indices.contains(offset) else { return true }
+        let (sign, next) = (text[offset], offset + way)
         if sign.isWord || sign.isMark || sign == "@" && way < 0 { return false }
         guard text.indices.contains(next), text[next].isWord else { return true }
         switch sign {
@@ -60,17 +60,34 @@ struct SoughtWord: Equatable, Sendable {
         case ".": return form.isAddress && way < 0
         // Catalan and Hebrew words have signs of their own.
         case "_", "@", "·", "\"", "\u{5F3}", "\u{5F4}": return false
-        case ",": return !(text[place - 1].isDigit && text[place + 1].isDigit)
+        case ",": return !(text[offset - 1].isDigit && text[offset + 1].isDigit)
         case "'": return !isBrief && !(way > 0 && Self.isNegation(text, at: next))
         case "-": return !isBrief
-        case "/", "?", "=", "&": return way > 0 || !text[..<place].reversed().prefix { !$0.isBlank }.contains(".")
+        case "/", "?", "=", "&": return way > 0 || !dots.hasDot(before: offset, in: text)
         default: return true
         }
     }
 
     /// Whether this is the end of a word such as `don't`, which has nothing to do with a Don.
-    private static func isNegation(_ text: [Unicode.Scalar], at place: Int) -> Bool {
-        text[place] == "t" && !(place + 1 < text.count && text[place + 1].isWord)
+    private static func isNegation(_ text: [Unicode.Scalar], at offset: Int) -> Bool {
+        text[offset] == "t" && !(offset + 1 < text.count && text[offset + 1].isWord)
+    }
+}
+
+/// Tells whether a character is part of an address: whether a `.` stands between it and the last blank. It reads the text once, when it is first asked.
+struct DotsInRuns {
+    private var answers: [Bool] = []
+
+    /// - Parameter text: the same in each call.
+    mutating func hasDot(before offset: Int, in text: [Unicode.Scalar]) -> Bool {
+        if answers.isEmpty {
+            var hasDot = false
+            for letter in text {
+                answers.append(hasDot)
+                hasDot = !letter.isBlank && (hasDot || letter == ".")
+            }
+        }
+        return answers[offset]
     }
 }
 

@@ -31,11 +31,13 @@ struct SoughtWords: Sendable {
         _ tree: Tree, _ form: SoughtWord.Form, _ text: [Unicode.Scalar], _ found: inout Set<Int>
     ) {
         var node = Tree.root
-        for (place, sign) in text.enumerated() {
+        var dots = DotsInRuns()
+        for (index, sign) in text.enumerated() {
             node = tree.node(after: node, form.letter(sign))
             tree.forEachWord(endingAt: node) { number in
                 let entry = entries[number]
-                if !found.contains(number), entry.word.stands(in: text, endingAt: place, isWhole: entry.isWhole) {
+                if !found.contains(number), entry.word.stands(in: text, endingAt: index, isWhole: entry.isWhole, &dots)
+                {
                     found.insert(number)
                 }
             }
@@ -85,10 +87,10 @@ private struct Tree: Sendable {
     /// Finds the shorter beginnings for all nodes. Call this once, after all words were added.
     mutating func connect() {
         // The links of a node depend on those of nodes with fewer letters.
-        for place in nodes.indices.sorted(by: { nodes[$0].depth < nodes[$1].depth }) where nodes[place].depth > 1 {
-            let shorter = node(after: nodes[nodes[place].parent].shorter, nodes[place].letter)
-            nodes[place].shorter = shorter
-            nodes[place].shorterWord = nodes[shorter].words.isEmpty ? nodes[shorter].shorterWord : shorter
+        for index in nodes.indices.sorted(by: { nodes[$0].depth < nodes[$1].depth }) where nodes[index].depth > 1 {
+            let shorter = node(after: nodes[nodes[index].parent].shorter, nodes[index].letter)
+            nodes[index].shorter = shorter
+            nodes[index].shorterWord = nodes[shorter].words.isEmpty ? nodes[shorter].shorterWord : shorter
         }
     }
 

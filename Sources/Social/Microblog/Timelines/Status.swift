@@ -9,6 +9,8 @@ package struct Status: Equatable, Sendable, Identifiable {
     /// The author of the post, or the person who boosted it.
     package var account: Account
     package var content: Content
+    /// Whether a remote user made this boost for their followers only.
+    package var isBoostForFollowers = false
 
     package indirect enum Content: Equatable, Sendable {
         case post(PostContent)
@@ -86,6 +88,11 @@ package struct PostContent: Equatable, Sendable {
     package var emoji: [CustomEmoji] = []
     /// Whether the remote author of the parent post has yet to approve this reply.
     package var awaitsApproval = false
+    /// Whether this is a reply with the topic of its parent.
+    var inheritsTopic = false
+    var isInPrivateTopic = false
+    /// Whether a new post with the same `visibility` would have more readers.
+    var isNarrowerThanDefault = false
     // These depend on the reader.
     package var isFavourite = false
     package var isBoosted = false
@@ -108,19 +115,43 @@ package struct PostContent: Equatable, Sendable {
     package struct Parent: Equatable, Sendable {
         package var post: TupleID
         package var account: Account
+        /// The account whom the reply answers: see `BlogIndex.State.addressee(of:)`.
+        package var addressee: TupleID
     }
 
     /// The content without everything that depends on the reader or the time. It is cached for all readers, so clear every such member here.
     package var common: PostContent {
         var content = self
-        (content.poll, content.pictures, content.parent, content.isParentGone) = (nil, [], nil, false)
-        (content.isFavourite, content.isBoosted, content.isBookmarked, content.isMuted) = (false, false, false, false)
-        (content.isPinned, content.isAuthorMuted, content.filters) = (false, false, [])
-        (content.quotePolicy, content.mayQuote, content.awaitsCard) = (.everybody, false, false)
-        (content.mustAskToQuote, content.mayReply) = (false, true)
+        content.poll = nil
+        content.pictures = []
+        content.parent = nil
+        content.isParentGone = false
+        content.isFavourite = false
+        content.isBoosted = false
+        content.isBookmarked = false
+        content.isMuted = false
+        content.isPinned = false
+        content.isAuthorMuted = false
+        content.filters = []
+        content.quotePolicy = .everybody
+        content.mayQuote = false
+        content.awaitsCard = false
+        content.mustAskToQuote = false
+        content.mayReply = true
         // The address of the quoted post is for everybody who can read that post.
         content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
         return content
+    }
+
+    /// The visibility for apps. They know neither members-only posts nor private topics, and copy this value when they post a text again.
+    package var visibilityForApps: Visibility { isNarrowerThanDefault && !visibility.isClosed ? .private : visibility }
+
+    /// The text that an app posts again. It names the post's private topic, so that the new post stays there.
+    package var wordsForApps: String {
+        guard isInPrivateTopic, parent == nil,
+            !details.hashtags(in: words).contains(where: { TopicTable.key($0) == TopicTable.key(topic) })
+        else { return words }
+        return "\(words)\n\n#\(topic)"
     }
 
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.

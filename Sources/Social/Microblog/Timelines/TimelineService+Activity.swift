@@ -2,11 +2,11 @@ import TupleSpace
 
 extension TimelineService {
     /// The topics and authors of the newest posts, most recent first.
-    package func activity(inNewest count: Int, for reader: AccountName?) -> Activity {
+    package func activity(inNewest count: Int, for reader: Reader?) -> Activity {
         index.read { state in
             let isListed = state.isListed(for: reader)
             var (topics, people) = (Tally(), Tally())
-            for id in state.newestLocal(count, for: reader) {
+            for id in state.newestLocal(count, for: reader.name) {
                 guard isListed(id), let place = state.posts[id] else { continue }
                 topics.add(place.topic == PostTable.noTopic ? state.topicNumbers(of: id, at: place)[0] : place.topic)
                 people.add(place.author)

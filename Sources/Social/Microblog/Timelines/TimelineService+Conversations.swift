@@ -10,7 +10,7 @@ extension TimelineService {
     }
 
     private func conversations(_ talks: [BlogIndex.State.Talk], for name: AccountName) async throws -> [Conversation] {
-        let posts = try await statuses(talks.map { TupleID($0.last) }, for: name)
+        let posts = try await statuses(talks.map { TupleID($0.last) }, for: .member(name))
         let byID = Dictionary(posts.map { ($0.id.rawValue, $0) }) { first, _ in first }
         return index.read { state in
             talks.compactMap { talk in
@@ -50,7 +50,7 @@ extension TimelineService {
             let conversation = try await conversations([talk], for: user.name).first
         else { throw Self.noConversation }
         let wanted = all.drop { post in last.map { post >= $0.rawValue } ?? false }
-        let posts = try await statuses(wanted.prefix(limit).reversed().map(TupleID.init), for: user.name)
+        let posts = try await statuses(wanted.prefix(limit).reversed().map(TupleID.init), for: user.reader)
         return ConversationPage(
             conversation: conversation, posts: posts, first: TupleID(first), hasEarlier: wanted.count > limit)
     }

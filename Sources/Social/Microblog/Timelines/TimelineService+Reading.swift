@@ -22,7 +22,7 @@ extension TimelineService {
     }
 
     /// The posts and boosts with these ids, in the same order. Those that are gone or that the reader may not see are left out.
-    package func statuses(_ ids: [TupleID], for reader: AccountName?) async throws -> [Status] {
+    package func statuses(_ ids: [TupleID], for reader: Reader?) async throws -> [Status] {
         let boosts = index.read { state in ids.map { state.boosts[$0.rawValue] } }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
@@ -33,14 +33,16 @@ extension TimelineService {
                 guard let boost = item.1 else { return status }
                 let booster = state.people[Int(boost.by)].name
                 guard state.canRead(item.0.rawValue, reader) else { return nil }
-                return Status(id: item.0, account: state.author(booster), content: .boost(status))
+                return Status(
+                    id: item.0, account: state.author(booster), content: .boost(status),
+                    isBoostForFollowers: state.isClosedBoost(of: boost.post, by: booster))
             }
         }
-        return filtered(try await withQuotes(found, for: reader), for: reader)
+        return filtered(try await withQuotes(found, for: reader), for: reader.name)
     }
 
     /// Adds the quoted posts that the reader may see. Their own quotes are not followed, so a chain or circle of quotes costs nothing.
-    func withQuotes(_ statuses: [Status], for reader: AccountName?) async throws -> [Status] {
+    func withQuotes(_ statuses: [Status], for reader: Reader?) async throws -> [Status] {
         let quotes = statuses.compactMap(\.quote)
         guard !quotes.isEmpty else { return statuses }
         let readable = Set(quotes.filter(\.isReadable).map(\.post))
@@ -67,13 +69,13 @@ extension TimelineService {
     }
 
     /// - Throws: `notFound` if the post is gone or the reader may not see it.
-    package func status(_ id: TupleID, for reader: AccountName?) async throws -> Status {
+    package func status(_ id: TupleID, for reader: Reader?) async throws -> Status {
         guard let status = try await statuses([id], for: reader).first else { throw BlogError.noPost }
         return status
     }
 
     /// All versions of a post, oldest first, each with the id that tells its time.
-    package func history(of id: TupleID, for reader: AccountName?) async throws -> [(
+    package func history(of id: TupleID, for reader: Reader?) async throws -> [(
         since: TupleID, message: String, details: PostDetails
     )] {
         let status = try await status(id, for: reader)
@@ -95,7 +97,7 @@ extension TimelineService {
         guard case .post(let post) = status.content else { return versions }
         // If the author removed a picture from the post, it was deleted.
         let shown = Set(post.details.images.map(\.id))
-        for place in versions.indices { versions[place].details.images.removeAll { !shown.contains($0.id) } }
+        for position in versions.indices { versions[position].details.images.removeAll { !shown.contains($0.id) } }
         versions.append((since, post.message, post.details))
         guard let quoted = post.quote?.post else { return versions }
         return versions.map { since, message, details in
@@ -105,7 +107,7 @@ extension TimelineService {
 
     /// The people who boosted or liked a post, newest first.
     package func accounts(
-        who mark: Mark, _ id: TupleID, _ page: StatusPage, for reader: AccountName?
+        who mark: Mark, _ id: TupleID, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
         let kind = mark == .boost ? MarkTable.Kind.boost : .favourite
         return accounts(
@@ -121,7 +123,7 @@ extension TimelineService {
 
     /// The people whom a user follows, newest first. Pages use the ids of the tuples of `Fact.follow`.
     package func accounts(
-        followedBy name: AccountName, _ page: StatusPage, for reader: AccountName?
+        followedBy name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
         accounts(page, where: { $0.isSeen(by: reader) }) { state in
             state.seesFollows(of: name, reader) ? state.person(name)?.following : nil
@@ -129,7 +131,7 @@ extension TimelineService {
     }
 
     package func accounts(
-        following name: AccountName, _ page: StatusPage, for reader: AccountName?
+        following name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
         accounts(page, where: { $0.isSeen(by: reader) }) { state in
             state.seesFollows(of: name, reader) ? state.followers[name] : nil
@@ -197,18 +199,18 @@ extension TimelineService {
 
     /// Topics whose names begin with the text, those with the most posts first.
     package func topics(
-        like text: String, limit: Int, offset: Int = 0, for reader: AccountName?, now: UInt64
+        like text: String, limit: Int, offset: Int = 0, for reader: Reader?, now: UInt64
     ) -> [TopicSummary] {
         let wanted = TopicTable.key(PostRules.plain(topic: text))
         return index.read { state in
             let isKnown = state.isKnown(to: reader)
-            let found = state.topicsBeginning(with: wanted, for: reader).filter(isKnown)
+            let found = state.topicsBeginning(with: wanted, for: reader.name).filter(isKnown)
             return found.sorted { ($1.posts.count, $0.name) < ($0.posts.count, $1.name) }.dropFirst(offset)
                 .prefix(limit).map { state.summary(of: $0, for: reader, now: now) }
         }
     }
 
-    package func topic(_ name: String, for reader: AccountName?, now: UInt64) -> (
+    package func topic(_ name: String, for reader: Reader?, now: UInt64) -> (
         summary: TopicSummary, isFollowed: Bool
     ) {
         index.read { state in
@@ -216,20 +218,25 @@ extension TimelineService {
             let topic = state.topic(named: name, for: reader).flatMap { state.isKnown(to: reader)($0) ? $0 : nil }
             return (
                 topic.map { state.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
-                reader.flatMap { state.person($0)?.topics[TopicTable.key(name)] } != nil
+                reader.name.flatMap { state.person($0)?.topics[TopicTable.key(name)] } != nil
             )
         }
     }
 
+    /// The use of a hashtag on each of the last seven days, today first.
+    package func history(ofHashtag name: String, for reader: Reader?) -> [(uses: Int, people: Int)] {
+        index.read { $0.history(of: TopicTable.key(name), for: reader, now: clock.now) }
+    }
+
     package func topics(followedBy name: AccountName, now: UInt64) -> [TopicSummary] {
         let keys = index.read { state in (state.person(name)?.topics ?? [:]).sorted { $0.value > $1.value }.map(\.key) }
-        return keys.map { topic($0, for: name, now: now).summary }
+        return keys.map { topic($0, for: .member(name), now: now).summary }
     }
 
     // MARK: - Messages
 
     /// The posts with these ids; nil for those that are gone or that the reader may not see.
-    func posts(_ ids: [TupleID], for reader: AccountName?) async throws -> [Post?] {
+    func posts(_ ids: [TupleID], for reader: Reader?) async throws -> [Post?] {
         // Without the index, this server does not know who may read a post.
         guard index.isReady else { throw BlogError.reading }
         // The tuplespace would refuse the whole request of a visitor to a closed site.
@@ -239,7 +246,7 @@ extension TimelineService {
         // Ask once for each space, however many posts there are.
         var openOnes = try await database.store.find(
             open, matching: Timeline.everyone.template, in: BlogSpaces.posts,
-            as: reader.map { .user($0.text) } ?? .anonymous
+            as: reader.name.map { .user($0.text) } ?? .anonymous
         ).makeIterator()
         var limitedOnes = try await database.store.find(
             limited.compactMap { $0 }, matching: LimitedPost.template, in: BlogSpaces.limited,
@@ -268,7 +275,7 @@ package struct AccountList: Sendable {
 }
 
 extension BlogIndex.State {
-    func status(_ post: Post, for reader: AccountName?) -> Status {
+    func status(_ post: Post, for reader: Reader?) -> Status {
         var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
         let claims = numbers[post.user].flatMap { self.claims(of: post.id.rawValue, by: $0) }
         if let details = post.limited?.details ?? claims?.details {
@@ -278,13 +285,15 @@ extension BlogIndex.State {
                 federation.refusesPictures(of: post.user)
                 ? []
                 : details.images.map {
-                    $0.proxied(in: post.id, of: post.user, settings.secret) ?? shown($0, of: post.user, for: reader)
+                    $0.proxied(in: post.id, of: post.user, settings.secret)
+                        ?? shown($0, of: post.user, for: reader.name)
                 }
         }
-        (view.remote, view.written) = (post.limited?.remote, post.limited?.remote?.written)
+        view.remote = post.limited?.remote
+        view.written = post.limited?.remote?.written
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, posts[parent.post] != nil { view.remote?.answers = nil }
-        view.poll = view.details.poll.map { results(of: $0, in: post.id.rawValue, for: reader) }
+        view.poll = view.details.poll.map { results(of: $0, in: post.id.rawValue, for: reader.name) }
         addPermissions(of: post.id.rawValue, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ self.quote(of: $0, in: post.id.rawValue, for: reader) }) {
             view.quote = quote
@@ -295,36 +304,45 @@ extension BlogIndex.State {
         }
         view.card = card(of: post.id.rawValue)
         view.awaitsCard = awaitsCard(post.id.rawValue)
-        view.parent = claims?.parent.map { .init(post: TupleID($0.post), account: author($0.author)) }
+        if let parent = claims?.parent {
+            let account = author(parent.author)
+            // A post that is hidden from the reader does not reveal its author.
+            let other = parent.author == post.user ? addressee(of: post.id.rawValue) : nil
+            let addressee = other.flatMap { isKnown(parent: $0.post, to: reader) ? author($0.author).id : nil }
+            view.parent = .init(post: TupleID(parent.post), account: account, addressee: addressee ?? account.id)
+            view.inheritsTopic = inherits(TopicTable.key(post.topic), from: parent.post)
+        }
         view.isParentGone = claims?.parent.map { !isKnown(parent: $0.post, to: reader) } ?? false
         view.edited = claims?.edited.map(TupleID.init)
-        view.quotes = quoteCount(of: post.id.rawValue, for: reader)
+        view.quotes = quoteCount(of: post.id.rawValue, for: reader.name)
         if marks.contains(post.id.rawValue) {
-            view.replies = answerCount(of: post.id.rawValue, for: reader)
+            view.replies = answerCount(of: post.id.rawValue, for: reader.name)
             view.boosts = max(
                 0, shownCount(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
             view.favourites = shownCount(.favourite, on: post.id.rawValue)
-            view.isFavourite = reader.map { isMarked(post.id.rawValue, .favourite, by: $0) } ?? false
-            view.isBoosted = reader.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
+            view.isFavourite = reader.name.map { isMarked(post.id.rawValue, .favourite, by: $0) } ?? false
+            view.isBoosted = reader.name.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
         }
-        if let reader, let person = numbers[reader].map(Int.init) {
+        if let reader, let person = numbers[reader.name].map(Int.init) {
             view.isBookmarked = people[person].bookmarked.contains(post.id.rawValue)
             view.isAuthorMuted = people[person].muted[post.user] != nil
-            if let personal = personal[reader] {
-                view.isPinned = post.user == reader && personal.pins[post.id.rawValue] != nil
+            if let personal = personal[reader.name] {
+                view.isPinned = post.user == reader.name && personal.pins[post.id.rawValue] != nil
                 view.isMuted =
                     !personal.mutedThreads.isEmpty
                     && personal.mutedThreads[beginning(ofThreadWith: post.id.rawValue)] != nil
             }
         }
-        view.mentioned = mentionedAccounts(in: post)
+        view.mentioned = mentionedAccounts(in: post, view.details)
+        view.isInPrivateTopic = !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic))
+        view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && members.access == .open
         view.emoji = emoji(in: post, view.details)
         if let origin = post.limited?.remote { addCounts(of: origin, post.id.rawValue, to: &view) }
         return Status(id: post.id, account: author(post.user), content: .post(view))
     }
 
     private func addPermissions(
-        of id: UInt64, below parent: (post: UInt64, author: AccountName)?, for reader: AccountName?,
+        of id: UInt64, below parent: (post: UInt64, author: AccountName)?, for reader: Reader?,
         to view: inout PostContent
     ) {
         view.quotePolicy = quotePolicy(of: id)
@@ -335,14 +353,22 @@ extension BlogIndex.State {
             view.awaitsApproval = permission(ofReply: id, to: parent.post) == .needsApproval
         }
         guard let reader else { return }
-        let quoting = permission(toQuote: id, for: reader, by: view.quotePolicy)
+        let quoting = permission(toQuote: id, for: reader.name, by: view.quotePolicy)
         (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
-        view.mayReply = view.details.replyRule == nil || permission(toReplyTo: id, for: reader) != .refused
+        view.mayReply = view.details.replyRule == nil || permission(toReplyTo: id, for: reader.name) != .refused
     }
 
-    /// The post's own instance knows of more reactions, but may not have told of the latest local ones.
+    /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.
     private func addCounts(of origin: RemoteOrigin, _ id: UInt64, to view: inout PostContent) {
-        (view.favourites, view.boosts) = (max(view.favourites, origin.likes), max(view.boosts, origin.boosts))
+        func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
+            guard here > 0, there > 0 else { return max(here, there) }
+            let later = marks.all(kind, on: id).count {
+                !people[Int($0.person)].name.isRemote && clock.time(of: TupleID($0.id)) >= origin.reacted ?? 0
+            }
+            return max(here, there + min(here, later))
+        }
+        view.favourites = total(.favourite, here: view.favourites, there: origin.likes)
+        view.boosts = total(.boost, here: view.boosts, there: origin.boosts)
         guard var results = view.poll else { return }
         addTotals(of: origin, in: id, to: &results)
         view.poll = results
@@ -355,21 +381,27 @@ extension TimelineService {
     /// The author of a post, whoever may read it.
     package func author(of id: TupleID) -> AccountName? { index.read { $0.author(ofPost: id.rawValue) } }
 
-    package func isUnder(_ topic: String, _ id: TupleID) -> Bool {
+    package func hasHashtag(_ hashtag: String, _ id: TupleID) -> Bool {
         index.read { state in
-            let topic = state.readName(ofTopic: topic)
-            return state.isUnder(TopicTable.key(topic), id.rawValue)
+            state.spellings(of: TopicTable.key(state.readName(ofTopic: hashtag))).contains {
+                state.isUnder($0, id.rawValue) && !state.onlyInherits($0, id.rawValue)
+            }
         }
     }
 
-    /// Whether a post would be on the public timeline, as the reader sees it.
-    package func isListed(_ id: TupleID, from origin: PostConditions.Origin = .local, for reader: AccountName?) -> Bool
-    {
+    package func isReplyToOther(_ id: TupleID) -> Bool { index.read { $0.isReplyToOther(id.rawValue) } }
+
+    /// Whether a post mentions a user who wants to see it.
+    package func mentions(_ name: AccountName, in id: TupleID) -> Bool {
+        index.read { $0.mentions(of: id.rawValue).contains(name) && $0.isListed(for: .member(name))(id.rawValue) }
+    }
+
+    /// Whether a post may be on public timelines, as the reader sees it.
+    package func isListed(_ id: TupleID, from origin: PostConditions.Origin = .local, for reader: Reader?) -> Bool {
         index.read { state in
             let id = id.rawValue
             let isRemote =
                 origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
-                && !state.isRemoteReply(id)
             let isLocal = origin != .remote && (state.everything.contains(id) || state.members.posts.contains(id))
             return (isRemote || isLocal) && state.isListed(for: reader)(id)
         }

@@ -19,9 +19,9 @@ extension TimelineService {
     package func search(
         _ query: PostQuery, by author: AccountName? = nil,
         within bounds: (below: TupleID?, above: TupleID?) = (nil, nil), limit: Int, offset: Int = 0,
-        for reader: AccountName?
+        for reader: Reader?
     ) async throws -> FoundPosts {
-        guard let query = index.read({ $0.resolved(query, for: reader) }),
+        guard let query = index.read({ $0.resolved(query, for: reader.name) }),
             let expression = query.expression(by: author, completions: words.completions)
         else { return FoundPosts() }
         let (above, below) = query.bounds
@@ -50,7 +50,7 @@ extension TimelineService {
     }
 
     /// Why a condition of a search finds nothing: it was mistyped, or nobody has this name. Nil if neither is the case.
-    package func problem(with part: PostQuery.Part, for reader: AccountName?) -> Phrase? {
+    package func problem(with part: PostQuery.Part, for reader: Reader?) -> Phrase? {
         if let mistake = part.mistake { return mistake }
         return index.read { state in
             switch part.condition {
@@ -74,7 +74,7 @@ extension TimelineService {
     ///   - isFollowed: whether to return only people whom the reader follows.
     ///   - withBlocked: whether to return also people whom the reader blocks.
     package func accounts(
-        like text: String, isFollowed: Bool = false, withBlocked: Bool = false, limit: Int, for reader: AccountName?
+        like text: String, isFollowed: Bool = false, withBlocked: Bool = false, limit: Int, for reader: Reader?
     ) -> [Account] {
         let wanted = Spelling.key(text.hasPrefix("@") ? String(text.dropFirst().prefix { $0 != "@" }) : text)
         guard !wanted.isEmpty else { return [] }
@@ -85,7 +85,7 @@ extension TimelineService {
                     || SearchWords.line(account.profile.displayName).contains(words))
         }
         let (named, friends) = index.read { state in
-            let following = reader.flatMap(state.person)?.following ?? [:]
+            let following = reader.name.flatMap(state.person)?.following ?? [:]
             return (
                 state.federation.account(handle: AccountName(text).plain),
                 following.keys.filter(\.isRemote).compactMap(state.federation.account(of:))
@@ -96,7 +96,7 @@ extension TimelineService {
         found += friends.filter { $0.name != named?.name && isLikeIt($0) } + [named].compactMap { $0 }
         let shown = index.read { state in
             let isSeen = state.isSeen(by: reader, withBlocked: withBlocked)
-            let following = isFollowed ? reader.flatMap(state.person)?.following ?? [:] : nil
+            let following = isFollowed ? reader.name.flatMap(state.person)?.following ?? [:] : nil
             return found.filter { isSeen($0.name) && following?.keys.contains($0.name) ?? true }
         }
         return Array(shown.sorted { ($0.name.text.count, $0.name) < ($1.name.text.count, $1.name) }.prefix(limit))

@@ -19,10 +19,10 @@ package struct PostThread: Sendable {
 
 /// The thread around a post.
 extension TimelineService {
-    /// The posts above and below a post, each in the order in which they were written.
+    /// The posts above and below a post, in the order in which apps draw them.
     /// - Parameter limit: the maximum number of posts above, and also of those below.
     package func context(
-        of id: TupleID, for reader: AccountName?, upTo limit: Int = BlogIndex.State.threadLimit
+        of id: TupleID, for reader: Reader?, upTo limit: Int = BlogIndex.State.threadLimit
     ) async throws -> (ancestors: [Status], descendants: [Status]) {
         let original = try await status(id, for: reader).original.id
         let (above, below) = index.read { state in
@@ -34,7 +34,7 @@ extension TimelineService {
     }
 
     /// The posts with these ids, without those that the reader's filters hide in threads.
-    func inThread(_ ids: [UInt64], for reader: AccountName?) async throws -> [Status] {
+    func inThread(_ ids: [UInt64], for reader: Reader?) async throws -> [Status] {
         try await statuses(ids.map(TupleID.init), for: reader).filter { !$0.isHidden(in: .thread) }
     }
 
@@ -45,7 +45,7 @@ extension TimelineService {
     ///   - limits: the maximum numbers of posts above and below.
     package func thread(
         around id: TupleID, before last: TupleID?, since former: TupleID? = nil,
-        upTo limits: (above: Int, below: Int), for reader: AccountName?
+        upTo limits: (above: Int, below: Int), for reader: Reader?
     ) async throws -> PostThread {
         let (above, first, answers, newest) = index.read { state in
             let isListed = state.isListed(for: reader)

@@ -9,7 +9,7 @@ package enum PostSelection: Sendable {
     case topic(String)
     case by(
         AccountName, withoutReplies: Bool = false, withoutBoosts: Bool = false, onlyImages: Bool = false,
-        withoutSensitive: Bool = false, topic: String? = nil)
+        withoutSensitive: Bool = false, withoutDirect: Bool = false, topic: String? = nil)
     /// All posts that meet the conditions, or only those under a topic.
     case some(PostConditions, topic: String? = nil)
     case list(TupleID)
@@ -43,7 +43,7 @@ package struct StatusList: Sendable {
 
 /// Lists of posts, a page at a time.
 extension TimelineService {
-    package func statuses(_ selection: PostSelection, _ page: StatusPage, for reader: AccountName?) async throws
+    package func statuses(_ selection: PostSelection, _ page: StatusPage, for reader: Reader?) async throws
         -> StatusList
     {
         var (page, list) = (page, try await pageOf(selection, page, for: reader))
@@ -57,7 +57,7 @@ extension TimelineService {
 
     private static let blankPages = 10
 
-    private func pageOf(_ selection: PostSelection, _ page: StatusPage, for reader: AccountName?) async throws
+    private func pageOf(_ selection: PostSelection, _ page: StatusPage, for reader: Reader?) async throws
         -> StatusList
     {
         // Ask for one more post, to find out whether there is another page.
@@ -76,13 +76,13 @@ extension TimelineService {
     }
 
     /// Whether the reader sees an older post in the list. Ask this for pages that were read upwards, whose `hasMore` is about newer posts.
-    package func hasPosts(in selection: PostSelection, before id: UInt64, for reader: AccountName?) throws -> Bool {
+    package func hasPosts(in selection: PostSelection, before id: UInt64, for reader: Reader?) throws -> Bool {
         let found = try ids(of: selection, StatusPage(limit: 1, maxID: id), for: reader)
         return found.end != nil || !found.ids.isEmpty
     }
 
     /// Whether the reader sees any post in the list.
-    package func hasPosts(in selection: PostSelection, for reader: AccountName?) throws -> Bool {
+    package func hasPosts(in selection: PostSelection, for reader: Reader?) throws -> Bool {
         try !ids(of: selection, StatusPage(limit: 1), for: reader).ids.isEmpty
     }
 
@@ -92,7 +92,7 @@ extension TimelineService {
     /// The ids of the posts that the index finds for the reader, before filters apply. For favourites and bookmarks: the ids of these marks.
     /// - Parameter enough: the number of ids after which the index is not asked again; nil for a full page.
     func ids(
-        of selection: PostSelection, _ page: StatusPage, enough: Int? = nil, for reader: AccountName?
+        of selection: PostSelection, _ page: StatusPage, enough: Int? = nil, for reader: Reader?
     ) throws -> PageIDs {
         guard index.isReady else { throw BlogError.reading }
         var found = PageIDs(isUpwards: page.minID != nil)
@@ -120,24 +120,27 @@ extension PostSelection {
 
 extension BlogIndex.State {
     /// Returns nil if the reader has no such list.
-    fileprivate func ids(of selection: PostSelection, _ page: StatusPage, for reader: AccountName?) -> PageIDs? {
+    fileprivate func ids(of selection: PostSelection, _ page: StatusPage, for reader: Reader?) -> PageIDs? {
         switch selection {
-        case .home: return home(of: reader ?? "", withRepeats: true, page)
-        case .homeInApps: return home(of: reader ?? "", withRepeats: false, page)
+        case .home: return home(of: reader.name ?? "", withRepeats: true, page)
+        case .homeInApps: return home(of: reader.name ?? "", withRepeats: false, page)
         case .everything: return everything(for: reader, page)
         case .topic(let topic): return self.topic(topic, for: reader, page)
         case .some(let conditions, let topic): return posts(under: topic, with: conditions, for: reader, page)
-        case .list(let list): return posts(onList: list.rawValue, of: reader ?? "", page)
-        case .by(let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let topic):
+        case .list(let list): return posts(onList: list.rawValue, of: reader.name ?? "", page)
+        case .by(
+            let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,
+            let topic):
             var kinds: Set<Kind> = []
             if withoutReplies { kinds.insert(.replies) }
             if withoutBoosts { kinds.insert(.boosts) }
             if onlyImages { kinds.formUnion([.plain, .boosts]) }
             if withoutSensitive { kinds.insert(.sensitive) }
+            if withoutDirect { kinds.insert(.direct) }
             return posts(by: author, without: kinds, under: topic, for: reader, page)
         case .quotes(let post): return quotes(of: post.rawValue, for: reader, page)
-        case .favourites: return page.merge([person(reader ?? "")?.favourites ?? IDList()])
-        case .bookmarks: return page.merge([person(reader ?? "")?.bookmarks ?? IDList()])
+        case .favourites: return page.merge([person(reader.name ?? "")?.favourites ?? IDList()])
+        case .bookmarks: return page.merge([person(reader.name ?? "")?.bookmarks ?? IDList()])
         }
     }
 }

@@ -26,7 +26,7 @@ extension BlogError {
                 )
             case .tooLong:
                 Phrase(
-                    "This is too long. A video has at most \(VideoLimits.frames) frames and \(VideoLimits.videoMinutes) minutes, and audio at most \(VideoLimits.audioMinutes) minutes."
+                    "This is too long. A video has at most \(VideoLimits.videoMinutes) minutes, and audio at most \(VideoLimits.audioMinutes) minutes."
                 )
             case .tooMuchWork:
                 Phrase("This file could not be converted. Shorten it, or save it as MP4 with H.264 and AAC.")

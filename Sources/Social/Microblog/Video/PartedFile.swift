@@ -13,7 +13,9 @@ final class PartedFile: OpenBlob {
     private let current = Mutex<(number: Int, blob: any OpenBlob)?>(nil)
 
     init(_ parts: [BlobID], byteCount: Int, in blobs: any BlobStore) {
-        (self.parts, self.byteCount, self.blobs) = (parts, max(0, byteCount), blobs)
+        self.parts = parts
+        self.byteCount = max(0, byteCount)
+        self.blobs = blobs
     }
 
     /// Stores a file on a majority of the servers, one part at a time.

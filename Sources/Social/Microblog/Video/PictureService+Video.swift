@@ -4,6 +4,7 @@ import Federation
 import InputFiles
 import Localization
 import Pictures
+import Semaphores
 import TupleSpace
 
 /// Uploads of video and audio. A playable file is ready when the upload returns. `VideoConverter` converts the others.
@@ -11,11 +12,13 @@ extension PictureService {
     /// How long an upload stays that needs a conversion, unless it is posted. It may wait behind others for hours.
     private static let pendingLease = Timeout.milliseconds(24 * 3_600_000)
 
-    /// Whether this server has ffmpeg and its sandbox, and all servers can store video.
-    package var takesVideo: Bool {
-        guard let videos, database.hasFeatureLevel9 else { return false }
-        return !videos.isSandboxed || processor.knownAbilities?.hasWholeSandbox == true
-    }
+    /// Whether this server has passed its trial conversion, and all servers can store video. Callers that can wait call `checkVideo` first.
+    package var takesVideo: Bool { videoCheck.allowsVideo && database.hasFeatureLevel9 }
+
+    /// Waits for the trial conversion.
+    /// - Returns: nil if this server converts all kinds of video.
+    @discardableResult
+    package func checkVideo() async -> VideoObstacle? { await videoCheck.obstacle() }
 
     /// The pixels of the largest frame that this server converts; 0 if it takes no video.
     package var videoPixels: Int { takesVideo ? videos?.budget.convertedPixels ?? 0 : 0 }
@@ -27,7 +30,7 @@ extension PictureService {
 
     func uploadVideo(_ file: TemporaryFile, description: String, as user: SignedInUser) async throws -> AttachedPicture
     {
-        _ = await processor.abilities()
+        await checkVideo()
         guard let videos, takesVideo else { throw BlogError(.videoOrSound) }
         try checkRoom(for: file.byteCount, of: user)
         var record = try await videoTurns.run {
@@ -40,10 +43,21 @@ extension PictureService {
             } catch is VideoError {
                 // Decoders accept more flaws than MP4 does, so a conversion may still succeed.
             }
+            guard !probe.isHDR || videoCheck.allowsHDR else {
+                throw BlogError(
+                    .invalid, "This server cannot convert HDR video. Save this one without HDR, and try again.")
+            }
             guard probe.size.width * probe.size.height <= videoPixels else {
                 throw BlogError(
                     .invalid,
                     "This server converts videos of at most \(videoPixels) pixels in a frame. Save this one in Full HD (1080p)."
+                )
+            }
+            guard probe.frames <= VideoLimits.frames else {
+                let minutes = max(1, VideoLimits.frames / max(1, probe.frameRate) / 60)
+                throw BlogError(
+                    .invalid,
+                    "This video must be converted, and at its frame rate the limit for that is \(minutes) min. Shorten it, or save it as MP4 with H.264 and AAC."
                 )
             }
             guard index.read({ $0.media.pending.values.count { $0 == user.name } }) < VideoLimits.waiting else {

@@ -22,12 +22,16 @@ package struct Recording: Hashable, Sendable {
 
     init(_ probe: VideoProbe, parts: [BlobID], _ state: State) {
         kind = !probe.hasVideo ? .audio : probe.hasSound ? .video : .gifv
-        (milliseconds, self.parts, self.state) = (probe.milliseconds, parts, state)
+        milliseconds = probe.milliseconds
+        self.parts = parts
+        self.state = state
     }
 
     init(_ entries: [Value.MapEntry]) {
         kind = entries["kind"]?.text.flatMap(MediaKind.init) ?? .video
-        (milliseconds, parts, state) = (entries["duration"]?.int ?? 0, [], .ready)
+        milliseconds = entries["duration"]?.int ?? 0
+        parts = []
+        state = .ready
         if case .list(let list)? = entries["parts"] {
             parts = list.compactMap { $0.entries?["blob"]?.text.flatMap { BlobID($0) } }
         }

@@ -14,14 +14,23 @@ struct VideoConverter: BlogService {
 
     /// Runs until the task is cancelled.
     func run() async {
+        // Each start tries a conversion, so that the log says what is missing before a user finds out.
+        await pictures.checkVideo()
         var lastOwner: AccountName?
+        // Uploads with HDR that this server leaves to the others.
+        var left: Set<UInt64> = []
         while !Task.isCancelled {
             await Task.pause(for: .milliseconds(500))
             // The oldest upload comes first, but one user's uploads take turns with those of others.
             let pending = index.read { $0.media.pending }.sorted {
                 ($0.value == lastOwner ? 1 : 0, $0.key) < ($1.value == lastOwner ? 1 : 0, $1.key)
             }
-            for (id, owner) in pending where canConvert(id) {
+            left = pictures.videoCheck.allowsHDR ? [] : left.intersection(pending.map(\.key))
+            for (id, owner) in pending where canConvert(id) && !left.contains(id) {
+                if await log.attempt(to: "read a video", { try await lacksHDR(for: TupleID(id)) }) == true {
+                    left.insert(id)
+                    continue
+                }
                 let wasFree = await log.attempt(to: "convert a video") { try await convertIfFree(TupleID(id)) }
                 if wasFree == false { continue }
                 // After a failure, another server gets the next attempt.
@@ -38,9 +47,16 @@ struct VideoConverter: BlogService {
             && index.read { $0.media.records[id].map { $0.width * $0.height } } ?? 0 <= pictures.videoPixels
     }
 
+    /// Whether the upload has HDR, which this server cannot convert. Its record does not say so.
+    private func lacksHDR(for id: TupleID) async throws -> Bool {
+        guard !pictures.videoCheck.allowsHDR, let record = try await pictures.image(id) else { return false }
+        let original = try await pictures.uploads.copy(of: pictures.open(record, .null, isSmall: false))
+        return try await videos.probe(original, in: pictures.uploads.directory).isHDR
+    }
+
     /// - Returns: false if another server has the upload.
     private func convertIfFree(_ id: TupleID) async throws -> Bool {
-        let claim = Claim([.string("conversion \(id)")], in: BlogSpaces.settings, of: database)
+        let claim = Claim(.conversion, .id(id.rawValue), of: database)
         guard try await claim.state() == .free, try await claim.take(for: lease) else { return false }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await convert(id) }

@@ -41,8 +41,8 @@ public enum BlurHash {
         var sums = [0.0, 0.0, 0.0]
         for row in 0..<height {
             for column in 0..<width {
-                let (place, weight) = ((row * width + column) * 3, across[column] * down[row])
-                for colour in 0..<3 { sums[colour] += weight * light[Int(pixels[place + colour])] }
+                let (offset, weight) = ((row * width + column) * 3, across[column] * down[row])
+                for colour in 0..<3 { sums[colour] += weight * light[Int(pixels[offset + colour])] }
             }
         }
         return sums.map { $0 * (x == 0 && y == 0 ? 1 : 2) / Double(width * height) }

@@ -41,7 +41,10 @@ struct PictureWork {
     private init(
         _ file: UnsafeRawBufferPointer, _ format: PictureFormat, _ request: PictureRequest, _ fault: VipsImage.Fault
     ) throws(PictureError) {
-        (self.file, self.format, self.request, self.fault) = (file, format, request, fault)
+        self.file = file
+        self.format = format
+        self.request = request
+        self.fault = fault
         do throws(PictureError) {
             header = try VipsImage(file)
         } catch {
@@ -184,10 +187,10 @@ struct PictureWork {
         let tiny = try image.shrunk(width: 32, height: 32)
         let (pixels, bands) = try tiny.pixels()
         var colours: [UInt8] = []
-        for place in stride(from: 0, to: pixels.count, by: bands) {
-            let alpha = bands % 2 == 0 ? Int(pixels[place + bands - 1]) : 255
+        for offset in stride(from: 0, to: pixels.count, by: bands) {
+            let alpha = bands % 2 == 0 ? Int(pixels[offset + bands - 1]) : 255
             for colour in 0..<3 {
-                let value = Int(pixels[place + (bands < 3 ? 0 : colour)])
+                let value = Int(pixels[offset + (bands < 3 ? 0 : colour)])
                 colours.append(UInt8((value * alpha + 255 * (255 - alpha)) / 255))
             }
         }
@@ -196,13 +199,13 @@ struct PictureWork {
 
     /// Whether a PNG is animated. libvips sees its first frame only: https://wiki.mozilla.org/APNG_Specification.
     private static func isAnimatedPNG(_ file: UnsafeRawBufferPointer) -> Bool {
-        var place = 8
-        while place + 8 <= file.count {
-            let length = file[place..<(place + 4)].reduce(0) { $0 << 8 | Int($1) }
-            switch String(decoding: file[(place + 4)..<(place + 8)], as: UTF8.self) {
+        var offset = 8
+        while offset + 8 <= file.count {
+            let length = file[offset..<(offset + 4)].reduce(0) { $0 << 8 | Int($1) }
+            switch String(decoding: file[(offset + 4)..<(offset + 8)], as: UTF8.self) {
             case "acTL": return true
             case "IDAT": return false
-            default: place += length + 12
+            default: offset += length + 12
             }
         }
         return false

@@ -21,7 +21,8 @@ struct JPEGBits {
                 guard free > 0 else { return nil }
             }
             guard symbols.count <= 256 else { return nil }
-            (self.counts, self.symbols) = (counts, symbols)
+            self.counts = counts
+            self.symbols = symbols
             var (index, place) = (0, 0)
             for (length, count) in zip(1...Self.shortBits, counts) {
                 for symbol in symbols[index..<(index + count)] {
@@ -60,13 +61,17 @@ struct JPEGBits {
     private var buffer: UInt64 = 0
     private var left = 0
 
-    init(_ bytes: [UInt8], from place: Int) { (self.bytes, self.place) = (bytes, place) }
+    init(_ bytes: [UInt8], from place: Int) {
+        self.bytes = bytes
+        self.place = place
+    }
 
     mutating func skip(_ count: Int) throws(PictureError) {
         var count = count
         while count > left {
             count -= left
-            (buffer, left) = (0, 0)
+            buffer = 0
+            left = 0
             load()
             guard left > 0 else { throw .damaged }
         }
@@ -108,7 +113,9 @@ struct JPEGBits {
             place += 1
         }
         guard place + 1 < bytes.count, (0xd0...0xd7).contains(bytes[place + 1]) else { throw .damaged }
-        (place, buffer, left) = (place + 2, 0, 0)
+        place = place + 2
+        buffer = 0
+        left = 0
     }
 
     /// Loads as many bytes as fit, but nothing after the next marker.

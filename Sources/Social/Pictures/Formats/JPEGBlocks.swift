@@ -52,10 +52,10 @@ struct JPEGBlocks {
         (0xc0...0xcf).contains(marker) && ![0xc4, 0xc8, 0xcc].contains(marker)
     }
 
-    /// - Parameter place: the segment with its marker, and for a scan with its data.
-    mutating func read(_ marker: UInt8, _ file: PictureFile.Bytes, _ place: Range<Int>) throws(PictureError) {
-        let start = place.lowerBound + 4
-        let end = place.lowerBound + 2 + (file.big(place.lowerBound + 2, 2) ?? 0)
+    /// - Parameter offset: the segment with its marker, and for a scan with its data.
+    mutating func read(_ marker: UInt8, _ file: PictureFile.Bytes, _ offset: Range<Int>) throws(PictureError) {
+        let start = offset.lowerBound + 4
+        let end = offset.lowerBound + 2 + (file.big(offset.lowerBound + 2, 2) ?? 0)
         switch marker {
         case 0xc4: codes.merge(try JPEGBits.Code.all(in: Array(file.bytes[start..<end]))) { $1 }
         case 0xdb: try addQuantizations(Array(file.bytes[start..<end]))
@@ -69,13 +69,13 @@ struct JPEGBlocks {
     }
 
     private mutating func addQuantizations(_ segment: [UInt8]) throws(PictureError) {
-        var place = 0
-        while place < segment.count {
-            quantizations.insert(segment[place] & 15)
+        var offset = 0
+        while offset < segment.count {
+            quantizations.insert(segment[offset] & 15)
             // 64 numbers with one or two bytes.
-            place += segment[place] < 16 ? 65 : 129
+            offset += segment[offset] < 16 ? 65 : 129
         }
-        guard place == segment.count else { throw .damaged }
+        guard offset == segment.count else { throw .damaged }
     }
 
     private mutating func begin(_ marker: UInt8, _ segment: [UInt8]) throws(PictureError) {
@@ -86,10 +86,10 @@ struct JPEGBlocks {
             (1...4).contains(count), segment.count == 6 + 3 * count
         else { throw .damaged }
         (isProgressive, self.width, self.height) = (marker == 0xc2, width, height)
-        for place in stride(from: 6, to: segment.count, by: 3) {
-            let (across, down) = (Int(segment[place + 1] >> 4), Int(segment[place + 1] & 15))
+        for offset in stride(from: 6, to: segment.count, by: 3) {
+            let (across, down) = (Int(segment[offset + 1] >> 4), Int(segment[offset + 1] & 15))
             guard (1...4).contains(across), (1...4).contains(down) else { throw .damaged }
-            components[segment[place]] = Component(across: across, down: down, quantization: segment[place + 2])
+            components[segment[offset]] = Component(across: across, down: down, quantization: segment[offset + 2])
         }
     }
 
@@ -140,12 +140,12 @@ struct JPEGBlocks {
 
     /// The blocks of a component that comes alone.
     private func blocks(of component: Component) -> Int {
-        func samples(_ length: Int, _ share: Int, _ most: Int) -> Int { (length * share + most - 1) / most }
-        let (across, down) = most
+        func samples(_ length: Int, _ share: Int, _ maximum: Int) -> Int { (length * share + maximum - 1) / maximum }
+        let (across, down) = maximum
         return (samples(width, component.across, across) + 7) / 8 * ((samples(height, component.down, down) + 7) / 8)
     }
 
-    private var most: (across: Int, down: Int) {
+    private var maximum: (across: Int, down: Int) {
         (components.values.map(\.across).max() ?? 1, components.values.map(\.down).max() ?? 1)
     }
 
@@ -162,15 +162,15 @@ struct JPEGBlocks {
             unit += Array(repeating: (first, others), count: count)
         }
         guard unit.count <= 10 else { throw .damaged }
-        let (across, down) = most
+        let (across, down) = maximum
         let units =
             if parts.count == 1, let component = components[parts[0].id] {
                 blocks(of: component)
             } else {
                 (width + 8 * across - 1) / (8 * across) * ((height + 8 * down - 1) / (8 * down))
             }
-        for place in 0..<units {
-            if restartInterval > 0, place > 0, place % restartInterval == 0 { try bits.restart() }
+        for offset in 0..<units {
+            if restartInterval > 0, offset > 0, offset % restartInterval == 0 { try bits.restart() }
             for codes in unit {
                 if band.isRefined {
                     try bits.skip(1)
@@ -184,16 +184,16 @@ struct JPEGBlocks {
 
     /// Skips all coefficients of a block but the first one.
     private static func skipCoefficients(_ bits: inout JPEGBits, _ code: JPEGBits.Code) throws(PictureError) {
-        var place = 1
-        while place < 64 {
+        var offset = 1
+        while offset < 64 {
             let symbol = try bits.symbol(code)
             let (zeros, size) = (symbol >> 4, symbol & 15)
             // The rest of the block is 0.
             if size == 0, zeros < 15 { return }
-            place += zeros + 1
+            offset += zeros + 1
             try bits.skip(size)
         }
-        guard place == 64 else { throw .damaged }
+        guard offset == 64 else { throw .damaged }
     }
 
     /// Follows a scan of a progressive picture with some coefficients of one component.
@@ -205,17 +205,17 @@ struct JPEGBlocks {
         if known.isEmpty { known = [UInt64](repeating: 0, count: blocks(of: component)) }
         // The number of following blocks without new coefficients.
         var emptyBlocks = 0
-        for place in known.indices {
-            if restartInterval > 0, place > 0, place % restartInterval == 0 {
+        for offset in known.indices {
+            if restartInterval > 0, offset > 0, offset % restartInterval == 0 {
                 try bits.restart()
                 emptyBlocks = 0
             }
             if band.isRefined {
-                try Self.refine(&known[place], band, code, &bits, &emptyBlocks)
+                try Self.refine(&known[offset], band, code, &bits, &emptyBlocks)
             } else if emptyBlocks > 0 {
                 emptyBlocks -= 1
             } else {
-                try Self.begin(&known[place], band, code, &bits, &emptyBlocks)
+                try Self.begin(&known[offset], band, code, &bits, &emptyBlocks)
             }
         }
         components[id]?.known = known
@@ -224,21 +224,21 @@ struct JPEGBlocks {
     private static func begin(
         _ known: inout UInt64, _ band: Band, _ code: JPEGBits.Code, _ bits: inout JPEGBits, _ emptyBlocks: inout Int
     ) throws(PictureError) {
-        var place = band.first
-        while place <= band.last {
+        var offset = band.first
+        while offset <= band.last {
             let symbol = try bits.symbol(code)
             let (zeros, size) = (symbol >> 4, symbol & 15)
             if size == 0, zeros < 15 {
                 emptyBlocks = try 1 << zeros - 1 + bits.number(bits: zeros)
                 return
             }
-            place += zeros
+            offset += zeros
             if size > 0 {
-                guard place <= band.last else { throw .damaged }
-                known |= 1 << place
+                guard offset <= band.last else { throw .damaged }
+                known |= 1 << offset
                 try bits.skip(size)
             }
-            place += 1
+            offset += 1
         }
     }
 
@@ -247,8 +247,8 @@ struct JPEGBlocks {
         _ known: inout UInt64, _ band: Band, _ code: JPEGBits.Code, _ bits: inout JPEGBits, _ emptyBlocks: inout Int
     ) throws(PictureError) {
         let old = known
-        var place = band.first
-        while emptyBlocks == 0, place <= band.last {
+        var offset = band.first
+        while emptyBlocks == 0, offset <= band.last {
             let symbol = try bits.symbol(code)
             var (zeros, size) = (symbol >> 4, symbol & 15)
             if size == 0, zeros < 15 {
@@ -257,18 +257,18 @@ struct JPEGBlocks {
             }
             // The sign of a new coefficient.
             if size > 0 { try bits.skip(1) }
-            while place <= band.last, old >> place & 1 == 1 || zeros > 0 {
-                if old >> place & 1 == 1 { try bits.skip(1) } else { zeros -= 1 }
-                place += 1
+            while offset <= band.last, old >> offset & 1 == 1 || zeros > 0 {
+                if old >> offset & 1 == 1 { try bits.skip(1) } else { zeros -= 1 }
+                offset += 1
             }
             if size > 0 {
-                guard place <= band.last else { throw .damaged }
-                known |= 1 << place
+                guard offset <= band.last else { throw .damaged }
+                known |= 1 << offset
             }
-            place += 1
+            offset += 1
         }
         if emptyBlocks > 0 {
-            try bits.skip((old & mask(place, band.last)).nonzeroBitCount)
+            try bits.skip((old & mask(offset, band.last)).nonzeroBitCount)
             emptyBlocks -= 1
         }
     }

@@ -43,7 +43,7 @@ extension PictureFile {
             return convertedFormat(beginning: bytes) == nil && !["avis", "crx "].contains(file.text(8, 4))
         }
         if ["moov", "mdat", "wide", "free", "skip"].contains(file.text(4, 4)) { return true }
-        if file.text(0, 4) == "RIFF" { return ["AVI ", "WAVE"].contains(file.text(8, 4)) }
+        if ["RIFF", "RF64"].contains(file.text(0, 4)) { return ["AVI ", "WAVE"].contains(file.text(8, 4)) }
         if file.text(0, 4) == "FORM" { return ["AIFF", "AIFC"].contains(file.text(8, 4)) }
         // Ogg, FLAC, MP3 with a title, Flash video, AMR, CAF, MIDI.
         let words = ["OggS", "fLaC", "ID3", "FLV", "#!AMR", "caff", "MThd"]
@@ -53,9 +53,11 @@ extension PictureFile {
         ]
         if (words.map { Array($0.utf8) } + signs).contains(where: { bytes.starts(with: $0) }) { return true }
         // A transport stream begins with one of its tables. That of a camcorder has a time before each packet.
-        if [0, 4].contains(where: { place in [0x474000, 0x474011].contains(file.big(place, 3)) }) { return true }
-        // MP3 without a title, and AAC.
-        return bytes.first == 0xff
-            && [0xe2, 0xe3, 0xf0, 0xf1, 0xf2, 0xf3, 0xf8, 0xf9, 0xfa, 0xfb].contains(bytes.dropFirst().first)
+        if [0, 4].contains(where: { offset in [0x474000, 0x474011].contains(file.big(offset, 3)) }) { return true }
+        // MP3 without a title, and AAC. Some encoders write any number of zeros first.
+        let frame = bytes.drop { $0 == 0 }
+        return frame.isEmpty && bytes.count >= 12
+            || frame.first == 0xff
+                && [0xe2, 0xe3, 0xf0, 0xf1, 0xf2, 0xf3, 0xf8, 0xf9, 0xfa, 0xfb].contains(frame.dropFirst().first)
     }
 }

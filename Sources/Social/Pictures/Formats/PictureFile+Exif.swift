@@ -4,8 +4,8 @@ extension PictureFile {
     static func orientationOnly(_ exif: ArraySlice<UInt8>, _ orientation: inout UInt8) -> [UInt8]? {
         let file = Bytes(Array(exif))
         let isLittle = file.text(0, 2) == "II"
-        func number(_ place: Int, _ count: Int) -> Int? {
-            isLittle ? file.little(place, count) : file.big(place, count)
+        func number(_ offset: Int, _ count: Int) -> Int? {
+            isLittle ? file.little(offset, count) : file.big(offset, count)
         }
         guard let directory = number(4, 4), let count = number(directory, 2),
             let entry = (0..<min(count, 64)).first(where: { number(directory + 2 + $0 * 12, 2) == 0x0112 }),

@@ -18,52 +18,52 @@ extension PictureFile {
         }
         // Some programs write frames that are larger than the picture.
         let frameLimit = max(width * height, pixelLimit)
-        var place = 13 + colourBytes(flags)
-        var kept = Array(file.bytes[..<place])
+        var offset = 13 + colourBytes(flags)
+        var kept = Array(file.bytes[..<offset])
         var (hasFrame, endsWithFrame) = (false, false)
-        while let sign = file.big(place, 1), sign != 0x3b {
-            let start = place
+        while let sign = file.big(offset, 1), sign != 0x3b {
+            let start = offset
             var (isKept, pixels) = (true, 0)
             switch sign {
             case 0x21:
-                switch file.big(place + 1, 1) {
+                switch file.big(offset + 1, 1) {
                 // Comments.
                 case 0xfe: isKept = false
-                case 0xff: isKept = gifApplications.contains(file.text(place + 3, 11) ?? "")
+                case 0xff: isKept = gifApplications.contains(file.text(offset + 3, 11) ?? "")
                 // The delay of the next frame always has the same size.
-                case 0xf9: guard file.big(place + 2, 1) == 4, file.big(place + 7, 1) == 0 else { throw .damaged }
+                case 0xf9: guard file.big(offset + 2, 1) == 4, file.big(offset + 7, 1) == 0 else { throw .damaged }
                 default: break
                 }
-                place += 2
+                offset += 2
             case 0x2c:
-                guard let left = file.little(place + 1, 2), let top = file.little(place + 3, 2),
-                    let width = file.little(place + 5, 2), let height = file.little(place + 7, 2),
-                    let flags = file.big(place + 9, 1), (left + width) * (top + height) <= frameLimit
+                guard let left = file.little(offset + 1, 2), let top = file.little(offset + 3, 2),
+                    let width = file.little(offset + 5, 2), let height = file.little(offset + 7, 2),
+                    let flags = file.big(offset + 9, 1), (left + width) * (top + height) <= frameLimit
                 else { throw .damaged }
                 pixels = width * height
-                place += 11 + colourBytes(flags)
+                offset += 11 + colourBytes(flags)
             default: throw .damaged
             }
-            let codeSize = file.big(place - 1, 1) ?? 0
-            let data = try gifBlocks(file, &place)
+            let codeSize = file.big(offset - 1, 1) ?? 0
+            let data = try gifBlocks(file, &offset)
             guard sign != 0x2c || GIFCodes.make(data, pixels: pixels, codeSize: codeSize) else { throw .damaged }
-            if isKept { kept += file.bytes[start..<place] }
+            if isKept { kept += file.bytes[start..<offset] }
             endsWithFrame = sign == 0x2c
             hasFrame = hasFrame || endsWithFrame
             if isStill, hasFrame { return kept + [0x3b] }
         }
         // Some programs leave out the mark at the end. Then the file must end with a frame, because an extension belongs to the frame after it.
-        guard hasFrame, endsWithFrame || place < file.count else { throw .damaged }
+        guard hasFrame, endsWithFrame || offset < file.count else { throw .damaged }
         return kept + [0x3b]
     }
 
-    /// Joins the blocks from `place` on. Each has its length before it, and the last one has length 0.
-    private static func gifBlocks(_ file: Bytes, _ place: inout Int) throws(PictureError) -> [UInt8] {
+    /// Joins the blocks from `offset` on. Each has its length before it, and the last one has length 0.
+    private static func gifBlocks(_ file: Bytes, _ offset: inout Int) throws(PictureError) -> [UInt8] {
         var data: [UInt8] = []
         while true {
-            guard let length = file.big(place, 1), place + 1 + length <= file.count else { throw .damaged }
-            data += file.bytes[(place + 1)..<(place + 1 + length)]
-            place += 1 + length
+            guard let length = file.big(offset, 1), offset + 1 + length <= file.count else { throw .damaged }
+            data += file.bytes[(offset + 1)..<(offset + 1 + length)]
+            offset += 1 + length
             if length == 0 { return data }
         }
     }
@@ -80,7 +80,7 @@ private enum GIFCodes {
         var lengths = [Int](repeating: 0, count: 4_096)
         var (next, width, former) = (clear + 2, codeSize + 1, 0)
         var (buffer, bits, missing) = (0, 0, pixels)
-        for (place, byte) in data.enumerated() {
+        for (offset, byte) in data.enumerated() {
             buffer |= Int(byte) << bits
             bits += 8
             while bits >= width {
@@ -90,10 +90,12 @@ private enum GIFCodes {
                 let length: Int
                 switch code {
                 case clear:
-                    (next, width, former) = (clear + 2, codeSize + 1, 0)
+                    next = clear + 2
+                    width = codeSize + 1
+                    former = 0
                     continue
                 // Some programs leave out the last pixels, and browsers show the rest. In a damaged file, more data follows.
-                case clear + 1: return place >= data.count - 2
+                case clear + 1: return offset >= data.count - 2
                 case ..<clear: length = 1
                 case ..<next: length = lengths[code]
                 case next where former > 0: length = former + 1

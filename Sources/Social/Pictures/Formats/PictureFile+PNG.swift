@@ -11,26 +11,26 @@ extension PictureFile {
 
     static func cleanedPNG(_ file: Bytes, _ orientation: inout UInt8) throws(PictureError) -> [UInt8] {
         var kept = Array(file.bytes.prefix(8))
-        var place = 8
+        var offset = 8
         var pixels = try PNGPixels(file)
-        while let length = file.big(place, 4), let name = file.text(place + 4, 4) {
-            let end = place + length + 12
+        while let length = file.big(offset, 4), let name = file.text(offset + 4, 4) {
+            let end = offset + length + 12
             guard end <= file.count else { break }
             var checksum = CRC32()
-            checksum.add(file.bytes[(place + 4)..<(end - 4)])
+            checksum.add(file.bytes[(offset + 4)..<(end - 4)])
             let isRight = file.big(end - 4, 4) == Int(checksum.value)
             let isNeeded = name.first?.isUppercase ?? false || animationChunks.contains(name)
             // Browsers show nothing after such a fault.
             guard isRight || !isNeeded else { throw .damaged }
-            let data = file.bytes[(place + 8)..<(end - 4)]
+            let data = file.bytes[(offset + 8)..<(end - 4)]
             try pixels.add(name, data)
-            if isNeeded || isRight && pngChunks.contains(name) { kept += file.bytes[place..<end] }
+            if isNeeded || isRight && pngChunks.contains(name) { kept += file.bytes[offset..<end] }
             if name == "eXIf", let exif = orientationOnly(data, &orientation) { kept += pngChunk("eXIf", exif) }
             if name == "IEND" {
                 guard pixels.areComplete else { throw .damaged }
                 return kept
             }
-            place = end
+            offset = end
         }
         throw .damaged
     }
@@ -102,8 +102,10 @@ private struct PNGPixels {
             width <= ProcessedPicture.pixelLimit, height <= ProcessedPicture.pixelLimit,
             width * height <= ProcessedPicture.pixelLimit
         else { throw .damaged }
-        (bitsPerPixel, isInterlaced) = (depth * channels, interlace == 1)
-        (self.width, self.height) = (width, height)
+        bitsPerPixel = depth * channels
+        isInterlaced = interlace == 1
+        self.width = width
+        self.height = height
         missing = PNGPass.bytes(width: width, height: height, bitsPerPixel: bitsPerPixel, isInterlaced: isInterlaced)
     }
 

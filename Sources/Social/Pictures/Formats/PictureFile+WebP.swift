@@ -22,23 +22,23 @@ extension PictureFile {
             throw .damaged
         }
         var kept = Array(file.bytes.prefix(12))
-        var place = 12
-        while place < size + 8, let name = file.text(place, 4), let length = file.little(place + 4, 4) {
-            let end = place + 8 + length + length % 2
+        var offset = 12
+        while offset < size + 8, let name = file.text(offset, 4), let length = file.little(offset + 4, 4) {
+            let end = offset + 8 + length + length % 2
             if ["VP8 ", "VP8L", "VP8X", "ALPH", "ANIM", "ANMF", "ICCP"].contains(name) {
-                kept += file.bytes[place..<end]
+                kept += file.bytes[offset..<end]
                 // Clear the flags for Exif and XMP, which are dropped.
-                if name == "VP8X", length > 0 { kept[kept.count - (end - place) + 8] &= ~0b1100 }
+                if name == "VP8X", length > 0 { kept[kept.count - (end - offset) + 8] &= ~0b1100 }
             }
             // Some programs begin Exif as in a JPEG. It counts only if the file's first chunk says that there is any.
-            let start = place + (file.text(place + 8, 4) == "Exif" ? 14 : 8)
+            let start = offset + (file.text(offset + 8, 4) == "Exif" ? 14 : 8)
             if name == "EXIF", start <= end, file.text(12, 4) == "VP8X",
                 let exif = orientationOnly(file.bytes[start..<end], &orientation)
             {
                 kept += Array("EXIF".utf8) + [UInt8(exif.count), 0, 0, 0] + exif
                 kept[20] |= 0b1000
             }
-            place = end
+            offset = end
         }
         let keptSize = kept.count - 8
         for byte in 0..<4 { kept[4 + byte] = UInt8(keptSize >> (8 * byte) & 0xff) }
@@ -48,13 +48,13 @@ extension PictureFile {
     /// Whether all chunks in this part of the file are whole, and at least one is a picture.
     /// - Parameter isFrame: whether the part is a frame of an animation.
     private static func hasPicture(_ file: Bytes, _ part: Range<Int>, isFrame: Bool = false) -> Bool {
-        var (place, isFound) = (part.lowerBound, false)
-        while place < part.upperBound {
+        var (offset, isFound) = (part.lowerBound, false)
+        while offset < part.upperBound {
             // Chunks have an even number of bytes.
-            guard let name = file.text(place, 4), let length = file.little(place + 4, 4),
-                place + 8 + length + length % 2 <= part.upperBound
+            guard let name = file.text(offset, 4), let length = file.little(offset + 4, 4),
+                offset + 8 + length + length % 2 <= part.upperBound
             else { return false }
-            let data = place + 8
+            let data = offset + 8
             switch name {
             case "VP8 ":
                 // A key frame, the sign for its beginning, and the size of its first part (RFC 6386, 9.1).
@@ -73,7 +73,7 @@ extension PictureFile {
             case "VP8X": guard length >= 10 else { return false }
             default: break
             }
-            place = data + length + length % 2
+            offset = data + length + length % 2
         }
         return isFound
     }

@@ -66,18 +66,18 @@ package struct PictureFile: Equatable, Sendable {
 
         var count: Int { bytes.count }
 
-        func text(_ place: Int, _ count: Int) -> String? {
-            place + count <= bytes.count ? String(decoding: bytes[place..<(place + count)], as: UTF8.self) : nil
+        func text(_ offset: Int, _ count: Int) -> String? {
+            offset + count <= bytes.count ? String(decoding: bytes[offset..<(offset + count)], as: UTF8.self) : nil
         }
 
-        func big(_ place: Int, _ count: Int) -> Int? {
-            guard place >= 0, place + count <= bytes.count else { return nil }
-            return bytes[place..<(place + count)].reduce(0) { $0 << 8 | Int($1) }
+        func big(_ offset: Int, _ count: Int) -> Int? {
+            guard offset >= 0, offset + count <= bytes.count else { return nil }
+            return bytes[offset..<(offset + count)].reduce(0) { $0 << 8 | Int($1) }
         }
 
-        func little(_ place: Int, _ count: Int) -> Int? {
-            guard place >= 0, place + count <= bytes.count else { return nil }
-            return bytes[place..<(place + count)].reversed().reduce(0) { $0 << 8 | Int($1) }
+        func little(_ offset: Int, _ count: Int) -> Int? {
+            guard offset >= 0, offset + count <= bytes.count else { return nil }
+            return bytes[offset..<(offset + count)].reversed().reduce(0) { $0 << 8 | Int($1) }
         }
     }
 }

@@ -43,7 +43,8 @@ struct PictureProcess {
             close(ends[0])
             throw Self.problem(code)
         }
-        (self.pid, output) = (pid, ends[0])
+        self.pid = pid
+        output = ends[0]
     }
 
     private static func problem(_ code: Int32) -> PictureError {

@@ -16,8 +16,8 @@ struct ProcessLimits {
         let limits = [
             (RLIMIT_DATA, memoryBytes), (RLIMIT_CPU, processorSeconds), (RLIMIT_FSIZE, fileBytes), (RLIMIT_CORE, 0),
         ]
-        for (resource, most) in limits {
-            var limit = rlimit(rlim_cur: rlim_t(most), rlim_max: rlim_t(most))
+        for (resource, maximum) in limits {
+            var limit = rlimit(rlim_cur: rlim_t(maximum), rlim_max: rlim_t(maximum))
             setrlimit(Int32(resource.rawValue), &limit)
         }
     }

@@ -4,7 +4,9 @@ public enum VideoLimits {
     public static let bytes = 99 << 20
     /// The pixels of a frame: 4K.
     public static let pixels = 4_096 * 2_304
-    /// Twenty minutes at 30 frames a second.
+    /// Larger frames are converted, because Mastodon does not take them.
+    public static let copiedPixels = 3_840 * 2_160
+    /// The frames of a video that must be converted: twenty minutes at 30 frames a second.
     public static let frames = 36_000
     /// Faster videos are converted to half this rate.
     public static let frameRate = 120

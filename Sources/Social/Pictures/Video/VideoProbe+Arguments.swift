@@ -11,7 +11,9 @@ extension VideoProbe {
     /// Makes H.264 and AAC, at a rate that fits the limit of bytes.
     var converting: [String] {
         let bitsPerSecond = VideoLimits.bytes * 8 * 900 / (milliseconds + 2_000)
-        let soundRate = min(160_000, hasVideo ? bitsPerSecond / 4 : bitsPerSecond)
+        // A voice message gains nothing from many times its own rate.
+        let useful = bitRate > 0 ? min(160_000, max(32_000, 2 * bitRate)) : 160_000
+        let soundRate = min(useful, hasVideo ? bitsPerSecond / 4 : bitsPerSecond)
         var arguments = selection + ["-max_error_rate", "0.05"]
         if let audio {
             arguments += [
@@ -44,7 +46,8 @@ extension VideoProbe {
     func poster(isFirstFrame: Bool) -> [String] {
         [
             "-ss", "\(isFirstFrame ? 0 : min(300, milliseconds / 4))ms", "-frames:v", "1", "-vf",
-            scaling(toArea: 1_280 * 720), "-c:v", "mjpeg", "-q:v", "3",
+            // JPEG has the colours of BT.601, and most HD video those of BT.709.
+            scaling(toArea: 1_280 * 720, ":out_color_matrix=bt601"), "-c:v", "mjpeg", "-q:v", "3",
             "-threads", "1", "-f", "image2pipe",
         ]
     }
@@ -59,10 +62,10 @@ extension VideoProbe {
     private var mp4: [String] { ["-movflags", "+faststart", "-f", hasVideo ? "mp4" : "ipod"] }
 
     /// H.264 needs even sides.
-    private func scaling(toArea area: Int) -> String {
+    private func scaling(toArea area: Int, _ options: String = "") -> String {
         let (width, height) = (Double(size.width), Double(size.height))
         let factor = min(1, (Double(area) / (width * height)).squareRoot())
         let sides = [width, height].map { max(2, Int(($0 * factor).rounded()) & ~1) }
-        return "scale=\(sides[0]):\(sides[1]),setsar=1"
+        return "scale=\(sides[0]):\(sides[1])\(options),setsar=1"
     }
 }

@@ -9,20 +9,34 @@ public struct VideoProbe: Sendable {
         /// Zero if the field is missing or absurd.
         func number(_ name: Substring) -> Int { Int32(self[name]).map(Int.init) ?? 0 }
 
+        /// The seconds from the first packet to the last, as the file states them. Matroska states the end instead.
+        var statedSeconds: Double? {
+            let end = self["DURATION"].split(separator: ":").compactMap { Double($0) }
+            return Double(self["duration"]) ?? (end.count == 3 ? span(to: (end[0] * 60 + end[1]) * 60 + end[2]) : nil)
+        }
+
+        /// A part of a longer recording begins later than at zero.
+        func span(to end: Double) -> Double {
+            let start = Double(self["start_time"]) ?? 0
+            return start > 0 && start < end ? end - start : end
+        }
+
         var packets: Int { number("nb_read_packets") }
         var isHDR: Bool { ["smpte2084", "arib-std-b67"].contains(self["color_transfer"]) }
     }
 
     static let arguments = [
         "-count_packets", "-of", "flat", "-show_entries",
-        "format=format_name,duration:stream_disposition=attached_pic:stream_side_data=rotation:stream=codec_type,codec_name,width,height,"
-            + "sample_aspect_ratio,pix_fmt,color_transfer,field_order,channels,nb_read_packets",
+        "format=format_name,start_time,duration,bit_rate:stream_tags=DURATION:stream_disposition=attached_pic:stream_side_data=rotation:stream=codec_type,codec_name,width,height,"
+            + "sample_aspect_ratio,pix_fmt,color_transfer,field_order,channels,nb_read_packets,start_time,duration",
     ]
 
     /// The first stream of each kind. All others are dropped, because data tracks can hold locations.
     let video: Stream?
     let audio: Stream?
     private let container: Substring
+    /// The bits per second of the whole file; zero if unknown.
+    let bitRate: Int
     public private(set) var milliseconds = 1
     /// Recordings by browsers do not state their duration, and that of MP3 and AAC may be a guess.
     let statesDuration: Bool
@@ -31,7 +45,9 @@ public struct VideoProbe: Sendable {
 
     public var hasVideo: Bool { video != nil }
     public var hasSound: Bool { audio != nil }
-    var frameRate: Int { (video?.packets ?? 0) * 1_000 / milliseconds }
+    public var isHDR: Bool { video?.isHDR ?? false }
+    public var frames: Int { video?.packets ?? 0 }
+    public var frameRate: Int { frames * 1_000 / milliseconds }
 
     /// The size on a screen: upright, and with square pixels. Zero for audio.
     public var size: (width: Int, height: Int) {
@@ -49,6 +65,7 @@ public struct VideoProbe: Sendable {
         guard let video else { return true }
         return video["codec_name"] == "h264" && ["yuv420p", "yuvj420p"].contains(video["pix_fmt"]) && !video.isHDR
             && ["progressive", "unknown"].contains(video["field_order"]) && frameRate <= VideoLimits.frameRate
+            && video.number("width") * video.number("height") <= VideoLimits.copiedPixels
             // Older containers lack the times that MP4 needs.
             && ["mov", "matroska"].contains(container.prefix { $0 != "," })
     }
@@ -73,16 +90,22 @@ public struct VideoProbe: Sendable {
         // Phones add spatial audio that ffmpeg does not know.
         let sounds = all.filter { $0["codec_type"] == "audio" && $0.packets > 0 }
         audio = sounds.first { $0["codec_name"] != "unknown" } ?? sounds.first
-        container = format["format_name"]
+        (container, bitRate) = (format["format_name"], format.number("bit_rate"))
         // A stream whose data is in another file has no packets.
         guard let main = video ?? audio, main.packets > 0,
             ![video, audio].contains(where: { $0?["codec_name"] == "unknown" })
         else { throw .unreadable }
-        let seconds = Double(format["duration"]) ?? 0
+        var seconds = Double(format["duration"]) ?? 0
+        // The container's duration also covers the streams that are dropped.
+        let stated = [video, audio].compactMap { $0 }.map { $0.statedSeconds ?? 0 }
+        if stated.allSatisfy({ $0 > 0 }) {
+            seconds = min(seconds, stated.max() ?? seconds)
+        } else if container.hasPrefix("matroska") {
+            seconds = format.span(to: seconds)
+        }
         statesDuration = seconds > 0 && !["mp3", "aac", "amr"].contains(container)
         try setDuration(seconds)
         guard let video else { return }
-        guard video.packets <= VideoLimits.frames else { throw .tooLong }
         guard video.number("width") > 0, video.number("height") > 0 else { throw .unreadable }
         guard video.number("width") * video.number("height") <= VideoLimits.pixels else { throw .tooManyPixels }
     }
@@ -93,7 +116,7 @@ public struct VideoProbe: Sendable {
 
     /// - Parameter packets: lines such as `packet,0.040000,K_`, for the main stream.
     mutating func read(packets: [UInt8]) throws(VideoError) {
-        var (keyframe, end, discarded) = (-Double.infinity, 0.0, 0)
+        var (keyframe, start, end, discarded) = (-Double.infinity, Double.infinity, 0.0, 0)
         for line in packets.split(separator: UInt8(ascii: "\n")) {
             let fields = line.split(separator: UInt8(ascii: ","))
             guard fields.count >= 3, let time = Double(String(decoding: fields[1], as: UTF8.self)) else { continue }
@@ -101,11 +124,11 @@ public struct VideoProbe: Sendable {
             if fields[2].contains(UInt8(ascii: "D")) { discarded += 1 }
             // Seeking in an open GOP needs the SEI messages that remuxing removes.
             if time < keyframe { canBeCopied = false }
-            end = max(end, time)
+            (start, end) = (min(start, time), max(end, time))
         }
         // Lossless editors only hide what the author has cut off. AAC always begins with a few hidden packets.
         if discarded > (hasVideo ? 0 : 3) { canBeCopied = false }
-        if !statesDuration, end > 0 { try setDuration(end) }
+        if !statesDuration, end > max(0, start) { try setDuration(end - max(0, start)) }
     }
 
     private mutating func setDuration(_ seconds: Double) throws(VideoError) {

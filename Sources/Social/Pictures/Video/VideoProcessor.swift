@@ -21,37 +21,45 @@ public struct VideoProcessor: Sendable {
         String(min(budget.isSmall ? 1 : 4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)) / 2)))
     }
     /// The encoder's memory grows with the frames that it holds back.
-    private var encoder: [String] {
+    var encoder: [String] {
         ["-threads", threads] + (budget.isSmall ? ["-rc-lookahead", "3", "-bf", "1"] : [])
     }
     /// No format in this list reads other files, as playlists do.
     private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegts,mp3,aac,flac,wav,aiff,caf,amr"
     /// Unlike pipes, these paths allow seeking. Decoders round sizes up, and a stream may grow after its first frame.
-    private var input: [String] {
+    var input: [String] {
         [
             "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", Self.formats, "-threads", threads,
             "-max_pixels", "\(4 * VideoLimits.pixels)", "-i", "/proc/self/fd/0",
         ]
     }
-    private static let output = ["-truncate", "0", "-y", "/proc/self/fd/1"]
+    static let output = ["-truncate", "0", "-y", "/proc/self/fd/1"]
 
     public let budget: MediaBudget
     private let folder: Substring
     private let launcher: String?
-    private let log: @Sendable (String) -> Void
+    /// Receives messages for operators.
+    public let log: @Sendable (String) -> Void
 
     public var isSandboxed: Bool { launcher != nil }
 
     /// Returns nil if no folder of `PATH` has ffmpeg and ffprobe, or the budget is too small.
     /// - Parameter launcher: the path of `starling`, whose hidden command `video` enters the sandbox. Nil only for tests.
-    public init?(launcher: String?, budget: MediaBudget = .full, log: @escaping @Sendable (String) -> Void = { _ in }) {
-        let folders = (getenv("PATH").map { String(cString: $0) } ?? "/usr/bin").split(separator: ":")
+    /// - Parameter searchPath: replaces `PATH`.
+    public init?(
+        launcher: String?, budget: MediaBudget = .full, searchPath: String? = nil,
+        log: @escaping @Sendable (String) -> Void = { _ in }
+    ) {
+        let folders = (searchPath ?? getenv("PATH").map { String(cString: $0) } ?? "/usr/bin").split(separator: ":")
         guard budget.allowsVideo,
             let folder = folders.first(where: {
                 access("\($0)/ffmpeg", X_OK) == 0 && access("\($0)/ffprobe", X_OK) == 0
             })
         else { return nil }
-        (self.folder, self.launcher, self.budget, self.log) = (folder, launcher, budget, log)
+        self.folder = folder
+        self.launcher = launcher
+        self.budget = budget
+        self.log = log
     }
 
     /// Reads all packets without decoding them, and checks the limits.
@@ -60,7 +68,7 @@ public struct VideoProcessor: Sendable {
         guard file.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         var probe = try await streams(of: file, in: directory)
         let list = try await run("ffprobe", input + probe.packetArguments, file, in: directory).output
-        // This covers all frames of a video, and the beginning and end of long audio.
+        // This covers the beginning and the end of a long file.
         let half = 1 << 20
         let gap = list.byteCount > 2 * half ? [UInt8(ascii: "\n")] : []
         try probe.read(
@@ -71,6 +79,8 @@ public struct VideoProcessor: Sendable {
     private func streams(of file: TemporaryFile, in directory: String) async throws -> VideoProbe {
         let (report, errors) = try await run("ffprobe", input + VideoProbe.arguments, file, in: directory)
         var probe = try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
+        // A recording that was interrupted states no duration, and players show it as far as it goes.
+        guard !probe.statesDuration || !errors.contains("ended prematurely") else { throw VideoError.unreadable }
         // Demuxers and parsers begin their complaints like this: [h264 @ 0x55d0].
         probe.canBeCopied = !errors.contains(" @ 0x")
         return probe
@@ -83,10 +93,9 @@ public struct VideoProcessor: Sendable {
         func ffmpeg(_ options: [String], _ file: TemporaryFile, isConversion: Bool = false) async throws
             -> TemporaryFile
         {
-            let arguments =
-                ["-nostdin", "-filter_threads", threads] + input + options + Self.output
-            return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion).output
+            try await run("ffmpeg", ffmpegArguments(options), file, in: directory, isConversion: isConversion).output
         }
+        guard !converts || known.frames <= VideoLimits.frames else { throw VideoError.tooMuchWork }
         let result = try await ffmpeg(
             converts ? known.converting + (known.hasVideo ? encoder : []) : known.remuxing, file, isConversion: converts
         )
@@ -107,10 +116,26 @@ public struct VideoProcessor: Sendable {
         throw VideoError.unreadable
     }
 
+    func ffmpegArguments(_ options: [String]) -> [String] {
+        ["-nostdin", "-filter_threads", threads] + input + options + Self.output
+    }
+
     /// - Returns: the program's standard output, and the end of its standard error.
     private func run(
         _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
     ) async throws -> (output: TemporaryFile, errors: String) {
+        let (output, status, errors) = try await launch(
+            name, arguments, file, in: directory, isConversion: isConversion)
+        // The probe accepted this file, so the fault may be ours.
+        if isConversion, status >> 8 != 0 { log("a conversion failed: \(String(errors.suffix(400)).debugDescription)") }
+        try check(status, errors, of: name)
+        return (output, errors)
+    }
+
+    /// Runs a program in the sandbox, and does not judge its status.
+    func launch(
+        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
+    ) async throws -> (output: TemporaryFile, status: Int32, errors: String) {
         let sandbox =
             launcher.map {
                 [$0, "video", "--mebibytes", "\(budget.videoMebibytes)"] + (isConversion ? ["--conversion"] : []) + [
@@ -136,11 +161,11 @@ public struct VideoProcessor: Sendable {
         try Task.checkCancellation()
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
-        let errors = String(decoding: output.suffix(4_096), as: UTF8.self)
-        // The probe accepted this file, so the fault may be ours.
-        if isConversion, status >> 8 != 0 { log("a conversion failed: \(String(errors.suffix(400)).debugDescription)") }
-        try check(status, errors, of: name)
-        return (result, errors)
+        return (result, status, String(decoding: output.suffix(4_096), as: UTF8.self))
+    }
+
+    static func hint(for status: Int32) -> String {
+        status & 0x7f == SIGSYS ? ". The service must allow the system call landlock_add_rule" : ""
     }
 
     private func check(_ status: Int32, _ errors: String, of name: String) throws {
@@ -149,13 +174,13 @@ public struct VideoProcessor: Sendable {
         guard signal == 0, ![VideoCommand.notStarted, 255].contains(status >> 8),
             !errors.contains("No space left on device")
         else {
-            let hint = signal == SIGSYS ? ". The service must allow the system call landlock_add_rule" : ""
+            let hint = Self.hint(for: status)
             log("\(name) \(PictureProcess.ending(status, [])): \(String(errors.suffix(200)).debugDescription)\(hint)")
             throw PictureError.busy("This server cannot process the file now. If this happens again, tell an admin.")
         }
         guard !errors.contains("Cannot allocate memory") else { throw VideoError.tooMuchWork }
         // ffmpeg succeeds with a file whose end is missing.
-        guard status == 0, !errors.contains("partial file"), !errors.contains("ended prematurely") else {
+        guard status == 0, !errors.contains("partial file") else {
             throw VideoError.unreadable
         }
     }

@@ -35,7 +35,8 @@ package struct Narration {
         for word in text.split(separator: " ") {
             if !isEmpty, line.count + 1 + word.count > width {
                 lines.append(line)
-                (line, isEmpty) = (rest, true)
+                line = rest
+                isEmpty = true
             }
             line += (isEmpty ? "" : " ") + word
             isEmpty = false

@@ -1,3 +1,5 @@
+import Simulation
+
 /// A failure of one of the platform's two earlier designs, with a schedule that is also tried with Starling.
 package struct Scenario: Sendable {
     package let name: String
@@ -22,6 +24,15 @@ package struct Scenario: Sendable {
     package func play() -> Outcome {
         var starling = StarlingServers(users: users)
         return Outcome(scenario: self, earlier: playEarlier(), starling: starling.play(schedule))
+    }
+
+    /// Starling's part, step by step.
+    package func record() -> RunRecording? {
+        var options = SimulationOptions()
+        options.isRecorded = true
+        var starling = StarlingServers(users: users, options: options)
+        _ = starling.play(schedule)
+        return starling.recording
     }
 
     func playEarlier() -> Story { play(earlier) }

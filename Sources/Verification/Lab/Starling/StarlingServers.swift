@@ -32,6 +32,8 @@ struct StarlingServers: Design {
     /// The leader that was stopped instead of the naming or the recovery server.
     private var stopped: Int?
 
+    var recording: RunRecording? { cluster.recording() }
+
     var story: Story {
         get { watch.story }
         set { watch.story = newValue }
@@ -68,7 +70,7 @@ struct StarlingServers: Design {
             cluster.run(milliseconds: 1)
         }
         let end = cluster.now + Self.momentMilliseconds * 1_000_000
-        while waitForNews(until: end) {
+        while waitForEvents(until: end) {
             noteLeader()
             hearAnswers()
         }
@@ -137,7 +139,7 @@ struct StarlingServers: Design {
     // MARK: - Observation
 
     /// - Returns: false if nothing more happened before `end`.
-    private func waitForNews(until end: UInt64) -> Bool {
+    private func waitForEvents(until end: UInt64) -> Bool {
         guard cluster.now < end else { return false }
         return cluster.run(upTo: (end - cluster.now) / 1_000_000) { cluster in
             cluster.leader != nil && cluster.leader != leader || open.contains { reply(to: $0) != nil }
@@ -147,6 +149,7 @@ struct StarlingServers: Design {
     private func reply(to request: Request) -> Reply? { clients[request.user.rawValue].replies[request.operation] }
 
     private func note(_ shape: Step.Shape, _ label: String, _ sentence: String) {
+        cluster.tell(sentence.asSentence)
         watch.story.steps.append(Step(shape, label, sentence))
     }
 

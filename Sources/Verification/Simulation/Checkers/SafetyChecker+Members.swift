@@ -50,7 +50,7 @@ extension Configuration {
         switch (old.isJoint, isJoint) {
         case (false, true):
             if outgoingVoters != old.voters { return "it leaves other voters than those before it" }
-            return outgoingVoters.allSatisfy { self[$0] != nil } ? nil : "an outgoing voter is no member"
+            return outgoingVoters.allSatisfy { self[$0] != nil } ? nil : "an outgoing voter is not a member"
         case (true, false), (true, true):
             return voters == old.voters ? nil : "it enters other voters than the joint one before it"
         case (false, false):

@@ -11,7 +11,7 @@ struct SafetyChecker {
         var details: String
     }
 
-    private struct Place: Hashable {
+    private struct LogPosition: Hashable {
         var term: UInt64
         var index: UInt64
     }
@@ -24,9 +24,9 @@ struct SafetyChecker {
     private var committedIn: [Term] = []
     /// Replays the committed log, to compare digests and replies.
     private(set) var reference: ReferenceState
-    private var written: [Place: (hash: UInt64, previousTerm: Term)] = [:]
+    private var written: [LogPosition: (hash: UInt64, previousTerm: Term)] = [:]
     private var leaders: [Term: NodeID] = [:]
-    private var votes: [Place: NodeID] = [:]
+    private var votes: [LogPosition: NodeID] = [:]
     /// The first configuration, and every committed one after it.
     private(set) var configurations: [PlacedConfiguration]
 
@@ -66,7 +66,7 @@ struct SafetyChecker {
         for entry in write.entries {
             let stamped = StampedEntry(entry)
             stamps.append(stamped)
-            if let previousTerm { checkMatching(stamped, behind: previousTerm, by: id) }
+            if let previousTerm { checkMatching(stamped, after: previousTerm, by: id) }
             previousTerm = entry.term
         }
         log.apply(write, stamps)
@@ -83,16 +83,16 @@ struct SafetyChecker {
 
     /// Log matching (Raft paper, figure 3). By induction over the index, it is enough to check that entries with the same index and term have the
     /// same contents and the same previous term.
-    private mutating func checkMatching(_ stamped: StampedEntry, behind previousTerm: Term, by id: NodeID) {
-        let place = Place(term: stamped.entry.term.rawValue, index: stamped.entry.index.rawValue)
-        guard let known = written[place] else {
-            written[place] = (stamped.hash, previousTerm)
+    private mutating func checkMatching(_ stamped: StampedEntry, after previousTerm: Term, by id: NodeID) {
+        let position = LogPosition(term: stamped.entry.term.rawValue, index: stamped.entry.index.rawValue)
+        guard let known = written[position] else {
+            written[position] = (stamped.hash, previousTerm)
             return
         }
         if known.hash != stamped.hash || known.previousTerm != previousTerm {
             report(
                 "log matching",
-                "\(id) has at index \(place.index), term \(place.term) other contents than another server, "
+                "\(id) has at index \(position.index), term \(position.term) other contents than another server, "
                     + "or another term before it"
             )
         }
@@ -138,15 +138,15 @@ struct SafetyChecker {
         let electorates = [before, log.configuration?.configuration].compactMap { $0 }
         let isElected = electorates.contains { electorate in
             electorate.isMajority { voter in
-                voter == id ? ownVote : votes[Place(term: term.rawValue, index: voter.rawValue)] == id
+                voter == id ? ownVote : votes[LogPosition(term: term.rawValue, index: voter.rawValue)] == id
             }
         }
         if !isElected {
             report("a leader has the votes of every majority", "\(id) leads term \(term) without them")
         }
         // Only entries of earlier terms matter. If later terms already had leaders at its election, the leader need not have their entries.
-        guard let place = committedIn.lastIndex(where: { $0 < term }) else { return }
-        let last = committed[place]
+        guard let position = committedIn.lastIndex(where: { $0 < term }) else { return }
+        let last = committed[position]
         guard !log.holds(last.entry.index, last.entry.term) else { return }
         report(
             "leader completeness",
@@ -257,11 +257,11 @@ struct SafetyChecker {
             if told.term < message.term || (told.term == message.term && told.vote != message.to) {
                 report("a vote is durable before it is told", complain("its vote in term \(message.term)"))
             }
-            let place = Place(term: message.term.rawValue, index: id.rawValue)
-            if let other = votes[place], other != message.to {
+            let position = LogPosition(term: message.term.rawValue, index: id.rawValue)
+            if let other = votes[position], other != message.to {
                 report("one vote a term", "\(id) votes for \(other) and \(message.to) in term \(message.term)")
             }
-            votes[place] = message.to
+            votes[position] = message.to
             // Raft paper, 5.4.1. A candidate's log does not change. But the voter's log may change before its vote is sent, because of entries from
             // the leader that was elected in this term. So compare only entries of earlier terms.
             let own = durable.end(before: message.term)

@@ -59,36 +59,36 @@ package struct SequentialSpace: SequentialObject {
         case .take(let template): return take { template.matches($0.tuple) }
         case .takeByID(let id): return take { $0.id == id }
         case .reserve(let template):
-            guard let place = find({ template.matches($0.tuple) }) else { return .noMatch }
-            elements[place].isReserved = true
-            guard case .reserved(let id, _) = output else { return .found(elements[place].tuple) }
-            elements[place].reservation = id
-            return .reserved(id, elements[place].tuple)
+            guard let index = find({ template.matches($0.tuple) }) else { return .noMatch }
+            elements[index].isReserved = true
+            guard case .reserved(let id, _) = output else { return .found(elements[index].tuple) }
+            elements[index].reservation = id
+            return .reserved(id, elements[index].tuple)
         case .reservation(let id, let action):
-            guard let place = elements.firstIndex(where: { $0.reservation == id }) else { return .noMatch }
+            guard let index = elements.firstIndex(where: { $0.reservation == id }) else { return .noMatch }
             switch action {
-            case .complete: elements.remove(at: place)
+            case .complete: elements.remove(at: index)
             case .extend: break
             case .release:
-                elements[place].isReserved = false
-                elements[place].reservation = nil
+                elements[index].isReserved = false
+                elements[index].reservation = nil
             }
             return .done
         case .replace(let id, let tuple):
-            guard let place = find({ $0.id == id }) else { return .noMatch }
-            elements[place].tuple = tuple
+            guard let index = find({ $0.id == id }) else { return .noMatch }
+            elements[index].tuple = tuple
             return .written(id)
         case .takeAll(let template, let page):
             var places = visible.filter { template.matches(elements[$0].tuple) }
             if page.order == .newest { places.reverse() }
             let taken = places.prefix(page.limit)
             let tuples = taken.map { elements[$0].tuple }
-            for place in taken.sorted(by: >) { elements.remove(at: place) }
+            for index in taken.sorted(by: >) { elements.remove(at: index) }
             return .tuples(tuples, more: places.count > page.limit)
         case .statement(let transaction, let space): return perform(transaction, in: space)
         case .query(.read(_, let template)):
-            guard let place = find({ template.matches($0.tuple) }) else { return .noMatch }
-            return .found(elements[place].tuple)
+            guard let index = find({ template.matches($0.tuple) }) else { return .noMatch }
+            return .found(elements[index].tuple)
         case .query(.count(_, let template)), .query(.readAll(_, let template, _)):
             return .count(UInt64(visible.count { template.matches(elements[$0].tuple) }))
         case .query: return .noMatch
@@ -96,8 +96,8 @@ package struct SequentialSpace: SequentialObject {
     }
 
     private mutating func take(where isWanted: (Element) -> Bool) -> Output {
-        guard let place = find(isWanted) else { return .noMatch }
-        return .found(elements.remove(at: place).tuple)
+        guard let index = find(isWanted) else { return .noMatch }
+        return .found(elements.remove(at: index).tuple)
     }
 
     private var visible: [Int] { elements.indices.filter { !elements[$0].isReserved } }
@@ -108,8 +108,8 @@ package struct SequentialSpace: SequentialObject {
 
     private mutating func perform(_ transaction: Transaction, in space: String) -> Output {
         // Use indices instead of ids.
-        let seen = visible.map { place in
-            NaiveTransaction.Seen(id: TupleID(UInt64(place)), space: space, tuple: elements[place].tuple)
+        let seen = visible.map { index in
+            NaiveTransaction.Seen(id: TupleID(UInt64(index)), space: space, tuple: elements[index].tuple)
         }
         let nextID = TupleID(UInt64(elements.count))
         switch NaiveTransaction.verdict(on: transaction, seeing: seen, nextID: nextID) {
@@ -118,7 +118,7 @@ package struct SequentialSpace: SequentialObject {
         case .done(let alternative, let effects):
             var taken: [Int] = []
             let outputs = effects.map { perform($0, &taken) }
-            for place in taken.sorted(by: >) { elements.remove(at: place) }
+            for index in taken.sorted(by: >) { elements.remove(at: index) }
             return .statement(alternative: alternative, outputs)
         }
     }

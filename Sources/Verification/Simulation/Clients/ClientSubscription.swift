@@ -86,8 +86,8 @@ extension SimulatedClient {
 extension SimulatedCluster {
     /// Sends events from a server to a subscriber, and checks them.
     func tell(_ delivery: ReplicaEffects.EventDelivery, _ server: SimulatedServer, _ process: ServerProcess) {
-        guard let place = process.subscriptions.firstIndex(where: { $0.token == delivery.token }) else { return }
-        var subscription = process.subscriptions[place].subscription
+        guard let itemIndex = process.subscriptions.firstIndex(where: { $0.token == delivery.token }) else { return }
+        var subscription = process.subscriptions[itemIndex].subscription
         let batch = delivery.batch
         if let position = subscription.position {
             if batch.position < position
@@ -113,7 +113,7 @@ extension SimulatedCluster {
                 .events(client: subscription.client, attempt: subscription.attempt, number: number, batch),
                 at: subscription.arrivesAt)
         }
-        process.subscriptions[place].subscription = subscription
+        process.subscriptions[itemIndex].subscription = subscription
     }
 
     private func isTold(

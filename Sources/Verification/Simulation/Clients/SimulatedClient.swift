@@ -11,7 +11,7 @@ package final class SimulatedClient {
     static let grants = "grants"
 
     /// A client with more operations in flight has a fault. Without this limit, such a run would take hours instead of failing.
-    private static let mostOperations = 5_000
+    private static let maximumOperations = 5_000
 
     enum SessionState { case none, opening, open }
 
@@ -126,7 +126,7 @@ package final class SimulatedClient {
         operation.credential = credential ?? (operation.isQuery ? .anonymous : ownName)
         cluster.history.begins(operation, client: number, at: cluster.now)
         operations.append(operation)
-        if operations.count > Self.mostOperations {
+        if operations.count > Self.maximumOperations {
             cluster.checker.report(
                 "clients do not flood the cluster", "client \(number) has \(operations.count) operations in flight")
         }
@@ -134,14 +134,14 @@ package final class SimulatedClient {
         return operation.id
     }
 
-    private func send(_ place: Int, in cluster: SimulatedCluster) {
-        prepare(place)
+    private func send(_ index: Int, in cluster: SimulatedCluster) {
+        prepare(index)
         cluster.nextAttempt += 1
-        operations[place].attempt = cluster.nextAttempt
-        operations[place].attempts += 1
-        operations[place].isRefused = false
-        if operations[place].attempts > 1 { cluster.statistics.retries += 1 }
-        let operation = operations[place]
+        operations[index].attempt = cluster.nextAttempt
+        operations[index].attempts += 1
+        operations[index].isRefused = false
+        if operations[index].attempts > 1 { cluster.statistics.retries += 1 }
+        let operation = operations[index]
         let body: ClientRequest.Body
         switch operation.kind {
         case .query(let query, let consistency, let timeout):
@@ -176,8 +176,8 @@ package final class SimulatedClient {
     }
 
     /// Numbers and encodes an operation once. A command under an idempotency key gets a new number for every attempt.
-    private func prepare(_ place: Int) {
-        var operation = operations[place]
+    private func prepare(_ index: Int) {
+        var operation = operations[index]
         guard operation.header == nil || operation.isKeyed else { return }
         var writer = ByteWriter()
         switch operation.kind {
@@ -196,32 +196,32 @@ package final class SimulatedClient {
             command.encode(into: &writer)
         }
         operation.bytes = writer.take()
-        operations[place] = operation
+        operations[index] = operation
     }
 
     // MARK: - Answers
 
     func receive(_ reply: Reply, operation id: UInt64, attempt: UInt64, in cluster: SimulatedCluster) {
-        guard !isDead, let place = operations.firstIndex(where: { $0.id == id }) else { return }
-        let operation = operations[place]
+        guard !isDead, let index = operations.firstIndex(where: { $0.id == id }) else { return }
+        let operation = operations[index]
         if case .failed(let failure) = reply, !operation.isSentOnce {
             switch failure.code {
-            case .unsupported: return giveUp(place, in: cluster)
-            case .unknownToken where !operation.isQuery: return tokenIsUnknown(place, in: cluster)
+            case .unsupported: return giveUp(index, in: cluster)
+            case .unknownToken where !operation.isQuery: return tokenIsUnknown(index, in: cluster)
             case .superseded: return retrySoon(operation, attempt, in: cluster)
             case .alreadyAcknowledged: return
             default: break
             }
         }
         switch next(after: reply, to: operation) {
-        case .done, .held, .unknown: complete(place, reply, in: cluster)
+        case .done, .held, .unknown: complete(index, reply, in: cluster)
         case .sessionOver: sessionIsLost(operation, in: cluster)
         case .again(let mayBeDone):
             if operation.attempt == attempt {
-                operations[place].isRefused = true
-                operations[place].mayBeDone = mayBeDone
+                operations[index].isRefused = true
+                operations[index].mayBeDone = mayBeDone
             }
-            if mayBeDone { retrySoon(operation, attempt, in: cluster) } else { refused(place, attempt, in: cluster) }
+            if mayBeDone { retrySoon(operation, attempt, in: cluster) } else { refused(index, attempt, in: cluster) }
         }
     }
 
@@ -237,8 +237,8 @@ package final class SimulatedClient {
 
     /// Handles a reply that the token is unknown. An earlier attempt may have been done while the token was valid, so
     /// undo a take that may have found a tuple.
-    private func tokenIsUnknown(_ place: Int, in cluster: SimulatedCluster) {
-        let operation = operations.remove(at: place)
+    private func tokenIsUnknown(_ index: Int, in cluster: SimulatedCluster) {
+        let operation = operations.remove(at: index)
         cluster.history.gaveUp(operation.id)
         guard let sequence = operation.sequence, !operation.isKeyed else { return }
         undo(commands.giveUp(sequence, isTake: operation.holds, mayBeDone: operation.mayBeDone), in: cluster)
@@ -249,8 +249,8 @@ package final class SimulatedClient {
         submit(.command(operation), in: cluster, isUndoing: true)
     }
 
-    private func complete(_ place: Int, _ reply: Reply, in cluster: SimulatedCluster) {
-        let operation = operations.remove(at: place)
+    private func complete(_ index: Int, _ reply: Reply, in cluster: SimulatedCluster) {
+        let operation = operations.remove(at: index)
         cluster.history.ends(operation.id, reply, at: cluster.now)
         learn(from: reply, to: operation.kind, in: cluster)
         if case .reserved(let id, _, _) = reply { learn(of: id, in: cluster) }
@@ -286,14 +286,14 @@ package final class SimulatedClient {
     }
 
     /// Handles a reply that the operation was certainly not done.
-    private func refused(_ place: Int, _ attempt: UInt64, in cluster: SimulatedCluster) {
-        let operation = operations[place]
+    private func refused(_ index: Int, _ attempt: UInt64, in cluster: SimulatedCluster) {
+        let operation = operations[index]
         guard operation.attempt == attempt else { return }
         guard operation.attempts == 1, !operation.isQuery, !operation.isKeyed, !isWindingDown,
             let sequence = operation.sequence,
             case .command(.write) = operation.kind, random.chance(percent: 30)
         else { return retrySoon(operation, attempt, in: cluster) }
-        operations.remove(at: place)
+        operations.remove(at: index)
         cluster.history.gaveUp(operation.id)
         cluster.history.neverDone(session, sequence)
         // Leave its number unacknowledged, as for a take. If the command is done after all, the reason must not be missed.
@@ -301,8 +301,8 @@ package final class SimulatedClient {
     }
 
     /// Handles a reply that the cluster's or the server's feature level is too low. Another server may have done an earlier attempt.
-    private func giveUp(_ place: Int, in cluster: SimulatedCluster) {
-        let operation = operations.remove(at: place)
+    private func giveUp(_ index: Int, in cluster: SimulatedCluster) {
+        let operation = operations.remove(at: index)
         cluster.history.gaveUp(operation.id)
         guard !operation.isKeyed, let sequence = operation.sequence else { return }
         _ = commands.giveUp(sequence, isTake: true, mayBeDone: true)
@@ -320,13 +320,13 @@ package final class SimulatedClient {
 
     /// Repeats an operation at any server, because there was no answer in time, or the answer was to try again.
     func overdue(_ id: UInt64, _ attempt: UInt64, in cluster: SimulatedCluster) {
-        guard !isDead, let place = operations.firstIndex(where: { $0.id == id && $0.attempt == attempt }) else {
+        guard !isDead, let index = operations.firstIndex(where: { $0.id == id && $0.attempt == attempt }) else {
             return
         }
-        if !operations[place].isRefused { operations[place].mayBeDone = true }
-        let operation = operations[place]
+        if !operations[index].isRefused { operations[index].mayBeDone = true }
+        let operation = operations[index]
         if isWindingDown, case .query(_, _, let timeout) = operation.kind, timeout != .none {
-            operations.remove(at: place)
+            operations.remove(at: index)
             cluster.history.gaveUp(id)
             return
         }
@@ -336,7 +336,7 @@ package final class SimulatedClient {
                 .attemptOverdue(client: number, operation: id, attempt: attempt), after: 20_000_000)
         }
         if isWindingDown, operation.waitsForever { cancel(operation, in: cluster) }
-        send(place, in: cluster)
+        send(index, in: cluster)
     }
 
     /// Cancels all attempts, unless an earlier cancellation is still in flight. Otherwise the load would grow with the square of the time without an
@@ -353,7 +353,7 @@ package final class SimulatedClient {
         held.removeAll()
         for lost in operations where !lost.isQuery && !lost.isKeyed { cluster.history.gaveUp(lost.id) }
         operations.removeAll { !$0.isQuery && !$0.isKeyed }
-        for place in operations.indices { operations[place].usedSequences.removeAll() }
+        for index in operations.indices { operations[index].usedSequences.removeAll() }
         if operations.contains(where: \.isKeyed) { _ = ensureSession(in: cluster) }
     }
 

@@ -7,6 +7,7 @@ final class SteadyLoad {
     struct Write {
         var operation: UInt64
         var begunAt: UInt64
+        var server: Int
     }
 
     static let intervalNanoseconds: UInt64 = 50_000_000
@@ -15,19 +16,24 @@ final class SteadyLoad {
     /// The size of each write.
     let bytes: Int
     var isOn = true
+    /// The nanoseconds between two writes.
+    var interval = intervalNanoseconds
     private(set) var writes: [Write] = []
     private var random: SeededRandom
 
     init(client: SimulatedClient, bytes: Int, random: SeededRandom) {
-        (self.client, self.bytes, self.random) = (client, bytes, random)
+        self.client = client
+        self.bytes = bytes
+        self.random = random
     }
 
     func wake(in cluster: SimulatedCluster) {
         guard isOn else { return }
-        cluster.plan(.loadWakes, after: Self.intervalNanoseconds)
+        cluster.plan(.loadWakes, after: interval)
         if client.state == .none { client.openSession(in: cluster) }
         guard client.isOpen, let server = random.pick(cluster.members) else { return }
-        writes.append(Write(operation: write(bytes, at: server.number, in: cluster), begunAt: cluster.now))
+        let operation = write(bytes, at: server.number, in: cluster)
+        writes.append(Write(operation: operation, begunAt: cluster.now, server: server.number))
     }
 
     @discardableResult

@@ -5,11 +5,18 @@ extension SimulatedCluster {
     /// Sets the speed of each connection between servers.
     /// - Parameter server: limits only the connections from and to this server.
     package func slowLinks(bytesPerSecond: UInt64, of server: Int? = nil) {
+        slowLinks(bytesPerSecond: bytesPerSecond) { from, to in server == nil || from == server || to == server }
+    }
+
+    /// Sets the speed of the connections in some directions.
+    func slowLinks(bytesPerSecond: UInt64, where isSlow: (_ from: Int, _ to: Int) -> Bool) {
         if connections.isEmpty {
-            let usual = SimulatedConnection(bytesPerSecond: Self.usualLinkSpeed)
+            let usual = SimulatedConnection(bytesPerSecond: Self.defaultLinkSpeed)
             connections = Array(repeating: usual, count: 2 * servers.count * servers.count)
         }
-        for number in connections.indices where server.map({ touches(number, $0) }) ?? true {
+        for number in connections.indices {
+            let (from, to) = (number / 2).quotientAndRemainder(dividingBy: servers.count)
+            guard isSlow(from, to) else { continue }
             connections[number].setSpeed(bytesPerSecond, at: now)
             planCarrying(number)
         }

@@ -240,7 +240,7 @@ extension SimulatedCluster {
     ) -> Bool {
         let model = checker.reference.model
         if case .found(let stored, _) = reply,
-            model.appeared(stored, to: credential, behind: entries.lowerBound, through: entries.upperBound)
+            model.appeared(stored, to: credential, after: entries.lowerBound, through: entries.upperBound)
         {
             return true
         }

@@ -5,7 +5,7 @@ import Replica
 extension SimulatedCluster {
     static func drawFaults(_ options: SimulationOptions, _ seed: UInt64, _ random: inout SeededRandom) -> Faults {
         var drawn: Faults = []
-        for (fault, _) in Faults.names where fault != .oldCopies && fault != .overload {
+        for (fault, _) in Faults.names where fault != .oldCopies && fault != .overload && !fault.isLasting {
             // Draw even if the fault is not allowed, so that this does not change the other draws.
             let isDrawn = random.chance(percent: 55)
             let isCertain = options.certainFaults.contains(fault)
@@ -24,6 +24,7 @@ extension SimulatedCluster {
         let isUniform = random.chance(percent: 60)
         if isUniform { drawn.remove(.upgrades) }
         drawn.formUnion(options.certainFaults.intersection(options.allowedFaults))
+        if let lasting = drawLastingFault(options, seed) { return lasting }
         if drawsOverload(options, seed) { return drawn.union(.overload).subtracting(.notWithOverload) }
         return drawsOldCopies(options, seed) ? drawn.union(.oldCopies).subtracting(.notWithOldCopies) : drawn
     }
@@ -34,6 +35,17 @@ extension SimulatedCluster {
         if options.certainFaults.contains(.oldCopies) { return true }
         var random = SeededRandom(seed: seed ^ 0x0C0B1E5)
         return !options.usesPlainOperations && random.chance(percent: 8)
+    }
+
+    private static func drawLastingFault(_ options: SimulationOptions, _ seed: UInt64) -> Faults? {
+        var random = SeededRandom(seed: seed ^ 0x1A57196)
+        let allowed = Faults.lasting.filter(options.allowedFaults.contains)
+        if let certain = random.pick(allowed.filter(options.certainFaults.contains)) { return certain }
+        guard options.certainFaults.isEmpty, !options.usesPlainOperations, !options.isSmallHistory,
+            options.servers ?? 3 >= 3, random.chance(percent: 12)
+        else { return nil }
+        // Slow machines come in many kinds.
+        return random.pick(allowed + allowed.filter { $0 == .slowMachines }.flatMap { [$0, $0, $0] })
     }
 
     private static func drawsOverload(_ options: SimulationOptions, _ seed: UInt64) -> Bool {
@@ -48,6 +60,7 @@ extension SimulatedCluster {
         _ options: SimulationOptions, _ faults: Faults, _ random: inout SeededRandom
     ) -> ReplicaSettings {
         var settings = ReplicaSettings()
+        if faults.isLasting { return realSettings(options) }
         drawTimeouts(&settings.raft, faults, &random)
         if let fixed = options.leaseReads { settings.raft.leaseReads = fixed }
         settings.raft.maximumInflightRequests = random.pick([1, 2, 8, 64]) ?? 8
@@ -90,6 +103,16 @@ extension SimulatedCluster {
         settings.voteRepairMilliseconds = 1_000
         settings.mutations = options.replicaMutations
         if faults.contains(.overload) { widenForSteadyLoad(&settings) }
+        return settings
+    }
+
+    /// The promises about lasting faults name seconds, so they hold only with the settings of real servers.
+    private static func realSettings(_ options: SimulationOptions) -> ReplicaSettings {
+        var settings = ReplicaSettings()
+        settings.raft.mutations = options.mutations
+        settings.mutations = options.replicaMutations
+        settings.raft.leaseReads = options.leaseReads ?? false
+        settings.subscriptionHeartbeatMilliseconds = 300
         return settings
     }
 

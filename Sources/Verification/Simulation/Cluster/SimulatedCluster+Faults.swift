@@ -24,8 +24,10 @@ extension SimulatedCluster {
 
     package func separate(_ side: [Int], from others: [Int]) {
         network.separate(side, from: others)
-        trace.fault(now, "\(side) and \(others) are cut off from each other")
+        trace.fault(now, "nothing passes between \(names(side)) and \(names(others))")
     }
+
+    private func names(_ some: [Int]) -> String { "{" + some.map { name(servers[$0]) }.joined(separator: " ") + "}" }
 
     package func block(from: Int, to: Int) { network.block(from: from, to: to) }
     package func unblock(from: Int, to: Int) { network.unblock(from: from, to: to) }

@@ -4,8 +4,8 @@ import Replica
 /// Runs with a steady load, in which links and disks are too slow for a while, and bursts arrive.
 extension SimulatedCluster {
     /// The speeds without a fault, in bytes per second. The steady load needs at most a fifth of a link.
-    static let usualLinkSpeed: UInt64 = 1_000_000
-    static let usualDiskSpeed: UInt64 = 8_000_000
+    static let defaultLinkSpeed: UInt64 = 1_000_000
+    static let defaultDiskSpeed: UInt64 = 8_000_000
     /// The nanoseconds after the last fault from which on every write must succeed.
     private static let recoveryBound: UInt64 = 5_000_000_000
     /// The writes of this many milliseconds are checked, and each has one second for its answer.
@@ -13,8 +13,8 @@ extension SimulatedCluster {
 
     /// Limits all links and disks to their usual speed, and begins a load of 20 writes a second.
     package func beginSteadyLoad(bytes: Int) {
-        slowLinks(bytesPerSecond: Self.usualLinkSpeed)
-        for server in servers { server.diskBytesPerSecond = Self.usualDiskSpeed }
+        slowLinks(bytesPerSecond: Self.defaultLinkSpeed)
+        for server in servers { server.diskBytesPerSecond = Self.defaultDiskSpeed }
         let client = SimulatedClient(number: clients.count, random: random.fork(), options: options, isScripted: true)
         clients.append(client)
         load = SteadyLoad(client: client, bytes: bytes, random: random.fork())
@@ -52,11 +52,12 @@ extension SimulatedCluster {
     /// a burst whose clients still wait.
     package func checkRecoveryOfRate() {
         guard let load else { return }
-        slowLinks(bytesPerSecond: Self.usualLinkSpeed)
-        for server in servers { server.diskBytesPerSecond = Self.usualDiskSpeed }
+        slowLinks(bytesPerSecond: Self.defaultLinkSpeed)
+        for server in servers { server.diskBytesPerSecond = Self.defaultDiskSpeed }
         let healedAt = now
-        let spare = Self.usualLinkSpeed - UInt64(load.bytes) * 1_000_000_000 / SteadyLoad.intervalNanoseconds
-        let bound = Self.recoveryBound + electionTime + UInt64(mostMissingBytes + pendingBytes) * 1_000_000_000 / spare
+        let spare = Self.defaultLinkSpeed - UInt64(load.bytes) * 1_000_000_000 / SteadyLoad.intervalNanoseconds
+        let bound =
+            Self.recoveryBound + electionTime + UInt64(maximumMissingBytes + pendingBytes) * 1_000_000_000 / spare
         run(milliseconds: bound / 1_000_000 + Self.checkedMilliseconds)
         load.isOn = false
         run(milliseconds: 1_000)
@@ -79,7 +80,7 @@ extension SimulatedCluster {
     private var pendingBytes: Int { servers.reduce(0) { $0 + ($1.process?.replica.pendingCommandBytes ?? 0) } }
 
     /// The size of the committed entries that the slowest member lacks.
-    private var mostMissingBytes: Int {
+    private var maximumMissingBytes: Int {
         let least = members.map(\.durable.last).min() ?? .zero
         return checker.committed.reduce(0) { $0 + ($1.entry.index > least ? $1.entry.payload.count : 0) }
     }

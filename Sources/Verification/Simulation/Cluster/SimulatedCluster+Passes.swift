@@ -218,10 +218,11 @@ extension SimulatedCluster {
         if let drops, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }),
             drops(decoded, server.number, to)
         {
-            return
+            return record(message, from: server, to: to, delay: nil)
         }
         if trace.isReadable { noteMessage(message, from: server) }
         var delays = network.delays(from: server.number, to: to, haste: message.haste, bytes: message.bytes.count)
+        record(message, from: server, to: to, delay: delays.min())
         guard !delays.isEmpty else { return statistics.messagesLost += 1 }
         guard connections.isEmpty else { return carry(message, from: server, to: to) }
         // A refusal promises that a command was not done. That relies on the transports, which deliver each message at most once.
@@ -251,6 +252,8 @@ extension SimulatedCluster {
         if trace.isReadable {
             trace.note(now, "\(name(server)) answers operation \(request.operation) at \(applied): \(reply.words)")
         }
+        recorder?.say(
+            .client, "Server \(name(server)) responds to client \(request.client + 1): \(reply.words.prefix(120)).")
         check(reply, to: request, at: applied, by: server)
         guard let delay = network.clientDelay(server: server.number) else { return }
         plan(

@@ -9,7 +9,7 @@ extension SimulatedCluster {
     func rot(_ server: SimulatedServer) {
         guard server.hasStarted, !server.isRotten, !server.isDamaged, mayLose(server), membersRest else { return }
         let isInLog = faultRandom.chance(percent: 70)
-        let places = isInLog ? placesInLog(server) : placesInSnapshots(server)
+        let places = isInLog ? positionsInLog(server) : positionsInSnapshots(server)
         var rotten: [String] = []
         for _ in 0..<faultRandom.within(1...3) {
             guard let (file, range) = faultRandom.pick(places), !range.isEmpty else { continue }
@@ -46,7 +46,7 @@ extension SimulatedCluster {
 
     /// All places in the log except its last batch. Rot in the last batch looks like an unfinished write. The documentation
     /// states the assumption that this is no loss.
-    private func placesInLog(_ server: SimulatedServer) -> [(file: String, range: Range<Int>)] {
+    private func positionsInLog(_ server: SimulatedServer) -> [(file: String, range: Range<Int>)] {
         guard
             let inspection = try? LogInspection.inspect(SimulatedCluster.dataDirectory, files: server.files),
             let last = inspection.segments.flatMap(\.records).last(where: { $0.kind == "commit mark" })
@@ -58,7 +58,7 @@ extension SimulatedCluster {
         }
     }
 
-    private func placesInSnapshots(_ server: SimulatedServer) -> [(file: String, range: Range<Int>)] {
+    private func positionsInSnapshots(_ server: SimulatedServer) -> [(file: String, range: Range<Int>)] {
         guard let names = try? server.files.list(SimulatedCluster.dataDirectory) else { return [] }
         return names.filter { $0.hasPrefix("snapshot-") && !$0.hasSuffix(".tmp") }.compactMap { name in
             let path = SimulatedCluster.dataDirectory + "/" + name

@@ -6,21 +6,23 @@ import WriteAheadLog
 /// Functions for tests that control the whole cluster step by step.
 extension SimulatedCluster {
     /// Makes a cluster without random faults and clients. A script adds both.
-    /// - Parameter options: only the mutations and the length of the trace are used.
+    /// - Parameter options: only the mutations, the spares, the length of the trace and `isRecorded` are used.
     package static func scripted(
         servers: Int, seed: UInt64 = 1, _ options: SimulationOptions,
         _ adjust: (inout ReplicaSettings) -> Void = { _ in }
     ) -> SimulatedCluster {
         scripted(
-            servers: servers, seed: seed, mutations: options.mutations, replicaMutations: options.replicaMutations,
+            servers: servers, spares: options.spares ?? 0, seed: seed, mutations: options.mutations,
+            replicaMutations: options.replicaMutations,
             storageMutations: options.storageMutations, tupleMutations: options.tupleMutations,
-            traceLines: options.traceLines, adjust)
+            traceLines: options.traceLines, isRecorded: options.isRecorded, adjust)
     }
 
     package static func scripted(
         servers: Int, spares: Int = 0, seed: UInt64 = 1, mutations: Mutations = [],
         replicaMutations: ReplicaMutations = [],
         storageMutations: StorageMutations = [], tupleMutations: TupleMutations = [], traceLines: Int = 0,
+        isRecorded: Bool = false,
         _ adjust: (inout ReplicaSettings) -> Void = { _ in }
     ) -> SimulatedCluster {
         var options = SimulationOptions()
@@ -31,6 +33,7 @@ extension SimulatedCluster {
         options.tupleMutations = tupleMutations
         options.spares = spares
         options.traceLines = traceLines
+        options.isRecorded = isRecorded
         var settings = ReplicaSettings()
         settings.raft.electionTimeoutMilliseconds = 150..<300
         settings.raft.heartbeatMilliseconds = 25
@@ -130,7 +133,9 @@ extension SimulatedCluster {
     package func startJoiner(
         _ server: Int, role: Member.Role = .learner, promoteWhenCaughtUp: Bool = true
     ) -> Member {
+        let isSpare = servers[server].incarnation == 0 && !servers[server].hasStarted
         wipe(servers[server])
+        if isSpare { servers[server].forgetWipes() }
         start(servers[server])
         var member = SimulatedCluster.member(servers[server].id, named: servers[server].name, role: role)
         member.promoteWhenCaughtUp = role == .learner && promoteWhenCaughtUp
@@ -148,7 +153,7 @@ extension SimulatedClient {
 
     /// Allows further attempts of the operation at any server.
     package func redirect(_ operation: UInt64) {
-        guard let place = operations.firstIndex(where: { $0.id == operation }) else { return }
-        operations[place].server = nil
+        guard let index = operations.firstIndex(where: { $0.id == operation }) else { return }
+        operations[index].server = nil
     }
 }

@@ -40,6 +40,7 @@ package final class SimulatedCluster {
     var checker: SafetyChecker
     var history = HistoryRecorder()
     var trace: TraceLog
+    let recorder: Recorder?
     var statistics = RunStatistics()
     var isHealing = false
     var healingBegan: UInt64 = 0
@@ -70,7 +71,9 @@ package final class SimulatedCluster {
         var character = random.fork()
         self.faults = faults ?? SimulatedCluster.drawFaults(options, seed, &character)
         let drawn = character.below(20)
-        let count = options.servers ?? [1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5, 6, 7, 3][drawn]
+        let usual = [1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5, 6, 7, 3][drawn]
+        // Of fewer than three servers, none can be spared.
+        let count = options.servers ?? (self.faults.isLasting && usual < 3 && self.faults != .slowMachines ? 3 : usual)
         replicaSettings = settings ?? SimulatedCluster.drawSettings(options, self.faults, &character)
         clusterID = ClusterID(character.next() | 1)
         let level =
@@ -91,6 +94,7 @@ package final class SimulatedCluster {
         network = SimulatedNetwork(servers: count + spares, random: random.fork())
         checker = SafetyChecker(first, options.tupleMutations)
         trace = TraceLog(lines: options.traceLines)
+        recorder = options.isRecorded ? Recorder() : nil
         faultRandom = random.fork()
         faultSeed = random.next()
         simulatedOperator = SimulatedOperator()
@@ -104,7 +108,7 @@ package final class SimulatedCluster {
     static func member(_ id: NodeID, named name: String, role: Member.Role = .voter) -> Member {
         Member(
             id: id, name: name, peerAddress: "\(name):1", clientAddress: "\(name):2", httpAddress: "\(name):3",
-            role: role, publicKey: Array(repeating: UInt8(truncatingIfNeeded: id.rawValue), count: 32))
+            role: role, publicKey: (0..<32).map { UInt8(truncatingIfNeeded: id.rawValue >> UInt64($0 % 8 * 8)) })
     }
 
     /// Turns the machine into another node with an empty disk, which can join.
@@ -123,13 +127,17 @@ package final class SimulatedCluster {
     func plan(_ event: SimulationEvent, at time: UInt64) { queue.plan(event, at: max(time, now)) }
     func plan(_ event: SimulationEvent, after delay: UInt64) { queue.plan(event, at: now + delay) }
 
-    var violation: SafetyChecker.Violation? { checker.violation }
+    var violation: SafetyChecker.Violation? {
+        checker.violation.map { .init(invariant: $0.invariant, details: naming($0.details)) }
+    }
 
     /// Handles the next event.
     /// - Returns: false if there is none, or an invariant was violated.
     @discardableResult
     package func advance() -> Bool {
         guard checker.violation == nil, let (time, event) = queue.pop() else { return false }
+        // A script may have changed something since the last event.
+        recorder?.look(at: self)
         now = time
         step += 1
         // No real run has so many events. Some message must cause another one without a delay, again and again.
@@ -137,6 +145,7 @@ package final class SimulatedCluster {
             checker.report("virtual time goes on", "\(step) events in \(now / 1_000_000) ms")
         }
         handle(event)
+        recorder?.look(at: self)
         return checker.violation == nil
     }
 
@@ -249,5 +258,5 @@ package final class SimulatedCluster {
         }
     }
     package var commit: LogIndex { checker.commit }
-    package var violationText: String? { checker.violation.map { "\($0.invariant): \($0.details)" } }
+    package var violationText: String? { violation.map { "\($0.invariant): \($0.details)" } }
 }

@@ -160,8 +160,8 @@ final class SimulatedOperator {
     // MARK: - Outcomes
 
     func hears(_ outcome: ClusterOutcome, _ id: UInt64, in cluster: SimulatedCluster) {
-        guard let place = open.firstIndex(where: { $0.id == id }) else { return }
-        let asked = open.remove(at: place)
+        guard let index = open.firstIndex(where: { $0.id == id }) else { return }
+        let asked = open.remove(at: index)
         outcomes[id] = outcome
         let nodes = joining.removeValue(forKey: id) ?? []
         if case .unknown = outcome, case .change = asked.request {

@@ -103,6 +103,9 @@ final class SimulatedServer {
         isRetired = false
     }
 
+    /// Lets a spare that has never run have its plain letter.
+    func forgetWipes() { incarnation = 0 }
+
     /// The server's letter: "a", "b", … After a wipe, a number follows, as in "b2".
     var name: String {
         let letter = String(UnicodeScalar(UInt8(97 + number)))

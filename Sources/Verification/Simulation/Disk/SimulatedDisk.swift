@@ -151,8 +151,8 @@ struct SimulatedDisk: Sendable {
     func size(_ file: Int) -> UInt64 { UInt64(files[file].cache.count) }
 
     func read(_ file: Int, _ path: String, _ offset: UInt64, _ count: Int) throws(FileSystemError) -> [UInt8] {
-        if let place = unreadable[file], place >= offset, place < offset + UInt64(count) {
-            throw FileSystemError("read", path, .inputOutput, "the simulated disk cannot read offset \(place)")
+        if let position = unreadable[file], position >= offset, position < offset + UInt64(count) {
+            throw FileSystemError("read", path, .inputOutput, "the simulated disk cannot read offset \(position)")
         }
         let cache = files[file].cache
         guard offset < UInt64(cache.count) else { return [] }

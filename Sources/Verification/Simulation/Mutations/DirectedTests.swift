@@ -59,6 +59,9 @@ extension KnownMutation {
         "Verification/SimulationTests/BusyMachineTests.swift": [
             "needlessElectionsForgotten"
         ],
+        "Verification/SimulationTests/LastingFaultTests.swift": [
+            "compactionIgnoresCatchUps"
+        ],
         "Verification/SimulationTests/OverloadTests.swift": [
             "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData",
         ],

@@ -93,6 +93,9 @@ struct Hunt: Sendable {
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)
+    static let slowMachines = Hunt(certain: [.slowMachines], allowed: [], servers: 3)
+    static let floods = Hunt(certain: [.floods], allowed: [], servers: 3)
+    static let newVolumes = Hunt(certain: [.newVolumes], allowed: [], servers: 3)
     static let failingDisks = Hunt(
         certain: [.failingSync, .crashes, .powerLoss], allowed: [.partitions, .slowDisks])
     static let fullDisks = Hunt(certain: [.fullDisks], allowed: [.partitions, .crashes, .powerLoss, .snapshots])

@@ -1,3 +1,4 @@
+import Blobs
 import Raft
 import Replica
 import TupleSpace
@@ -5,7 +6,7 @@ import WriteAheadLog
 
 /// A defence that the simulator can disable.
 package struct KnownMutation: Sendable {
-    package enum Layer: String, Sendable, CaseIterable { case consensus, replica, storage, tuples }
+    package enum Layer: String, Sendable, CaseIterable { case consensus, replica, storage, tuples, blobs }
 
     /// The name of the mutation in the source code.
     package let name: String
@@ -66,6 +67,15 @@ package struct KnownMutation: Sendable {
         isApplied = { $0.tupleMutations.isSuperset(of: mutation) }
     }
 
+    init(_ name: String, _ mutation: BlobMutations, _ hunt: Hunt) {
+        self.name = name
+        scenario = 0
+        self.hunt = hunt
+        layer = .blobs
+        apply = { $0.blobMutations.insert(mutation) }
+        isApplied = { $0.blobMutations.isSuperset(of: mutation) }
+    }
+
     /// The mutations with these names, which are separated by commas. Nil if one of them is unknown.
     package static func named(_ names: String) -> [KnownMutation]? {
         var found: [KnownMutation] = []
@@ -76,7 +86,7 @@ package struct KnownMutation: Sendable {
         return found.isEmpty ? nil : found
     }
 
-    package static let all = consensus + members + leadership + replica + storage + tuples + rights
+    package static let all = consensus + members + leadership + replica + storage + tuples + rights + lastingFaults
 
     static let consensus: [KnownMutation] = [
         .init("ackBeforeDurable", 1, .ackBeforeDurable, .powerLoss),
@@ -210,6 +220,18 @@ package struct KnownMutation: Sendable {
             "deadlinesNotPlanned", 0, .deadlinesNotPlanned,
             .usual.noting(
                 "The next pass comes within a quarter of a second in any case, and no checker is that strict.")),
+    ]
+
+    static let lastingFaults: [KnownMutation] = [
+        .init("slowLeaderAlwaysStepsDown", 0, .slowLeaderAlwaysStepsDown, .slowMachines),
+        .init("electionsIgnoreDisks", 0, .electionsIgnoreDisks, .slowMachines),
+        .init("timeoutsIgnoreDisks", 0, .timeoutsIgnoreDisks, .slowMachines),
+        .init("slowLinkLeadsOn", 0, .slowLinkLeadsOn, .slowMachines),
+        .init("callersShareOneQueue", 0, .callersShareOneQueue, .floods),
+        .init("readyWithoutFiles", .readyWithoutFiles, .newVolumes),
+        .init(
+            "compactionIgnoresCatchUps", 0, .compactionIgnoresCatchUps,
+            .snapshots.noting("A follower catches up as soon as the faults have ended.")),
     ]
 
     static let storage: [KnownMutation] = [

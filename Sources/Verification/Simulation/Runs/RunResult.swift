@@ -19,6 +19,7 @@ package struct RunResult: Sendable {
     package var trace: [String]
     /// Nil if no invariant was violated.
     package var failure: SimulationFailure?
+    package var recording: RunRecording?
 
     package var eventsPerSecond: Double { seconds > 0 ? Double(events) / seconds : 0 }
 }
@@ -103,6 +104,7 @@ package struct SimulationFailure: Error, Sendable, CustomStringConvertible {
             "  \(details)",
             "  faults allowed: \(options.allowedFaults.description); fault phase of \(options.faultMilliseconds) ms",
             "  replay: starling simulate --seed \(seed)\(options.arguments) --trace 200",
+            "  watch: starling simulate --seed \(seed)\(options.arguments) --html run.html",
             "  fault schedule:",
         ]
         lines += schedule.map { "    " + $0 }

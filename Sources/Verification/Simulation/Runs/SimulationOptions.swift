@@ -1,3 +1,4 @@
+import Blobs
 import Raft
 import Replica
 import TupleSpace
@@ -46,7 +47,17 @@ package struct Faults: OptionSet, Sendable, Hashable {
     /// Under a steady load, links and disks become too slow for it, and bursts of writes arrive.
     package static let overload = Faults(rawValue: 1 << 20)
 
-    package static let all = Faults(rawValue: (1 << 21) - 1)
+    /// One direction of a link, one machine's uplink, downlink or disk, or all links or disks stay slow.
+    package static let slowMachines = Faults(rawValue: 1 << 21)
+    /// One user writes more than the links carry.
+    package static let floods = Faults(rawValue: 1 << 22)
+    /// An operator replaces the volumes of all servers in turn, each after all servers are ready. The servers have blobs.
+    package static let newVolumes = Faults(rawValue: 1 << 23)
+
+    /// The cluster must work while one of these faults lasts, so a run with one of them has no other fault.
+    static let lasting: [Faults] = [.slowMachines, .floods, .newVolumes]
+
+    package static let all = Faults(rawValue: (1 << 24) - 1)
     package static let none: Faults = []
 
     /// With these faults, a restored server might not soon hear what it had.
@@ -64,7 +75,8 @@ package struct Faults: OptionSet, Sendable, Hashable {
         (.fullDisks, "full disks"), (.clockJumps, "clock jumps"), (.pauses, "pauses"), (.snapshots, "snapshots"),
         (.clientDeaths, "client deaths"), (.clientLoss, "client loss"), (.rot, "rot"), (.distance, "distance"),
         (.members, "members"), (.transfers, "transfers"), (.upgrades, "upgrades"),
-        (.oldCopies, "old copies"), (.overload, "overload"),
+        (.oldCopies, "old copies"), (.overload, "overload"), (.slowMachines, "slow machines"), (.floods, "floods"),
+        (.newVolumes, "new volumes"),
     ]
 
     /// The name on a command line, without spaces.
@@ -81,6 +93,8 @@ package struct Faults: OptionSet, Sendable, Hashable {
             insert(found.fault)
         }
     }
+
+    var isLasting: Bool { Self.lasting.contains(self) }
 
     package var description: String {
         Faults.names.filter { contains($0.fault) }.map(\.name).joined(separator: ", ")
@@ -125,8 +139,11 @@ package struct SimulationOptions: Sendable {
     package var replicaMutations: ReplicaMutations = []
     package var storageMutations: StorageMutations = []
     package var tupleMutations: TupleMutations = []
+    package var blobMutations: BlobMutations = []
     /// The number of lines in the readable trace; 0 makes none.
     package var traceLines = 0
+    /// Whether to keep a `RunRecording`. That changes nothing in the run.
+    package var isRecorded = false
 
     package init() {}
 }

@@ -1,3 +1,4 @@
+import Blobs
 import ByteCoding
 import Raft
 import ReferenceModel
@@ -14,20 +15,30 @@ package enum Simulator {
         var drawn = options
         drawn.sleepsUntilDue = options.sleepsUntilDue ?? drawsSleep(seed, options)
         let cluster = SimulatedCluster(seed: seed, options: drawn)
+        switch cluster.faults {
+        case .slowMachines: cluster.checkSlowMachine(cluster.drawSlowMachine())
+        case .floods: cluster.checkFlood()
+        case .newVolumes: cluster.checkNewVolumes()
+        default: runRandomFaults(cluster, options)
+        }
+        if cluster.violation == nil { heal(cluster, options) }
+        if cluster.violation == nil { judge(cluster, options) }
+        return result(cluster, options, seconds: (clock.now - began).inSeconds)
+    }
+
+    private static func runRandomFaults(_ cluster: SimulatedCluster, _ options: SimulationOptions) {
         cluster.addClients()
         cluster.beginFaults()
         let isOverloaded = cluster.faults.contains(.overload)
         if isOverloaded { cluster.beginSteadyLoad(bytes: cluster.random.pick([2_000, 5_000, 10_000]) ?? 5_000) }
-        if cluster.run(milliseconds: options.faultMilliseconds * (isOverloaded ? 4 : 1)) { heal(cluster, options) }
-        if cluster.violation == nil { judge(cluster, options) }
-        return result(cluster, options, seconds: (clock.now - began).inSeconds)
+        cluster.run(milliseconds: options.faultMilliseconds * (isOverloaded ? 4 : 1))
     }
 
     /// Draws from a separate stream, so that the other random decisions of a seed stay.
     private static func drawsSleep(_ seed: UInt64, _ options: SimulationOptions) -> Bool {
         let isComplete =
             options.mutations.isEmpty && options.replicaMutations.isEmpty && options.storageMutations.isEmpty
-            && options.tupleMutations.isEmpty
+            && options.tupleMutations.isEmpty && options.blobMutations.isEmpty
         var random = SeededRandom(seed: seed ^ 0x51EE9)
         return isComplete && !options.usesPlainOperations && random.chance(percent: 50)
     }
@@ -79,6 +90,7 @@ package enum Simulator {
             seed: cluster.seed, events: cluster.step, virtualMilliseconds: cluster.now / 1_000_000, seconds: seconds,
             traceHash: cluster.trace.hash.value, statistics: statistics, faultCount: cluster.faultCount,
             servers: cluster.configuration.members.count, clients: cluster.clients.count, trace: cluster.trace.latest)
+        result.recording = cluster.recording()
         if let violation = cluster.violation {
             result.failure = SimulationFailure(
                 seed: cluster.seed, step: cluster.step, virtualMilliseconds: cluster.now / 1_000_000,

@@ -113,7 +113,7 @@ extension Reply {
 }
 
 extension Tuple {
-    fileprivate var words: String { "(" + fields.map(\.words).joined(separator: " ") + ")" }
+    var words: String { "(" + fields.map(\.words).joined(separator: " ") + ")" }
 }
 
 extension Value {
@@ -127,7 +127,7 @@ extension Value {
 }
 
 extension Template {
-    fileprivate var words: String { "(" + fields.map(\.words).joined(separator: " ") + ")" }
+    var words: String { "(" + fields.map(\.words).joined(separator: " ") + ")" }
 }
 
 extension TemplateField {
@@ -194,7 +194,8 @@ extension PeerMessage {
     var words: String? {
         switch self {
         case .raft(let message): "term \(message.term): \(message.body.words)"
-        case .status, .clock, .memory: nil
+        case .status, .clock, .memory, .strain: nil
+        case .linkTest(let message): "link test: \(message.content)"
         case .forward(let commands): "\(commands.count) commands for the leader"
         case .refused(let keys): "\(keys.count) commands not taken"
         case .keepAlive(let sessions): "\(sessions.count) sessions live"

@@ -49,6 +49,9 @@ extension FederationHTTP {
                 $0.followers
             }
         }
+        routes.on(.get, "/users/:user/followers_synchronization", .discovery) { [self] in
+            try await followersAtCaller($0)
+        }
         routes.on(.get, "/users/:user/following", .discovery) { [self] context in
             try await count(context) {
                 $1.following(of: $0)
@@ -90,13 +93,13 @@ extension FederationHTTP {
 
     /// - Throws: 403 if the request is signed by an instance that an admin blocks. If the site demands signatures, also
     ///   401 for a request without a valid one; otherwise, the signature itself is not checked.
-    private func checkSigner(_ context: RequestContext, at site: SiteAddress) async throws {
+    private func checkSigner(_ context: RequestContext, at site: SiteAddress, isRequired: Bool = false) async throws {
         let host = context.signingHost
         guard !microblog.federation.isBlocked(host: host) else {
             refusals.note(host, .blocked)
             throw APIError(.forbidden, "not-allowed", "this site does not federate with yours")
         }
-        guard microblog.federation.setting?.needsSignatures ?? false else { return }
+        guard isRequired || microblog.federation.setting?.needsSignatures == true else { return }
         // Forged requests could cause fetches for ever.
         let network = context.origin.network
         try limits.check(.refusedActivity, of: network)
@@ -160,7 +163,9 @@ extension FederationHTTP {
         var notes: [JSON] = []
         for pinned in try await microblog.accounts.pinned(by: name, for: nil) {
             guard let status = try await microblog.outbox.publicPost(pinned.id, isSent: false) else { continue }
-            notes.append(try await SiteDocuments(microblog: microblog, site: site).note(status).json(at: site))
+            let note = try await SiteDocuments(microblog: microblog, site: site).note(status)
+            // Mastodon skips an embedded `Question`.
+            notes.append(note.poll == nil ? note.json(at: site) : .string(site.post(note.id)))
         }
         return Self.response(
             OutgoingCollection.json(site.featured(by: name.text), count: notes.count).adding([
@@ -224,6 +229,21 @@ extension FederationHTTP {
         else { throw Self.nothing }
         let isPage = context.query.contains { $0.name == "page" }
         return Self.response(OutgoingCollection.replies(to: id, answers, asPage: isPage, at: site))
+    }
+
+    /// An instance learns only of its own actors.
+    private func followersAtCaller(_ context: RequestContext) async throws -> Response {
+        guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
+        try await checkSigner(context, at: site, isRequired: true)
+        let name = try account(named: AccountName(context.parameter("user"))).name
+        // The caller ends each follow that the list lacks.
+        try await microblog.database.catchUp(.linearizable)
+        let ids = microblog.federation.followers(of: name, at: context.signingHost).sorted()
+        var response = Self.response(
+            OutgoingCollection.json(site.followersAtCaller(of: name.text), count: ids.count)
+                .adding(["orderedItems": .array(ids.map { .string($0) })]))
+        response.headers[.cacheControl] = "private, no-store"
+        return response
     }
 
     private func count(

@@ -15,7 +15,10 @@ final class KnownSigners: Sendable {
     /// The signers by the ids of their keys.
     private let signers = Mutex<[String: RemotePerson]>([:])
 
-    init(microblog: Microblog, client: FederationClient) { (self.microblog, self.client) = (microblog, client) }
+    init(microblog: Microblog, client: FederationClient) {
+        self.microblog = microblog
+        self.client = client
+    }
 
     /// - Parameter date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
     /// - Returns: the status of the refusal; nil if the sender may have documents.

@@ -37,18 +37,22 @@ struct SiteDocuments: Sendable {
         person.header = try await picture(profile.header, descriptions.header)
         person.avatar = try await picture(profile.avatar, descriptions.avatar) ?? drawnAvatar(of: account.name)
         person.published = microblog.clock.time(of: account.id)
-        (person.isBot, person.isDiscoverable) = (profile.isBot, preferences.isDiscoverable)
-        (person.isIndexable, person.approvesFollowers) = (preferences.isIndexable, preferences.approvesFollowers)
+        person.isBot = profile.isBot
+        person.isDiscoverable = preferences.isDiscoverable
+        person.isIndexable = preferences.isIndexable
+        person.approvesFollowers = preferences.approvesFollowers
         person.isSuspended = account.standing == .suspended
         person.aliases = federation.aliases(of: account.name.text)
         person.successor = federation.successorID(of: account.name)
         return person
     }
 
+    private func publicKey() async throws -> String { try await signingKey().publicKey }
+
     /// - Throws: 503 before a server has made the key.
-    private func publicKey() async throws -> String {
+    private func signingKey() async throws -> SigningKey {
         guard let key = try await federation.signingKey() else { throw APIError.busy("this site has no key yet") }
-        return key.publicKey
+        return key
     }
 
     private func picture(_ id: TupleID?, _ description: String) async throws -> OutgoingNote.Picture? {
@@ -75,16 +79,17 @@ struct SiteDocuments: Sendable {
         var note = OutgoingNote(
             id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id),
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html)
-        // The instance of a mentioned user would show a followers-only post to the author's followers there, too.
+        // Earlier releases kept such posts from remote followers. A mentioned user's instance would show them to its followers.
         if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
         note.updated = post.edited.map(microblog.clock.time(of:))
-        (note.warning, note.isSensitive) = (post.details.warning, post.details.isSensitive)
+        note.warning = post.details.warning
+        note.isSensitive = post.details.isSensitive
         note.language = post.details.language ?? PostDetails.language(of: post.words)
         var people = post.mentioned
         if let parent = post.parent, !post.isParentGone {
             note.inReplyTo = try await microblog.outbox.uri(of: parent.post, at: site)
-            // Other instances notify only the people who are mentioned.
-            people.append(parent.account)
+            // Other instances notify only the people who are mentioned. A post that is not public mentions its audience, and nobody else.
+            if !post.visibility.isClosed { people.append(parent.account) }
         }
         if quotedPage != nil, let quoted = post.quote.flatMap({ microblog.accounts.account(named: $0.author) }) {
             // An instance that does not know quotes notifies only of mentions.
@@ -115,8 +120,10 @@ struct SiteDocuments: Sendable {
         var picture = OutgoingNote.Picture(
             url: origin + shown.address, mediaType: try await microblog.pictures.image(image.id)?.type ?? "",
             description: shown.image.description, width: shown.image.width, height: shown.image.height)
-        (picture.blurhash, picture.focus) = (shown.blurhash, shown.focus.map { [$0.x, $0.y] } ?? [])
-        (picture.kind, picture.milliseconds) = (shown.kind, shown.milliseconds)
+        picture.blurhash = shown.blurhash
+        picture.focus = shown.focus.map { [$0.x, $0.y] } ?? []
+        picture.kind = shown.kind
+        picture.milliseconds = shown.milliseconds
         if shown.kind != .image { picture.poster = shown.small.map { origin + $0.address } }
         return picture
     }
@@ -143,6 +150,12 @@ struct SiteDocuments: Sendable {
 
     // MARK: - Activities
 
+    /// - Returns: nil if there is nothing to send any more.
+    func bytes(of entry: OutboxEntry) async throws -> [UInt8]? {
+        guard let activity = try await activity(for: entry) else { return nil }
+        return activity.bytes(at: site, signedWith: try await signingKey())
+    }
+
     /// - Returns: nil if there is nothing to send any more. For example, the post was deleted, or its author closed it.
     func activity(for entry: OutboxEntry) async throws -> OutgoingActivity? {
         switch entry.action {
@@ -158,6 +171,7 @@ struct SiteDocuments: Sendable {
             }
             return activity(entry, .note(note), to: federation.person(quote.author)?.id)
         case .deleting: return nil
+        case .forward: return try await microblog.outbox.isStillForwarded(entry) ? OutgoingActivity(entry, .none) : nil
         case .delete:
             let gone = OutgoingNote(
                 id: entry.object, author: entry.person, url: "", published: 0, audience: .public, content: "")

@@ -2,15 +2,18 @@ import TupleSpace
 import Federation
 import Microblog
 import RichText
+import Timeouts
 
 /// Fetches the people and posts to which a remote post refers, in the background.
 extension RemoteResolver {
     /// The unknown actors that are fetched for one post.
     private static let mentionLimit = 20
+    /// How long a relay waits for the origin of a post.
+    private static let relayTimeout = Duration.seconds(1)
 
     /// Begins the work that follows an applied activity.
     /// - Returns: false if the activity must come again, because there is too much such work.
-    func complete(_ activity: VerifiedActivity, at site: SiteAddress) -> Bool {
+    func complete(_ activity: VerifiedActivity, at site: SiteAddress) async -> Bool {
         switch activity.kind {
         case .post(let note, let parent):
             if parent == nil, let uri = note.inReplyTo, federation.isFollowed(federation.identify(activity.person).name)
@@ -33,22 +36,30 @@ extension RemoteResolver {
                 return true
             }
         case .relay(.offers(let uri)):
-            guard !relayed.isFull else { return false }
-            relayed.begin(uri, at: RemotePerson.host(of: uri)) { [self] in
-                if await store(relayed: uri, at: site) { return true }
-                await postpone(
-                    DeferredActivity(
-                        digest: activity.digest, signer: activity.person.id, object: uri, tried: microblog.clock.now))
-                return false
-            }
+            return await take(offerOf: uri, in: activity, at: site)
         case .relay(.follows):
-            guard let relay = federation.relay(at: activity.person.host) else { break }
+            guard let relay = federation.relay(at: activity.person.host, signer: activity.person.id) else { break }
             background.begin("relay \(activity.id)", at: relay.host) { [self] in
                 await send(relay.acceptance(of: activity.id, at: site), to: relay.inbox)
             }
         default: break
         }
         return true
+    }
+
+    /// The relay gets its response only when the post is stored, or when another server could retry.
+    /// - Returns: false if the activity must come again.
+    private func take(offerOf uri: String, in activity: VerifiedActivity, at site: SiteAddress) async -> Bool {
+        guard !relayed.isFull else { return false }
+        let retry = DeferredActivity(
+            digest: activity.digest, signer: activity.person.id, object: uri, tried: microblog.clock.now)
+        let work = relayed.begin(uri, at: RemotePerson.host(of: uri)) { [self] in
+            if await store(relayed: uri, at: site) { return true }
+            await postpone(retry)
+            return false
+        }
+        guard let work, await work.value(within: Self.relayTimeout) == nil else { return true }
+        return await postpone(retry)
     }
 
     /// Fetches the mentioned actors and the quoted post of a stored note.

@@ -19,7 +19,9 @@ final class RemoteResolver: RemoteFinder {
     var federation: FederationService { microblog.federation }
 
     init(microblog: Microblog, client: FederationClient, background: BackgroundWork = BackgroundWork()) {
-        (self.microblog, self.client, self.background) = (microblog, client, background)
+        self.microblog = microblog
+        self.client = client
+        self.background = background
     }
 
     /// This site's address; nil if it does not federate now.

@@ -21,14 +21,19 @@ struct MediaFile: Hashable, Sendable {
         let parts = String(decoding: record, as: UTF8.self).split(
             separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, let length = Int(parts[1]), length > 0 else { return nil }
-        (self.url, type, self.length, validator) = (url, String(parts[0]), length, String(parts[2]))
+        self.url = url
+        type = String(parts[0])
+        self.length = length
+        validator = String(parts[2])
     }
 
     /// Describes the file in a reply, which must have all of it, or exactly the piece with this number.
     /// - Parameter type: nil for the first piece, whose bytes decide.
     init?(_ url: String, _ reply: OutgoingReply, piece: Int, type: String?) {
         guard let type = type ?? Self.type(of: reply.body) else { return nil }
-        (self.url, self.type, length) = (url, type, reply.body.count)
+        self.url = url
+        self.type = type
+        length = reply.body.count
         validator = String((reply.header("ETag") ?? reply.header("Last-Modified") ?? "").unicodeScalars.prefix(200))
         guard reply.status != 200 else { return }
         let numbers = (reply.header("Content-Range") ?? "").split { !$0.isNumber }.compactMap { Int($0) }

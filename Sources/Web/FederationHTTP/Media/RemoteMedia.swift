@@ -25,7 +25,9 @@ final class RemoteMedia: Sendable {
 
     init(hosts: [OutgoingHost], directory: String?, isAllowed: @escaping @Sendable (_ host: String) -> Bool) {
         var limits = OutgoingHTTP.Limits()
-        (limits.silence, limits.inAll, limits.cutsReplies) = (.seconds(5), .seconds(20), true)
+        limits.silence = .seconds(5)
+        limits.inAll = .seconds(20)
+        limits.cutsReplies = true
         http = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: limits)
         self.isAllowed = isAllowed
         pictures = MediaCache(

@@ -33,7 +33,10 @@ final class FederationClient: Sendable {
         var lastNumber: UInt64 = 0
     }
 
-    init(microblog: Microblog, http: OutgoingHTTP) { (self.microblog, self.http) = (microblog, http) }
+    init(microblog: Microblog, http: OutgoingHTTP) {
+        self.microblog = microblog
+        self.http = http
+    }
 
     /// Fetches a document, and follows redirects. Instances that an admin blocks are never asked. If several callers
     /// want the same document, it is fetched once.
@@ -96,15 +99,15 @@ final class FederationClient: Sendable {
     private func ask(_ kind: Fetch.Kind, _ url: OutgoingURL, at site: SiteAddress) async -> FetchResult {
         do {
             let signer = try await kind == .document ? RequestSigner(microblog, site.actor) : nil
-            var (reply, place) = try await get(url, kind, at: site, signer, withQuery: true)
+            var (reply, location) = try await get(url, kind, at: site, signer, withQuery: true)
             // Some instances leave the query out when they check a signature.
-            if reply.status == 401, signer != nil, place.target.contains("?") {
-                (reply, place) = try await get(place, kind, at: site, signer, withQuery: false)
+            if reply.status == 401, signer != nil, location.target.contains("?") {
+                (reply, location) = try await get(location, kind, at: site, signer, withQuery: false)
             }
             if kind == .webFinger, reply.status == 404, let other = await webFingerAddress(insteadOf: url, at: site) {
-                (reply, place) = try await get(other, kind, at: site, nil, withQuery: true)
+                (reply, location) = try await get(other, kind, at: site, nil, withQuery: true)
             }
-            return Self.result(reply, kind, from: place)
+            return Self.result(reply, kind, from: location)
         } catch let failure as OutgoingFailure where failure.kind == .refused {
             return .missing
         } catch {
@@ -265,17 +268,21 @@ struct RequestSigner: Sendable {
     /// - Returns: nil before a server has made the key.
     init?(_ microblog: Microblog, _ actor: String) async throws {
         guard let key = try await microblog.federation.signingKey() else { return nil }
-        (self.key, self.actor, clock) = (key, actor, microblog.clock)
+        self.key = key
+        self.actor = actor
+        clock = microblog.clock
     }
 
     /// The headers `Date`, `Signature` and, if there is a body, `Digest`. The HTTP client adds `Host`, which is signed, too.
     func headers(
-        _ method: String, _ url: OutgoingURL, target: String? = nil, body: [UInt8] = []
+        _ method: String, _ url: OutgoingURL, target: String? = nil, body: [UInt8] = [],
+        followers: FollowerDigest? = nil
     ) -> [(name: String, value: String)] {
-        let date = (name: "Date", value: Timestamp.http(seconds: clock.now / 1_000))
+        var own = [(name: "Date", value: Timestamp.http(seconds: clock.now / 1_000))]
+        if let followers { own.append((FollowerDigest.header, followers.field)) }
         let request = SignedRequest(
-            method, target ?? url.target, headers: [("Host", url.authority), date], body: body)
-        return [date] + RequestSignature.headers(signing: request, with: key, id: SiteAddress.key(of: actor))
+            method, target ?? url.target, headers: [(name: "Host", value: url.authority)] + own, body: body)
+        return own + RequestSignature.headers(signing: request, with: key, id: SiteAddress.key(of: actor))
     }
 }
 

@@ -21,7 +21,7 @@ extension FederationHTTP {
         let site: SiteAddress
         switch await state() {
         case .on(let address): site = address
-        case .off, .ending: throw APIError(.notFound, "not-found", "this site does not federate")
+        case .off, .ending: return try await receiveWhileOff(context)
         case .paused: throw Self.later
         }
         let (network, host) = (context.origin.network, context.signingHost)
@@ -38,6 +38,25 @@ extension FederationHTTP {
             }
             throw error
         }
+    }
+
+    /// Applies only what ends something, so that it has not returned when federation is turned on again.
+    private func receiveWhileOff(_ context: RequestContext) async throws -> Response {
+        let notFound = APIError(.notFound, "not-found", "this site does not federate")
+        guard let site = microblog.federation.ownAddress, let key = SignedRequest(context).signature?.keyID,
+            microblog.federation.person(keyID: key) != nil
+        else { throw notFound }
+        try limits.check(.refusedActivity, of: context.origin.network)
+        var request = InboxRequest(
+            SignedRequest(context, body: try await context.body(upTo: FederationLimits.documentBytes)), at: site,
+            date: context.request.headers[.date].flatMap(Timestamp.seconds(http:)), now: microblog.clock.now)
+        guard case .apply(let activity) = request.beginWhileOff(microblog.federation) else {
+            try limits.count(.refusedActivity, of: context.origin.network)
+            throw notFound
+        }
+        try limits.count(.activity, of: activity.person.host)
+        guard case .done = await received.apply(activity) else { throw Self.later }
+        return try Self.reply(202)
     }
 
     /// - Parameter host: the instance that signed the request, as the request says.
@@ -122,9 +141,10 @@ extension FederationHTTP {
             let host = activity.person.host
             do throws(APIError) { try limits.count(limit(of: activity), of: host) } catch { return .failure(error) }
             await microblog.outbox.hear(from: host)
+            await finder.synchronizeFollowers(activity, at: site)
             guard case .done = await received.apply(activity) else { return .failure(Self.later) }
             // A relay repeats an activity for which the queue has no room.
-            return finder.complete(activity, at: site) ? .success(202) : .failure(Self.later)
+            return await finder.complete(activity, at: site) ? .success(202) : .failure(Self.later)
         }
     }
 

@@ -30,7 +30,9 @@ final class Refusals: Sendable {
     private let source: AsyncStream<Void>.Continuation
 
     init(_ microblog: Microblog, pause: Duration) {
-        (federationAdmin, clock, self.pause) = (microblog.federationAdmin, microblog.clock, pause)
+        federationAdmin = microblog.federationAdmin
+        clock = microblog.clock
+        self.pause = pause
         log = microblog.log
         (signals, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }

@@ -5,7 +5,7 @@ import Synchronization
 /// The events that a `DeliveryRound` gets from its tasks. It reads all events that have gathered at once.
 final class DeliveryEvents: Sendable {
     enum Event: Sendable {
-        case news(OutgoingNews)
+        case news(OutgoingChange)
         /// This server was too busy to read all changes of the outbox.
         case newsEnded
         case finished(DeliveryScheduler.DeliveryTask, DeliveryScheduler.Outcome)

@@ -49,10 +49,13 @@ final class DeliveryRound: Sendable {
         _ microblog: Microblog, _ claim: Claim, since claimed: ContinuousClock.Instant, _ runner: DeliveryWorker,
         hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
-        (outbox, clock) = (microblog.outbox, microblog.clock)
+        outbox = microblog.outbox
+        clock = microblog.clock
         log = microblog.log
-        (self.claim, self.claimed) = (claim, claimed)
-        (self.runner, self.hear) = (runner, hear)
+        self.claim = claim
+        self.claimed = claimed
+        self.runner = runner
+        self.hear = hear
     }
 
     /// Returns when there is nothing to do. If the task is cancelled, requests that have begun may end.

@@ -50,8 +50,9 @@ struct DeliveryWorker: Sendable {
         let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
             .filter { !federation.isBlocked(host: $0.host) }
         guard let (document, signer) = signed, !inboxes.isEmpty else { return .nothing }
+        let followers = followerDigest(for: entry, to: host)
         return await withTaskGroup(of: DeliveryScheduler.Outcome.self) { group in
-            for inbox in inboxes { group.addTask { await send(document, to: inbox, signer) } }
+            for inbox in inboxes { group.addTask { await send(document, to: inbox, signer, followers) } }
             let outcome = await group.reduce(.nothing) { $0.severity > $1.severity ? $0 : $1 }
             if outcome.isRefusal { refusals.note(host, .rejected) }
             if outcome.isRefusal || outcome.lacksInbox {
@@ -61,6 +62,16 @@ struct DeliveryWorker: Sendable {
             }
             return outcome
         }
+    }
+
+    /// The other instance decides by its own list who reads a followers-only post. So such a post says what that list must be.
+    private func followerDigest(for entry: OutboxEntry, to host: String) -> FollowerDigest? {
+        guard [.post, .edit].contains(entry.action), microblog.outbox.reachesRemoteFollowers(TupleID(entry.object))
+        else {
+            return nil
+        }
+        return FollowerDigest(
+            of: entry.person, followers: federation.followers(of: AccountName(entry.person), at: host), at: site)
     }
 
     /// Tries again for some seconds if this server cannot read its data, or has no key yet.
@@ -81,7 +92,8 @@ struct DeliveryWorker: Sendable {
         }
     }
 
-    private func send(_ document: [UInt8], to inbox: OutgoingURL, _ signer: RequestSigner) async
+    private func send(_ document: [UInt8], to inbox: OutgoingURL, _ signer: RequestSigner, _ followers: FollowerDigest?)
+        async
         -> DeliveryScheduler.Outcome
     {
         await turns.run(inbox.host) { () -> (result: DeliveryScheduler.Outcome, hasAnswered: Bool?) in
@@ -90,7 +102,8 @@ struct DeliveryWorker: Sendable {
                 ("User-Agent", site.agent),
             ]
             let request = OutgoingRequest(
-                "POST", inbox, headers: headers + signer.headers("POST", inbox, body: document), body: document)
+                "POST", inbox, headers: headers + signer.headers("POST", inbox, body: document, followers: followers),
+                body: document)
             let reply: OutgoingReply
             do throws(OutgoingFailure) {
                 reply = try await http.send(request)

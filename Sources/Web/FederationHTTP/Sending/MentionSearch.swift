@@ -33,7 +33,9 @@ final class MentionSearch: Sendable {
     private let inFlight = Mutex(0)
 
     init(microblog: Microblog, client: FederationClient, limits: RequestLimits) {
-        (self.microblog, self.client, self.limits) = (microblog, client, limits)
+        self.microblog = microblog
+        self.client = client
+        self.limits = limits
         (waiting, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(Self.posts))
         let now = microblog.clock.now
         newest = Mutex(microblog.clock.firstID(at: now - min(now, Self.memory)).rawValue)

@@ -22,7 +22,7 @@ actor OutboxDocuments {
         if let known = made[entry.id] { return try await known.document.value }
         let task = Task { [documents] in
             try await waitForMentions(in: entry)
-            return try await documents.activity(for: entry)?.json(at: documents.site).bytes
+            return try await documents.bytes(of: entry)
         }
         made[entry.id] = (task, now + Self.memory)
         do { return try await task.value } catch {

@@ -89,7 +89,8 @@ extension CertificateRenewal {
     static func send() -> CertificateOrder.Send {
         var limits = OutgoingHTTP.Limits()
         // Authorities may take long to sign.
-        (limits.inAll, limits.silence) = (.seconds(30), .seconds(30))
+        limits.inAll = .seconds(30)
+        limits.silence = .seconds(30)
         let http = OutgoingHTTP(reach: .anywhere, limits: limits)
         return { method, text, body in
             guard let url = OutgoingURL(text) else {

@@ -29,8 +29,11 @@ package struct CertificateRenewal {
         package var send = CertificateRenewal.send()
 
         package init(name: String, directory: String, authority: String, email: String?, keys: SharedCertificate.Keys) {
-            (self.name, self.directory, self.authority) = (name, directory, authority)
-            (self.email, self.keys) = (email, keys)
+            self.name = name
+            self.directory = directory
+            self.authority = authority
+            self.email = email
+            self.keys = keys
         }
     }
 
@@ -56,7 +59,10 @@ package struct CertificateRenewal {
     private var problem = ""
 
     package init(_ settings: Settings, _ microblog: Microblog, _ cluster: any ClusterView, logger: Logger) {
-        (self.settings, self.microblog, self.cluster, self.logger) = (settings, microblog, cluster, logger)
+        self.settings = settings
+        self.microblog = microblog
+        self.cluster = cluster
+        self.logger = logger
     }
 
     /// Runs until the task is cancelled. It looks again after each pause, because the time, the members and both certificates change.

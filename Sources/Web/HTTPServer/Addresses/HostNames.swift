@@ -28,9 +28,13 @@ package struct HostNames: Sendable {
         knownAddresses: @escaping @Sendable () async -> [PublicAddress] = { [] },
         formerAddresses: @escaping @Sendable () async -> [PublicAddress] = { [] }
     ) {
-        (self.publicAddress, self.hasCertificate, self.host) = (publicAddress, hasCertificate, host)
-        (self.servers, self.hasAccounts) = (servers, hasAccounts)
-        (self.knownAddresses, self.formerAddresses) = (knownAddresses, formerAddresses)
+        self.publicAddress = publicAddress
+        self.hasCertificate = hasCertificate
+        self.host = host
+        self.servers = servers
+        self.hasAccounts = hasAccounts
+        self.knownAddresses = knownAddresses
+        self.formerAddresses = formerAddresses
     }
 
     package func check(_ request: HTTPRequest) async throws(APIError) {
@@ -81,7 +85,7 @@ package struct HostNames: Sendable {
     }
 
     private static func isMonitoring(_ request: HTTPRequest) -> Bool {
-        ["/livez", "/readyz", "/health", "/metrics"].contains(request.path?.prefix { $0 != "?" })
+        ["/livez", "/readyz", "/writez", "/health", "/metrics"].contains(request.path?.prefix { $0 != "?" })
     }
 
     private func isPlanned(_ name: Authority) async -> Bool {

@@ -49,8 +49,11 @@ package struct OriginResolver: Sendable {
         knownAddresses: @escaping @Sendable () -> [PublicAddress] = { [] },
         accountDomain: @escaping @Sendable () -> String? = { nil }
     ) {
-        (self.publicAddress, self.proxies, self.hasCertificate) = (publicAddress, proxies, hasCertificate)
-        (self.knownAddresses, self.accountDomain) = (knownAddresses, accountDomain)
+        self.publicAddress = publicAddress
+        self.proxies = proxies
+        self.hasCertificate = hasCertificate
+        self.knownAddresses = knownAddresses
+        self.accountDomain = accountDomain
     }
 
     package func origin(_ request: HTTPRequest, from peer: IPAddress?) -> RequestOrigin {

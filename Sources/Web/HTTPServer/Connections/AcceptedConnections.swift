@@ -18,8 +18,11 @@ struct AcceptedConnections<Child: ServerChildChannel>: Service {
         at socket: ListeningSocket, _ connections: OpenConnections, _ child: Child, logger: Logger,
         onReady: @escaping @Sendable (Int) async -> Void
     ) {
-        (self.socket, self.connections, self.child) = (socket, connections, child)
-        (self.logger, self.onReady) = (logger, onReady)
+        self.socket = socket
+        self.connections = connections
+        self.child = child
+        self.logger = logger
+        self.onReady = onReady
     }
 
     /// Runs until a graceful shutdown, and then until the connections have ended.

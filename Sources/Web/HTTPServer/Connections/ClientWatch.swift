@@ -51,7 +51,9 @@ final class ClientWatch: ChannelDuplexHandler, RemovableChannelHandler {
         switch unwrapInboundIn(data) {
         case .head:
             unanswered += 1
-            (isReceiving, received, speed) = (true, 0, MinimumSpeed())
+            isReceiving = true
+            received = 0
+            speed = MinimumSpeed()
         case .body(let bytes): received += bytes.readableBytes
         case .end: isReceiving = false
         }
@@ -61,7 +63,10 @@ final class ClientWatch: ChannelDuplexHandler, RemovableChannelHandler {
     func channelReadComplete(context: ChannelHandlerContext) {
         notePhase(context)
         context.fireChannelReadComplete()
-        defer { (readsSince, received) = (nil, 0) }
+        defer {
+            readsSince = nil
+            received = 0
+        }
         guard isReceiving, let readsSince, speed.isMissed(after: context.eventLoop.now - readsSince, moving: received)
         else { return }
         // The request's handler reports this to the client, unless it has answered already.

@@ -107,7 +107,9 @@ package struct Connection: Sendable {
     private let connections: OpenConnections?
 
     init(channel: any Channel, open: OpenConnection? = nil, among connections: OpenConnections? = nil) {
-        (self.channel, self.open, self.connections) = (channel, open, connections)
+        self.channel = channel
+        self.open = open
+        self.connections = connections
     }
 
     /// Whether the client's address has its full share of connections without this one. Then no request may stay open on it.

@@ -50,11 +50,16 @@ package struct HTTPListener: Sendable {
         responder: @escaping Responder, certificate: WebCertificate? = nil,
         plainResponder: Responder? = nil, openRequests: OpenRequests, logger: Logger
     ) {
-        (self.host, self.port, self.socket) = (host, port, socket)
-        (self.connections, self.stopTimeout) = (connections, stopTimeout)
-        (self.responder, self.certificate) = (responder, certificate)
+        self.host = host
+        self.port = port
+        self.socket = socket
+        self.connections = connections
+        self.stopTimeout = stopTimeout
+        self.responder = responder
+        self.certificate = certificate
         self.plainResponder = plainResponder ?? { _, _ in PlainPort.refusal(nil) }
-        (self.openRequests, self.logger) = (openRequests, logger)
+        self.openRequests = openRequests
+        self.logger = logger
     }
 
     /// Serves until the task is cancelled, then lets requests in progress end and returns.

@@ -15,7 +15,10 @@ struct MinimumSpeed {
         waited = waited + time
         moved += count
         guard waited >= period else { return false }
-        defer { (waited, moved) = (.zero, 0) }
+        defer {
+            waited = .zero
+            moved = 0
+        }
         return moved < bytes
     }
 }

@@ -25,7 +25,10 @@ final class OpenConnection: Sendable {
 
     private let state = Mutex(State())
 
-    init(_ channel: any Channel, isProxy: Bool) { (self.channel, self.isProxy) = (channel, isProxy) }
+    init(_ channel: any Channel, isProxy: Bool) {
+        self.channel = channel
+        self.isProxy = isProxy
+    }
 
     var id: ObjectIdentifier { ObjectIdentifier(channel) }
 

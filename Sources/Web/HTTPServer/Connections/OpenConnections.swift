@@ -46,8 +46,11 @@ package final class OpenConnections: Sendable {
         limit: Int, share: Int? = nil, proxies: TrustedProxies = TrustedProxies(),
         unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> NIODeadline = { .now() }
     ) {
-        (self.limit, self.share, self.proxies) = (limit, share ?? max(1, limit / 2), proxies)
-        (self.unreadBytes, self.now) = (unreadBytes, now)
+        self.limit = limit
+        self.share = share ?? max(1, limit / 2)
+        self.proxies = proxies
+        self.unreadBytes = unreadBytes
+        self.now = now
     }
 
     /// Places that are kept free, so that nobody has to wait until another connection ends.

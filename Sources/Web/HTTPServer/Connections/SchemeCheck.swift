@@ -15,7 +15,9 @@ final class SchemeCheck: Sendable {
     private let hasReported = Atomic(false)
 
     init(hasCertificate: Bool, _ connections: OpenConnections, _ logger: Logger) {
-        (self.hasCertificate, self.connections, self.logger) = (hasCertificate, connections, logger)
+        self.hasCertificate = hasCertificate
+        self.connections = connections
+        self.logger = logger
     }
 
     /// Call this on the connection's event loop, before TLS sees any data.

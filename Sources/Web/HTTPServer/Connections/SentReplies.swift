@@ -43,7 +43,10 @@ struct SentReplies<Reply> {
 
     /// Removes and returns the responses that have arrived.
     mutating func arrived(by counts: TCPCounts, at now: NIODeadline) -> [Reply] {
-        if counts.acknowledged > acknowledged { (acknowledged, progressed) = (counts.acknowledged, now) }
+        if counts.acknowledged > acknowledged {
+            acknowledged = counts.acknowledged
+            progressed = now
+        }
         let count = counts.isEverything ? replies.count : replies.prefix { $0.end <= counts.acknowledged }.count
         defer { replies.removeFirst(count) }
         return replies.prefix(count).map(\.reply)

@@ -53,7 +53,8 @@ package final class WebCertificate: Sendable {
             let loaded = try files.load()
             // Somebody has deleted the file.
             guard !loaded.isPlaceholder else { return }
-            (state.loaded, state.warnedAt) = (loaded, nil)
+            state.loaded = loaded
+            state.warnedAt = nil
             logger.notice("the certificate \(files.certificate) was reloaded")
         } catch {
             // Perhaps only one of the files has been replaced so far.

@@ -15,7 +15,10 @@ package struct WebCertificateFiles: Sendable {
     /// The name for which the servers order the certificate themselves; nil if somebody else renews the files.
     package var orderedName: String?
 
-    package init(certificate: String, key: String) { (self.certificate, self.key) = (certificate, key) }
+    package init(certificate: String, key: String) {
+        self.certificate = certificate
+        self.key = key
+    }
 
     #if TLS
     /// The certificate to show while there is none in the files.

@@ -10,7 +10,9 @@ package struct Caller: Sendable {
     package init(
         name: String? = nil, allowance: RequestLimits.Allowance? = nil, identity: (any CallerIdentity)? = nil
     ) {
-        (self.name, self.allowance, self.identity) = (name, allowance, identity)
+        self.name = name
+        self.allowance = allowance
+        self.identity = identity
     }
 }
 

@@ -5,15 +5,16 @@ import Zlib
 
 /// Compresses responses for clients that support it. A timeline shrinks to a tenth, which matters on phones.
 ///
-/// Pages are not compressed if the browser sends a cookie: they contain text by others beside the secret of a form, and
-/// the length would reveal whether both are alike (the BREACH attack). Without a cookie there is no secret, and nobody
-/// else can request a program's responses.
+/// A member's page contains text by others beside secrets, and its length would reveal whether both are alike (the BREACH
+/// attack). The attack needs many requests from another site. So with a cookie, a page is compressed only if the browser says
+/// that the request comes from this site or from its user. The secret of forms is also masked anew in each response.
 enum Compression {
+    fileprivate static let fetchSite = HTTPField.Name("Sec-Fetch-Site") ?? .origin
     /// A shorter response fits into one packet anyway. A longer one would take too much time.
     private static let bytes = 1_000...(2 << 20)
     private static let vary = CollectionOfOne(HTTPField(name: .vary, value: "Accept-Encoding"))
     private static let types = [
-        "application/json", "text/javascript", "image/svg+xml", "text/html", "application/atom+xml",
+        "application/json", "text/javascript", "image/svg+xml", "text/html", "text/css", "application/atom+xml",
         "application/rss+xml", "application/activity+json",
     ]
 
@@ -78,6 +79,7 @@ extension RequestContext {
     package var takesPacked: Bool {
         let mayHaveSecret =
             options.otherSites != .all && !options.isSameForAll && request.headers.contains(.cookie)
+            && !["same-origin", "none"].contains(request.headers[Compression.fetchSite] ?? "")
         return !mayHaveSecret && Compression.isWanted(request.headers[.acceptEncoding] ?? "")
     }
 }

@@ -36,10 +36,16 @@ package struct GatewayResponder: Sendable {
         entrance: @escaping @Sendable (HTTPRequest) async throws -> Void,
         errorPage: @escaping @Sendable (APIError, RequestContext) async -> Response
     ) {
-        (self.routes, self.metrics, self.positions, self.logger) = (routes, metrics, positions, logger)
-        (self.originResolver, self.readThreads) = (originResolver, readThreads)
-        (self.admission, self.limits) = (admission, limits)
-        (self.entrance, self.errorPage) = (entrance, errorPage)
+        self.routes = routes
+        self.metrics = metrics
+        self.positions = positions
+        self.logger = logger
+        self.originResolver = originResolver
+        self.readThreads = readThreads
+        self.admission = admission
+        self.limits = limits
+        self.entrance = entrance
+        self.errorPage = errorPage
     }
 
     package func respond(to request: Request, on connection: Connection) async throws -> Response {

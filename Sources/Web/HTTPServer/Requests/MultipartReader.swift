@@ -6,7 +6,7 @@ package struct MultipartReader {
         case content(ArraySlice<UInt8>)
     }
 
-    private enum Place {
+    private enum ParserState {
         case before, head, content, behind
     }
 
@@ -18,7 +18,7 @@ package struct MultipartReader {
     private let mark: [UInt8]
     /// Bytes that may be the beginning of a mark or of a head. There is a line end at first, because the body may begin with a mark.
     private var pending = Self.lineEnd
-    private var place = Place.before
+    private var parserState = ParserState.before
     private var parts = 0
 
     package init(boundary: String) { mark = Array("\r\n--\(boundary)".utf8) }
@@ -32,19 +32,19 @@ package struct MultipartReader {
 
     /// - Returns: false if it needs more bytes to continue.
     private mutating func step(_ rest: inout ArraySlice<UInt8>, _ tell: (Event) throws -> Void) throws -> Bool {
-        switch place {
+        switch parserState {
         case .before, .content:
             let end = Multipart.find(mark, in: rest)
             let content = end.map { rest[..<$0.lowerBound] } ?? rest.dropLast(mark.count - 1)
             // The text before the first boundary is for people whose mail program does not know this format.
-            if place == .content, !content.isEmpty { try tell(.content(content)) }
+            if parserState == .content, !content.isEmpty { try tell(.content(content)) }
             rest = rest[(end?.upperBound ?? content.endIndex)...]
-            if end != nil { place = .head }
+            if end != nil { parserState = .head }
             return end != nil
         case .head:
             let head = rest.drop(while: Multipart.isBlank)
             if rest.starts(with: Array("--".utf8)) {
-                place = .behind
+                parserState = .behind
                 return true
             }
             guard head.count >= 2 else {
@@ -62,7 +62,7 @@ package struct MultipartReader {
             let lines = String(decoding: head.dropFirst(2).prefix(upTo: end.lowerBound), as: UTF8.self)
             try tell(.part(try Multipart.part(lines)))
             rest = rest[end.upperBound...]
-            place = .content
+            parserState = .content
             return true
         case .behind:
             rest = []
@@ -71,7 +71,7 @@ package struct MultipartReader {
     }
 
     package func end() throws(APIError) {
-        switch place {
+        switch parserState {
         case .before: throw Multipart.malformed("does not have the boundary that its header names")
         case .head: throw Multipart.malformed("has a part without a head")
         case .content: throw Multipart.malformed("does not end")

@@ -14,7 +14,9 @@ package struct PlainPort: Sendable {
         leadingTo address: PublicAddress?, _ routes: Routes,
         challenge: @escaping @Sendable (String) async throws -> String?
     ) {
-        (self.address, self.routes, self.challenge) = (address, routes, challenge)
+        self.address = address
+        self.routes = routes
+        self.challenge = challenge
     }
 
     /// The path of challenges (RFC 8555, section 8.3).

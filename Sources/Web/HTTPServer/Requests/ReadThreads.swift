@@ -85,9 +85,10 @@ package final class ReadThreads: Sendable {
     /// - Parameter waiting: the maximum number of requests of one address that wait for their first step.
     package init(
         threads: Int = ProcessInfo.processInfo.activeProcessorCount, waiting: Int = GatewayLimits.waitingReads,
-        waitingInAll: Int = GatewayLimits.waitingReadsInAll
+        totalWaiting: Int = GatewayLimits.totalWaitingReads
     ) {
-        (self.threads, limits) = (threads, (waiting, waitingInAll))
+        self.threads = threads
+        limits = (waiting, totalWaiting)
         for number in 1...threads {
             let thread = Thread { [queue] in
                 // Keep the usual priority. These threads resume tasks, and then the runtime may start its own threads here, which inherit the priority.

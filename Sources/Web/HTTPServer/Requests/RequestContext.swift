@@ -25,7 +25,9 @@ package struct RequestContext: Sendable {
     package init(
         _ request: Request, on connection: Connection, _ origin: RequestOrigin, readThreads: ReadThreads? = nil
     ) {
-        (self.request, self.connection, self.origin) = (request, connection, origin)
+        self.request = request
+        self.connection = connection
+        self.origin = origin
         self.readThreads = readThreads
         path = Routes.withSingleSlashes(request.uri.path)
     }

@@ -87,7 +87,10 @@ package final class RequestLimits: Sendable {
 
         mutating func set(_ who: String, _ window: Window, remembered: Int) {
             recent[who] = window
-            if recent.count > remembered / 2 { (former, recent) = (recent, [:]) }
+            if recent.count > remembered / 2 {
+                former = recent
+                recent = [:]
+            }
         }
     }
 
@@ -98,7 +101,8 @@ package final class RequestLimits: Sendable {
     private let remembered: Int
 
     package init(isOn: Bool = true, remembered: Int = GatewayLimits.rememberedCounts) {
-        (self.isOn, self.remembered) = (isOn, remembered)
+        self.isOn = isOn
+        self.remembered = remembered
     }
 
     /// Counts a request.

@@ -24,7 +24,9 @@ package struct RouteOptions: Equatable, Sendable {
     package var isSameForAll = false
 
     package init(isForPrograms: Bool, otherSites: OtherSites, counting: Counting) {
-        (self.isForPrograms, self.otherSites, self.counting) = (isForPrograms, otherSites, counting)
+        self.isForPrograms = isForPrograms
+        self.otherSites = otherSites
+        self.counting = counting
     }
 
     /// Pages, their forms, and files for browsers.

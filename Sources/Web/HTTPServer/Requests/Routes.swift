@@ -67,7 +67,8 @@ package struct Routes: Sendable {
         var first: Substring
 
         init(_ components: [Substring]) {
-            (count, first) = (components.count, components.first ?? "")
+            count = components.count
+            first = components.first ?? ""
             // The rest of the component is a person's name.
             if first.utf8.first == UInt8(ascii: "@") { first = "@" }
         }
@@ -109,8 +110,8 @@ package struct Routes: Sendable {
         _ answer: @escaping @Sendable (RequestContext) async throws -> Response?
     ) {
         let shape = Shape(Self.components(pattern))
-        guard let place = routes[shape]?.firstIndex(where: { $0.method == .get && $0.pattern == pattern }),
-            let page = routes[shape]?[place].handler
+        guard let index = routes[shape]?.firstIndex(where: { $0.method == .get && $0.pattern == pattern }),
+            let page = routes[shape]?[index].handler
         else { preconditionFailure("there is no page at \(pattern)") }
         let handler: Handler = { context in
             var response: Response?
@@ -123,7 +124,7 @@ package struct Routes: Sendable {
             }
             return found
         }
-        routes[shape]?[place].handler = handler
+        routes[shape]?[index].handler = handler
         literals[pattern]?[.get]?.handler = handler
     }
 

@@ -15,7 +15,8 @@ package final class SharedBody: Sendable {
         var response = Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: plain))
         guard context.takesPacked, Compression.isDue(response) else { return response }
         Compression.addCacheHeaders(to: &response)
-        (response.headers[.contentEncoding], response.headers[.contentLength]) = ("gzip", nil)
+        response.headers[.contentEncoding] = "gzip"
+        response.headers[.contentLength] = nil
         return Response(status: .ok, headers: response.headers, body: ResponseBody(byteBuffer: packedOnce()))
     }
 

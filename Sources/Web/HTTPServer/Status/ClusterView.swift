@@ -4,7 +4,7 @@ import TupleSpace
 /// The state of the cluster and of this server, as HTTP shows it. It is read for each request, and nothing is cached here.
 package protocol ClusterView: Sendable {
     func snapshot() async -> ClusterStatus
-    /// The conditions that must hold before this server should get traffic.
+    /// The conditions under which this server is ready, and those under which it can write.
     func readiness() async -> [HealthCheck]
     /// Asks the replica thread. A server that cannot answer this must be restarted.
     func liveness() async -> HealthCheck
@@ -34,7 +34,9 @@ package struct ClusterAction: Sendable, Equatable {
     package var publicKey: String
 
     package init(_ kind: Kind, _ server: UInt64, publicKey: String = "") {
-        (self.kind, self.server, self.publicKey) = (kind, server, publicKey)
+        self.kind = kind
+        self.server = server
+        self.publicKey = publicKey
     }
 }
 
@@ -47,11 +49,27 @@ package enum ClusterActionOutcome: Sendable, Equatable {
 }
 
 package struct HealthCheck: Sendable, Equatable {
+    /// A question that a health check answers.
+    package enum Question: Sendable, CaseIterable {
+        /// Whether the server belongs to the one site, has its share of all data, and can serve readers.
+        case ready
+        /// Whether the cluster commits this server's writes in time.
+        case writes
+    }
+
     /// A short name in kebab case, such as `has-leader`.
     package var name: String
     package var isOK: Bool
     /// The reason, for people.
     package var detail: String
+    /// The only question for which this check counts; nil if it counts for all.
+    package var only: Question?
+
+    /// - Parameter problem: why the check fails; nil if it passes.
+    package init(_ name: String, only: Question? = nil, problem: String?) {
+        self.init(name: name, isOK: problem == nil, detail: problem ?? "")
+        self.only = only
+    }
 
     package init(name: String, isOK: Bool, detail: String = "") {
         self.name = name

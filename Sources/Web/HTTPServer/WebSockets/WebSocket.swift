@@ -33,7 +33,8 @@ package struct WebSocket: Sendable {
     }
 
     fileprivate init(_ messages: AsyncStream<String>, on channel: any Channel) {
-        (self.messages, self.channel) = (messages, channel)
+        self.messages = messages
+        self.channel = channel
     }
 }
 

@@ -44,8 +44,8 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
             return close(context, .protocolError, "frames are masked, and have no extensions")
         }
         switch frame.opcode {
-        case .text where begun == nil: take(context, frame, behind: ByteBuffer())
-        case .continuation: take(context, frame, behind: begun)
+        case .text where begun == nil: take(context, frame, after: ByteBuffer())
+        case .continuation: take(context, frame, after: begun)
         case .binary: close(context, .unacceptableData, "binary messages are not supported")
         case .ping:
             pong = frame.unmaskedData
@@ -56,7 +56,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     }
 
     /// - Parameter begun: the message so far; nil if none has begun.
-    private func take(_ context: ChannelHandlerContext, _ frame: WebSocketFrame, behind begun: ByteBuffer?) {
+    private func take(_ context: ChannelHandlerContext, _ frame: WebSocketFrame, after begun: ByteBuffer?) {
         guard var message = begun else { return close(context, .protocolError, "no message has begun") }
         guard message.readableBytes + frame.length <= GatewayLimits.messageBytes else {
             return close(context, .messageTooLarge, Self.tooLarge)
@@ -77,7 +77,8 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     /// Answers only the latest ping of a client that sends several and does not read.
     private func answerPing(_ context: ChannelHandlerContext) {
         guard !isPonging, let data = pong else { return }
-        (pong, isPonging) = (nil, true)
+        pong = nil
+        isPonging = true
         let written = context.eventLoop.makePromise(of: Void.self)
         written.futureResult.assumeIsolated().whenSuccess {
             self.isPonging = false

@@ -15,12 +15,12 @@ package struct NotifierConfiguration: Sendable {
     /// Tuples that match no filter are not announced.
     package var filters: [Template]
 
-    package static let usualAddresses = [(host: "224.0.0.1", port: 54_321), (host: "224.0.0.1", port: 54_322)]
-    package static let usualFilters = (2...5).map { Template(Array(repeating: .any, count: $0)) }
+    package static let defaultAddresses = [(host: "224.0.0.1", port: 54_321), (host: "224.0.0.1", port: 54_322)]
+    package static let defaultFilters = (2...5).map { Template(Array(repeating: .any, count: $0)) }
 
     package init(
-        name: String, start: String, adapter: String, addresses: [(host: String, port: Int)] = usualAddresses,
-        filters: [Template] = usualFilters
+        name: String, start: String, adapter: String, addresses: [(host: String, port: Int)] = defaultAddresses,
+        filters: [Template] = defaultFilters
     ) {
         self.name = name
         self.start = start
@@ -96,7 +96,9 @@ package struct Notifier: Sendable {
             // Events of other users move the position, too, but rarely. Otherwise, the servers would forget the events after it.
             guard !own.isEmpty || ContinuousClock.now - movedAt > .seconds(hasSeenMore ? 10 : 43_200) else { continue }
             guard try await announcements.move(from: announced, to: batch.position) else { return }
-            (announced, movedAt, hasSeenMore) = (batch.position, .now, false)
+            announced = batch.position
+            movedAt = .now
+            hasSeenMore = false
             for (event, payload) in own { await announce(event, payload) }
         }
     }

@@ -75,13 +75,13 @@ extension XMLRPCValue {
         switch trimmed(text) {
         case "1", "true": return true
         case "0", "false": return false
-        default: throw MalformedXML(description: "\"\(text.prefix(40))\" is no boolean: 0 or 1")
+        default: throw MalformedXML(description: "\"\(text.prefix(40))\" is not a boolean: 0 or 1")
         }
     }
 
     private static func double(_ text: String) throws(MalformedXML) -> Double {
         guard let value = Double(trimmed(text)) else {
-            throw MalformedXML(description: "\"\(text.prefix(40))\" is no double")
+            throw MalformedXML(description: "\"\(text.prefix(40))\" is not a double")
         }
         guard value.isFinite else { throw MalformedXML(description: "\(text.prefix(40)) is not finite") }
         return value

@@ -9,7 +9,7 @@ import WebBasics
 extension Entities {
     func account(_ account: Account) -> JSON {
         let revision = microblog.index.revision
-        let written = kept.wholeAccounts.text(of: account, at: origin, revision: revision) {
+        let written = cache.wholeAccounts.text(of: account, at: origin, revision: revision) {
             whole(account).writtenMembers
         }
         return .object([.init(written: written)])
@@ -23,7 +23,7 @@ extension Entities {
             preferences: microblog.accounts.preferences(of: account.name),
             descriptions: microblog.pictures.descriptions(ofProfile: account), isSigned: microblog.access.isClosed,
             emoji: microblog.pictures.emoji(of: account))
-        let written = kept.accounts.text(about: account.id.rawValue, at: origin, of: source) {
+        let written = cache.accounts.text(about: account.id.rawValue, at: origin, of: source) {
             lasting(source).writtenMembers
         }
         var entity = JSON.object([
@@ -59,7 +59,8 @@ extension Entities {
             "acct": .name(account.handle),
             "display_name": .string(account.displayName ?? account.handle.text),
             "locked": .bool(account.remote?.approvesFollowers ?? preferences.approvesFollowers),
-            "bot": .bool(profile.isBot), "discoverable": .bool(preferences.isDiscoverable),
+            "bot": .bool(profile.isBot),
+            "discoverable": .bool(account.remote?.isDiscoverable ?? preferences.isDiscoverable),
             "indexable": .bool(preferences.isIndexable), "group": .bool(account.remote?.isGroup ?? false),
             "noindex": false,
             "hide_collections": .bool(preferences.hidesFollows), "created_at": .string(created(account)),
@@ -154,19 +155,18 @@ extension Entities {
             JSON.text(profile.avatar.map { _ in self.avatar(of: account) }),
             JSON.text(profile.header.map { _ in self.header(of: account) })
         )
-        let featured = microblog.accounts.featuredTopics(of: account.name, for: account.name)
-        return [
+        let featured = microblog.accounts.featuredTopics(of: account.name, for: .member(account.name))
+        let members: JSON = [
             "id": .string(account.id.description), "display_name": .string(profile.displayName),
             "note": .string(profile.note), "fields": fieldSources(account), "avatar": avatar, "avatar_static": avatar,
             "avatar_description": .string(descriptions.avatar), "header": header, "header_static": header,
             "header_description": .string(descriptions.header), "locked": .bool(preferences.approvesFollowers),
-            "bot": .bool(profile.isBot),
-            "hide_collections": .bool(preferences.hidesFollows), "discoverable": .bool(preferences.isDiscoverable),
-            "indexable": .bool(preferences.isIndexable), "show_media": .bool(preferences.showsMedia),
-            "show_media_replies": .bool(preferences.showsMediaInReplies),
-            "show_featured": .bool(preferences.showsFeatured), "attribution_domains": [],
+            "bot": .bool(profile.isBot), "attribution_domains": [],
             "featured_tags": .array(featured.map { self.featured($0, of: account) }),
         ]
+        // The defaults for new posts are members of the account's `source` instead.
+        let flags = Preferences.flags.filter { !$0.parameter.contains("[") }
+        return members.adding(.object(flags.map { .init($0.parameter, .bool(preferences[$0])) }))
     }
 
     /// - Parameter isNew: whether the user has just followed the account. If it accepts everybody, its instance will

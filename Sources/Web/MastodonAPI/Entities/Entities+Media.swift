@@ -9,7 +9,7 @@ import TupleSpace
 extension Entities {
     /// Describes a picture. The addresses contain a key if the reader needs one to see it.
     func image(_ image: AttachedPicture, of owner: Account, in post: TupleID? = nil) -> JSON {
-        picture(microblog.pictures.shown(image, of: owner.name, in: post, for: reader))
+        picture(microblog.pictures.shown(image, of: owner.name, in: post, for: reader?.name))
     }
 
     func picture(_ shown: ShownPicture) -> JSON { picture(shown, isReady: true) }
@@ -40,15 +40,16 @@ extension Entities {
             all.map {
                 [
                     "shortcode": .string($0.code), "url": .string(origin + $0.url),
-                    "static_url": .string(origin + $0.url), "visible_in_picker": true,
+                    "static_url": .string(origin + $0.still.url), "visible_in_picker": true,
                 ]
             })
     }
 
     private static func size(_ width: Int, _ height: Int) -> JSON {
-        [
+        guard width > 0, height > 0 else { return [:] }
+        return [
             "width": .count(width), "height": .count(height), "size": .string("\(width)x\(height)"),
-            "aspect": .double(height > 0 ? Double(width) / Double(height) : 1),
+            "aspect": .double(Double(width) / Double(height)),
         ]
     }
 }

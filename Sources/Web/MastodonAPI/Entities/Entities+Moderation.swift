@@ -85,10 +85,15 @@ extension Entities {
 
     /// The pictures have addresses for moderators, which work even if the post was deleted.
     private func reportedStatus(_ reported: ReportedStatus) -> JSON {
-        guard case .object(let members) = status(reported.status) else { return .null }
-        let pictures = JSON.array(reported.status.original.post.pictures.map(picture))
+        let pictures = reported.status.original.post.pictures
+        // A post without pictures has its empty list in a part that is written already.
+        guard !pictures.isEmpty, case .object(let members) = status(reported.status) else {
+            return status(reported.status)
+        }
         return .object(
-            members.filter { $0.name != "media_attachments" } + [.init("media_attachments", pictures)])
+            members.filter { $0.name != "media_attachments" } + [
+                .init("media_attachments", .array(pictures.map(picture)))
+            ])
     }
 }
 

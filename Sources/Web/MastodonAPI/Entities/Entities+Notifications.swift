@@ -4,27 +4,23 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension BlogIndex.Notification.Kind {
-    /// The name that Mastodon uses.
-    var word: String { self == .boost ? "reblog" : rawValue }
-}
-
 extension Entities {
     func notification(
         _ notice: ShownNotification, _ numbers: NotificationNumbers, _ fallback: NotificationFallback? = nil
     ) -> JSON {
         var notification: JSON = [
             "id": .string(String(numbers.number(of: notice.notification.id))),
-            "type": .string(notice.notification.kind.word),
+            "type": .string(notice.notification.kind.apiName),
             "created_at": .string(time(TupleID(notice.notification.id))),
             "group_key": .string(numbers.name(ofGroup: notice.notification.groupKey())),
             "account": account(notice.account),
         ]
-        let federationNotice = microblog.notifications.federationNotice(notice.notification)
+        let accountNotice = microblog.notifications.accountNotice(notice.notification)
         let decision = microblog.decisions.decision(of: notice.notification)
-        notification = notification.adding(event(federationNotice, notice.notification.id)).adding(warning(decision))
+        notification = notification.adding(event(accountNotice, notice.notification.id)).adding(warning(decision))
+            .adding(collection(of: notice.notification))
         if let text = fallback?.text(
-            of: notice.notification.kind, by: notice.account, federationNotice?.phrase ?? decision?.phrase,
+            of: notice.notification.kind, by: notice.account, accountNotice?.phrase ?? decision?.phrase,
             page: origin + "/notifications")
         {
             notification = notification.adding(["fallback": text])
@@ -33,8 +29,13 @@ extension Entities {
         return notice.status.map { notification.adding(["status": status($0)]) } ?? notification
     }
 
+    /// The member `collection`; no member for other kinds of notifications.
+    private func collection(of notification: BlogIndex.Notification) -> JSON {
+        microblog.relationships.collection(of: notification, for: reader).map { ["collection": collection($0)] } ?? [:]
+    }
+
     /// The member that describes lost follows, as in Mastodon 4.3; no member for other notifications.
-    private func event(_ notice: FederationNotice?, _ id: UInt64) -> JSON {
+    private func event(_ notice: AccountNotice?, _ id: UInt64) -> JSON {
         guard case .severed(let target, _, let followers, let followed)? = notice else { return [:] }
         let event: JSON = [
             "id": .string(String(id)), "type": target.contains("@") ? "account_suspension" : "domain_block",
@@ -88,19 +89,20 @@ extension Entities {
         let (newest, oldest) = (numbers.number(of: last), numbers.number(of: members.last?.id ?? 0))
         var group: JSON = [
             "group_key": .string(numbers.name(ofGroup: notice.group.key)), "notifications_count": .count(notice.count),
-            "type": .text(members.first?.kind.word),
+            "type": .text(members.first?.kind.apiName),
             // This must be a number, because several clients do not read a string here.
             "most_recent_notification_id": .int(Int64(clamping: newest)),
             "page_min_id": .string(String(oldest)), "page_max_id": .string(String(newest)),
             "latest_page_notification_at": .string(time(TupleID(last))),
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
-        let federationNotice = members.first.flatMap(microblog.notifications.federationNotice)
+        let accountNotice = members.first.flatMap(microblog.notifications.accountNotice)
         let decision = members.first.flatMap(microblog.decisions.decision)
-        group = group.adding(event(federationNotice, last)).adding(warning(decision))
+        group = group.adding(event(accountNotice, last)).adding(warning(decision))
+            .adding(members.first.map(collection(of:)) ?? [:])
         if let kind = members.first?.kind,
             let text = fallback?.text(
-                of: kind, by: notice.accounts.first, federationNotice?.phrase ?? decision?.phrase,
+                of: kind, by: notice.accounts.first, accountNotice?.phrase ?? decision?.phrase,
                 page: origin + "/notifications")
         {
             group = group.adding(["fallback": text])

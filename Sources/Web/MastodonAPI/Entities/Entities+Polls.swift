@@ -15,14 +15,14 @@ extension Entities {
             "expired": .bool(results.isOver(at: now)), "multiple": .bool(poll.isMultiple),
             "votes_count": .count(results.voteCount), "voters_count": .count(results.voters),
             "options": .array(
-                poll.options.enumerated().map { place, title in
-                    ["title": .string(title), "votes_count": votes.map { .count($0[place]) } ?? .null]
+                poll.options.enumerated().map { index, title in
+                    ["title": .string(title), "votes_count": votes.map { .count($0[index]) } ?? .null]
                 }), "emojis": self.emoji(emoji),
         ]
         guard let reader else { return common }
         // Apps show a form to users who have not voted. Authors cannot vote, so they count as if they had.
         return common.adding([
-            "voted": .bool(!results.ownChoices.isEmpty || reader == author.name),
+            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name),
             "own_votes": .array(results.ownChoices.map { .count($0) }),
         ])
     }

@@ -14,8 +14,9 @@ extension Entities {
         let (id, author, post) = status.original
         var source = EntityCache.PostSource(
             id: status.id, post: id, author: author.name, content: post.common, isAnswer: post.parent != nil)
+        if status.isBoostForFollowers { source.content.visibility = .private }
         if id == status.id, post.isPlain { source.view = .init(post) }
-        let written = kept.posts.text(about: status.id.rawValue, at: origin, in: source.view, of: source) {
+        let written = cache.posts.text(about: status.id.rawValue, at: origin, in: source.view, of: source) {
             let parts =
                 [common(source), Self.replyPolicy(post.details.replyPolicy)]
                 + (source.view.map { [marks($0), Self.plain] } ?? [])
@@ -53,7 +54,7 @@ extension Entities {
             "edited_at": .text(post.edited.map(time)),
             "sensitive": .bool(details.isSensitive || !details.warning.isEmpty),
             "spoiler_text": .string(details.warning),
-            "local_only": .bool(details.isMembersOnly), "visibility": .string(post.visibility.rawValue),
+            "local_only": .bool(details.isMembersOnly), "visibility": .string(post.visibilityForApps.rawValue),
             // Other instances do not name a language for each post, and a wrong one would hide the button that
             // translates it.
             "language": .text(
@@ -159,17 +160,20 @@ extension Entities {
     func tagURL(_ name: String) -> String { origin + (PagePath.topic(name) ?? PagePath.id(ofTopic: name)) }
 
     func tag(_ topic: TopicSummary, isFollowed: Bool? = nil) -> JSON {
+        let today = microblog.clock.now / 86_400_000
+        let days = microblog.timelines.history(ofHashtag: topic.name, for: reader).enumerated().map {
+            age, day -> JSON in
+            [
+                "day": .string(String((today - UInt64(age)) * 86_400)), "uses": .string(String(day.uses)),
+                "accounts": .string(String(day.people)),
+            ]
+        }
         let tag: JSON = [
             "id": .string(topic.name.lowercased()), "name": .string(topic.name), "url": .string(tagURL(topic.name)),
-            "history": [
-                [
-                    "day": .string(String(microblog.clock.now / 86_400_000 * 86_400)),
-                    "uses": .string(String(topic.postsToday)), "accounts": .string(String(topic.peopleToday)),
-                ]
-            ],
+            "history": .array(days),
         ]
         guard let isFollowed else { return tag }
-        let isFeatured = reader.flatMap { microblog.accounts.featured(topic.name, by: $0) } != nil
+        let isFeatured = reader.flatMap { microblog.accounts.featured(topic.name, by: $0.name) } != nil
         return tag.adding(["following": .bool(isFollowed), "featuring": .bool(isFeatured)])
     }
 }

@@ -23,7 +23,8 @@ extension Entities {
         let warning: JSON = [
             "id": .string(decision.id.description), "action": .string(action),
             "text": .string(lines.filter { !$0.isEmpty }.joined(separator: "\n")),
-            "status_ids": .array(decision.post.map { [.string($0.description)] } ?? []),
+            "status_ids": .array(
+                (decision.post.map { [$0] } ?? decision.reportedPosts).map { .string($0.description) }),
             "target_account": microblog.accounts.account(named: decision.name).map { account($0) } ?? .null,
             "appeal": appeal ?? .null, "created_at": .string(time(decision.id)),
         ]

@@ -6,11 +6,11 @@ import WebBasics
 /// Makes the entities of the Mastodon API. They must be complete, because clients fail if a member is missing.
 struct Entities: Sendable {
     let microblog: Microblog
-    let kept: EntityCache
+    let cache: EntityCache
     /// The beginning of this server's addresses, as the client used it: `http://host:port`.
     let origin: String
     /// The user who reads the entities, or nil if nobody is signed in.
-    var reader: AccountName?
+    var reader: Reader?
     /// See `SignedInUser.knowsBlur`.
     var knowsBlur = true
     /// The `Accept-Language` header of the request.

@@ -37,7 +37,7 @@ final class EntityCache: Sendable {
     /// The reader's view of a post. Few readers have liked, boosted or bookmarked a post, so it is the same for nearly
     /// all.
     struct PostView: Hashable, Sendable {
-        /// The parent post and its author. If the post is gone or hidden from the reader, its id stays secret.
+        /// The parent post, and the person whom the reply answers. If the post is gone or hidden from the reader, its id stays secret.
         var parent: TupleID?
         var parentAuthor: TupleID?
         var isFavourite: Bool
@@ -52,11 +52,16 @@ final class EntityCache: Sendable {
 
         init(_ post: PostContent) {
             let parent = post.isParentGone ? nil : post.parent
-            (self.parent, parentAuthor) = (parent?.post, parent?.account.id)
-            (isFavourite, isBoosted, isMuted) = (post.isFavourite, post.isBoosted, post.isMuted)
-            (isBookmarked, isPinned) = (post.isBookmarked, post.isPinned)
-            (quotePolicy, mayQuote) = (post.quotePolicy, post.mayQuote)
-            (manualQuotePolicy, mustAskToQuote) = (post.manualQuotePolicy, post.mustAskToQuote)
+            (self.parent, parentAuthor) = (parent?.post, parent?.addressee)
+            isFavourite = post.isFavourite
+            isBoosted = post.isBoosted
+            isMuted = post.isMuted
+            isBookmarked = post.isBookmarked
+            isPinned = post.isPinned
+            quotePolicy = post.quotePolicy
+            mayQuote = post.mayQuote
+            manualQuotePolicy = post.manualQuotePolicy
+            mustAskToQuote = post.mustAskToQuote
         }
     }
 
@@ -67,14 +72,14 @@ final class EntityCache: Sendable {
 
 /// The texts of accounts with their counts, which come from the index. Each is used only while the index has not changed since the text was begun.
 final class AccountTexts: Sendable {
-    private struct Place: Hashable {
+    private struct CacheKey: Hashable {
         var account: TupleID
         var origin: String
     }
 
     private struct Texts {
         var revision: UInt64 = 0
-        var texts: [Place: (account: Account, text: [UInt8])] = [:]
+        var texts: [CacheKey: (account: Account, text: [UInt8])] = [:]
     }
 
     private static let limit = 2_000
@@ -85,15 +90,15 @@ final class AccountTexts: Sendable {
     ///   - account: may be older than the revision, so a text for another version of the account is not used.
     ///   - revision: the index's revision before anything that `make` needs is read.
     func text(of account: Account, at origin: String, revision: UInt64, _ make: () -> [UInt8]) -> [UInt8] {
-        let place = Place(account: account.id, origin: origin)
-        let known = texts.withLock { $0.revision == revision ? $0.texts[place] : nil }
+        let key = CacheKey(account: account.id, origin: origin)
+        let known = texts.withLock { $0.revision == revision ? $0.texts[key] : nil }
         if let known, known.account == account { return known.text }
         let text = make()
         texts.withLock { texts in
             if revision > texts.revision { texts = Texts(revision: revision) }
             guard revision == texts.revision else { return }
             if texts.texts.count >= Self.limit { texts.texts.removeAll() }
-            texts.texts[place] = (account, text)
+            texts.texts[key] = (account, text)
         }
         return text
     }

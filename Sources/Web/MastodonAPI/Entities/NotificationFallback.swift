@@ -9,21 +9,16 @@ struct NotificationFallback: Sendable {
     let known: Set<String>
     let say: Language
 
-    /// Mastodon has no such texts for other kinds, which all apps should know.
-    private static let rareKinds: Set<BlogIndex.Notification.Kind> = [
-        .report, .severed, .undelivered, .moderationWarning,
-    ]
-
     /// Nil if the app knows the kind.
     /// - Parameter page: the address where the user can see the notification.
-    func text(of kind: BlogIndex.Notification.Kind, by account: Account?, _ notice: Phrase?, page: String)
+    func text(of kind: NotificationKind, by account: Account?, _ notice: Phrase?, page: String)
         -> JSON?
     {
-        guard Self.rareKinds.contains(kind), !known.contains(kind.word) else { return nil }
+        guard kind.traits.contains(.needsFallback), !known.contains(kind.apiName) else { return nil }
         let name = account?.displayName ?? account?.handle.text ?? ""
         let link = MessageHTML.escape(say("This app cannot show it. Open it on the web page."))
         return [
-            "title": .string(MessageHTML.escape(notice.map { say($0) } ?? say("\(name) reported something"))),
+            "title": .string(MessageHTML.escape(say(notice ?? kind.title(from: name)))),
             "summary": .string("<a href=\"\(MessageHTML.escape(page))\">\(link)</a>"), "description": nil,
         ]
     }

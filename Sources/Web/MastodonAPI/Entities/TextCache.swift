@@ -12,7 +12,10 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
         let source: Source
         let text: [UInt8]
 
-        init(source: Source, text: [UInt8]) { (self.source, self.text) = (source, text) }
+        init(source: Source, text: [UInt8]) {
+            self.source = source
+            self.text = text
+        }
     }
 
     /// If the texts need too much memory, the half that nobody used for the longest time is dropped.
@@ -22,12 +25,16 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
         var bytes = 0
 
         /// - Returns: the dropped entries. There may be thousands, so the caller must free them after it has released the lock.
-        mutating func keep(_ entry: Entry, at place: Int, limit: Int) -> [Int: Entry] {
-            recent[place] = entry
+        mutating func keep(_ entry: Entry, at slot: Int, limit: Int) -> [Int: Entry] {
+            recent[slot] = entry
             // The source takes about as much memory as the text.
             bytes += 2 * entry.text.count + 500
             guard bytes > limit / 2 else { return [:] }
-            defer { (former, recent, bytes) = (recent, [:], 0) }
+            defer {
+                former = recent
+                recent = [:]
+                bytes = 0
+            }
             return former
         }
     }
@@ -36,7 +43,7 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     private let limit: Int
 
     /// - Parameter limit: the approximate memory limit.
-    init(bytes limit: Int = GatewayLimits.keptTextBytes) { self.limit = limit }
+    init(bytes limit: Int = GatewayLimits.cachedTextBytes) { self.limit = limit }
 
     /// - Parameters:
     ///   - id: the id of the subject, such as a post. The cache holds one text for each subject, origin and variant.
@@ -49,15 +56,15 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
         hasher.combine(id)
         hasher.combine(origin)
         hasher.combine(variant)
-        let place = hasher.finalize()
+        let slot = hasher.finalize()
         let known = entries.withLock { entries -> (text: [UInt8], gone: [Int: Entry])? in
-            if let entry = entries.recent[place], entry.source == source { return (entry.text, [:]) }
-            guard let entry = entries.former[place], entry.source == source else { return nil }
-            return (entry.text, entries.keep(entry, at: place, limit: limit))
+            if let entry = entries.recent[slot], entry.source == source { return (entry.text, [:]) }
+            guard let entry = entries.former[slot], entry.source == source else { return nil }
+            return (entry.text, entries.keep(entry, at: slot, limit: limit))
         }
         if let known { return known.text }
         let text = make()
-        _ = entries.withLock { $0.keep(Entry(source: source, text: text), at: place, limit: limit) }
+        _ = entries.withLock { $0.keep(Entry(source: source, text: text), at: slot, limit: limit) }
         return text
     }
 }

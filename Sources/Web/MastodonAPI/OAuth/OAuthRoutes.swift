@@ -4,6 +4,7 @@ import MicroblogHTTP
 import HTTPTypes
 import HummingbirdCore
 import Microblog
+import Sodium
 import TupleJSON
 import TupleSpace
 import WebBasics
@@ -30,14 +31,14 @@ extension MastodonAPI {
             try application.check()
             let id = application.id(key)
             return call.respond(
-                json(application, key).adding([
+                try await json(application).adding([
                     "client_id": .string(id),
                     "client_secret": .string(ClientApplication.secret(ofID: id, key)), "client_secret_expires_at": 0,
                 ]))
         }
         on(&routes, .get, "/api/v1/apps/verify_credentials") { call in
             if let application = call.context.application {
-                return call.respond(json(application, try await microblog.database.clusterSecret()))
+                return call.respond(try await json(application))
             }
             guard let session = call.user?.session else {
                 throw APIError.unauthorized("invalid-token", "The access token is invalid")
@@ -46,7 +47,7 @@ extension MastodonAPI {
             return call.respond([
                 "id": .string(session.id.description), "name": .string(session.application), "website": nil,
                 "scopes": .array(session.scopes.names.map { .string($0) }), "redirect_uri": "", "redirect_uris": [],
-                "vapid_key": .string(Self.pushKey(try await microblog.database.clusterSecret())),
+                "vapid_key": .string(Self.pushKey(try await microblog.database.currentSecret())),
             ])
         }
         // These requests carry no token of an account.
@@ -98,14 +99,15 @@ extension MastodonAPI {
         }
     }
 
-    /// - Parameter key: the cluster's secret.
-    private func json(_ application: ClientApplication, _ key: [UInt8]) -> JSON {
-        [
+    private func json(_ application: ClientApplication) async throws -> JSON {
+        let key = try await microblog.database.clusterSecret()
+        let pushKey = Self.pushKey(try await microblog.database.currentSecret())
+        return [
             "id": .string(String(application.id(key).suffix(12))), "name": .string(application.name),
             "website": .text(application.website.isEmpty ? nil : application.website),
             "scopes": .array(application.scopes.names.map { .string($0) }),
             "redirect_uri": .string(application.redirects.joined(separator: "\n")),
-            "redirect_uris": .array(application.redirects.map { .string($0) }), "vapid_key": .string(Self.pushKey(key)),
+            "redirect_uris": .array(application.redirects.map { .string($0) }), "vapid_key": .string(pushKey),
         ]
     }
 
@@ -138,7 +140,7 @@ extension MastodonAPI {
         guard let application = ClientApplication(id: id, key) else {
             throw Self.refusal("invalid_client", "This server does not know the application", .unauthorized)
         }
-        guard secret.isEmpty || Secret.isSame(secret.utf8, ClientApplication.secret(ofID: id, key).utf8) else {
+        guard secret.isEmpty || ConstantTime.areEqual(secret.utf8, ClientApplication.secret(ofID: id, key).utf8) else {
             throw Self.refusal("invalid_client", "The client secret is wrong", .unauthorized)
         }
         return (id, application, !secret.isEmpty)

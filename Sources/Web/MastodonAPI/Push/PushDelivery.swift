@@ -43,7 +43,9 @@ package final class PushDelivery: Sendable {
         microblog: Microblog, http: OutgoingHTTP, times: Times = Times(), logger: Logger,
         server: @escaping @Sendable () async -> String, place: @escaping @Sendable (UInt64) async -> Int
     ) {
-        (self.microblog, self.times, self.place) = (microblog, times, place)
+        self.microblog = microblog
+        self.times = times
+        self.place = place
         log = PushLog(logger)
         writer = PushWriter(microblog: microblog)
         sender = PushSender(microblog: microblog, http: http, log: log, server: server)

@@ -23,7 +23,7 @@ enum PushDraft: Sendable {
 /// Writes the messages that are pushed.
 struct PushWriter: Sendable {
     let microblog: Microblog
-    private let kept = EntityCache()
+    private let cache = EntityCache()
 
     init(microblog: Microblog) { self.microblog = microblog }
 
@@ -34,16 +34,17 @@ struct PushWriter: Sendable {
                 $0.id == push.subscription
             })?.subscription,
             let endpoint = OutgoingURL(subscription.endpoint),
-            let keys = microblog.database.knownSecret.flatMap(WebPush.init),
+            let keys = microblog.database.knownCurrentSecret.flatMap(WebPush.init),
             let token = keys.open(subscription.token, of: subscription.session.text)
         else { return .notAskedFor }
         guard let notice = await notice(push.notification, for: name, subscription.policy) else { return .unwanted }
+        if notice.report != nil, !microblog.notifications.hearsOfReports(subscription) { return .notAskedFor }
         // Without a language from the app, use the one in which the person posts.
         let language = subscription.language ?? microblog.accounts.preferences(of: name).language ?? ""
         let numbers = await microblog.notifications.numbers(of: name)
         let text = PushText(
             notice, number: numbers.number(of: notice.notification.id), token: token,
-            Entities(microblog: microblog, kept: kept, origin: subscription.origin, reader: name),
+            Entities(microblog: microblog, cache: cache, origin: subscription.origin, reader: .member(name)),
             in: Languages.best(for: language))
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)
@@ -66,7 +67,7 @@ struct PushWriter: Sendable {
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool
     {
-        if notice.notification.kind == .moderationWarning { return policy != .none }
+        if notice.notification.kind.traits.contains(.ignoresPushPolicy) { return policy != .none }
         let relationship = microblog.relationships.relationship(of: name, to: notice.account.name)
         return switch policy {
         case .all: true

@@ -30,7 +30,10 @@ final class PushSender: Sendable {
     private let answers = Mutex<[String: Int]>([:])
 
     init(microblog: Microblog, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {
-        (self.microblog, self.http, self.log, self.server) = (microblog, http, log, server)
+        self.microblog = microblog
+        self.http = http
+        self.log = log
+        self.server = server
     }
 
     /// - Parameter isFirst: whether no server has tried to send the message before.

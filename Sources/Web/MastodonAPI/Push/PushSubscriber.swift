@@ -8,22 +8,19 @@ import WebPush
 
 /// Checks the address and the keys with which a device subscribes.
 package struct PushSubscriber: PushSubscribing {
-    /// All kinds of notifications that clients can ask for. Some of them never occur here.
-    static let kinds = [
-        "mention", "status", "reblog", "follow", "follow_request", "favourite", "poll", "update", "quote",
-        "quoted_update", "admin.sign_up", "admin.report", "moderation_warning",
-    ]
+    /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
+    static let kinds = NotificationKind.allCases.map(\.apiName) + ["admin.sign_up"]
 
     private let microblog: Microblog
 
     package init(microblog: Microblog) { self.microblog = microblog }
 
-    package var serverKey: String? { microblog.database.knownSecret.flatMap(WebPush.init)?.publicKey }
+    package var serverKey: String? { microblog.database.knownCurrentSecret.flatMap(WebPush.init)?.publicKey }
 
     package func subscription(_ parameters: Parameters, of user: SignedInUser, token: String, origin: String)
         async throws -> PushSubscription
     {
-        guard let keys = WebPush(clusterSecret: try await microblog.database.clusterSecret()) else {
+        guard let keys = WebPush(clusterSecret: try await microblog.database.currentSecret()) else {
             throw Self.invalid("This server was built without TLS, and pushes nothing.")
         }
         let (key, secret) = try Self.keys(parameters)

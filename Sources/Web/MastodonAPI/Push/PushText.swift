@@ -16,20 +16,22 @@ struct PushText {
     ///   - token: the access token, by which the app finds the account to which the notification belongs. It is empty for the page, which gets
     /// the path to open instead.
     init(_ notice: ShownNotification, number: UInt64, token: String, _ entities: Entities, in language: Language) {
-        kind = notice.notification.kind.word
+        kind = notice.notification.kind.apiName
         let icon = entities.avatar(of: notice.account)
         let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
         let post = notice.status?.original.post
         let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.words).visibleText }
-        let decision = entities.microblog.decisions.decision(of: notice.notification)
+        let siteMessage =
+            entities.microblog.decisions.decision(of: notice.notification)?.phrase
+            ?? entities.microblog.notifications.accountNotice(notice.notification)?.phrase
         let text =
-            post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
-            ?? decision.map { language($0.phrase) }
+            siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
         let (field, value) = token.isEmpty ? ("path", Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
             "notification_id": .int(Int64(clamping: number)), "notification_type": .string(kind),
-            "icon": .string(icon.utf8.count <= 400 ? icon : ""), "title": .string(Self.title(kind, name, language)),
+            "icon": .string(icon.utf8.count <= 400 ? icon : ""),
+            "title": .string(language(notice.notification.kind.title(from: name))),
             "body": .string(Self.cut(text ?? notice.report?.comment ?? notice.account.shownProfile.note, to: 140)),
         ]
     }
@@ -42,25 +44,8 @@ struct PushText {
         if let (id, _, post) = notice.status?.original {
             return post.visibility == .direct ? "/messages/post/\(id)" : PagePath.id(ofPost: id)
         }
-        if notice.notification.kind.word == "follow_request" { return "/account/requests" }
+        if notice.notification.kind == .followRequest { return "/account/requests" }
         return PagePath.person(notice.account.name) ?? "/notifications"
-    }
-
-    private static func title(_ kind: String, _ name: String, _ say: Language) -> String {
-        switch kind {
-        case "mention": say("\(name) mentions you")
-        case "favourite": say("\(name) likes your post")
-        case "reblog": say("\(name) boosted your post")
-        case "follow": say("\(name) followed you")
-        case "follow_request": say("\(name) wants to follow you")
-        case "status": say("\(name) posted")
-        case "update", "quoted_update": say("\(name) edited a post")
-        case "quote": say("\(name) quoted your post")
-        case "poll": say("A poll has ended")
-        case "admin.report": say("\(name) reported something")
-        case "moderation_warning": say("Moderation")
-        default: name
-        }
     }
 
     /// Limits the bytes, too. A character may have many bytes, and some bytes need six in JSON.

@@ -9,7 +9,7 @@ struct PushesInFlight: Sendable {
     /// How often this server looks for a postponed notification before it counts as gone.
     static let looks = 6
 
-    private var inAll = 0
+    private var total = 0
     private var people: [AccountName: Int] = [:]
     private var postponed: Set<PostponedPush> = []
     /// How often this server has looked in vain for a postponed notification.
@@ -18,14 +18,14 @@ struct PushesInFlight: Sendable {
     /// - Returns: false if there are too many.
     mutating func begin(of name: AccountName) -> Bool {
         let own = people[name] ?? 0
-        guard inAll < Self.limit, own < Self.limitForOne else { return false }
-        inAll += 1
+        guard total < Self.limit, own < Self.limitForOne else { return false }
+        total += 1
         people[name] = own + 1
         return true
     }
 
     mutating func end(of name: AccountName) {
-        inAll -= 1
+        total -= 1
         people[name] = people[name].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
 

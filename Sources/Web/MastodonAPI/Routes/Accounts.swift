@@ -38,20 +38,23 @@ extension MastodonAPI {
                     account.name, withoutReplies: parameters.flag("exclude_replies"),
                     withoutBoosts: parameters.flag("exclude_reblogs"), onlyImages: parameters.flag("only_media"),
                     withoutSensitive: parameters.flag("exclude_sensitive"),
+                    withoutDirect: parameters.flag("exclude_direct"),
                     topic: parameters["tagged"].flatMap { $0.isEmpty ? nil : $0 }))
         }
         on(&routes, .get, "/api/v1/accounts/:id/following") { call in
             accounts(
                 call,
                 microblog.timelines.accounts(
-                    followedBy: try call.account().name, try call.parameters.page(usual: 40, most: 80), for: call.reader
+                    followedBy: try call.account().name, try call.parameters.page(usual: 40, maximum: 80),
+                    for: call.reader
                 ))
         }
         on(&routes, .get, "/api/v1/accounts/:id/followers") { call in
             accounts(
                 call,
                 microblog.timelines.accounts(
-                    following: try call.account().name, try call.parameters.page(usual: 40, most: 80), for: call.reader)
+                    following: try call.account().name, try call.parameters.page(usual: 40, maximum: 80),
+                    for: call.reader)
             )
         }
         on(&routes, .post, "/api/v1/reports", needs: "write:reports") { call, user in
@@ -63,8 +66,13 @@ extension MastodonAPI {
             let (category, comment) = (
                 rules.isEmpty ? call.parameters["category"] ?? "other" : "violation", call.parameters["comment"] ?? ""
             )
-            let isForwarded =
-                call.parameters.flag("forward") && microblog.moderation.instanceToNotify(about: account.name) != nil
+            // If the reporter names instances, the report goes to no other.
+            let chosen = call.parameters.all("forward_to_domains").map { $0.lowercased() }
+            let names = [
+                microblog.moderation.instanceToNotify(about: account.name), account.handle.host.map(String.init),
+            ]
+            let isChosen = chosen.isEmpty || names.contains { $0.map(chosen.contains) ?? false }
+            let isForwarded = call.parameters.flag("forward") && names[0] != nil && isChosen
             let id = try await microblog.moderation.report(
                 account.name, posts, category: category, comment: comment, rules: rules, isForwarded: isForwarded,
                 as: user)

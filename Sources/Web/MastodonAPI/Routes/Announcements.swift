@@ -11,7 +11,7 @@ extension MastodonAPI {
             // Announcements are for members. Visitors have always got an empty list.
             guard let user = call.user else { return call.respond([]) }
             let withDismissed = call.parameters["with_dismissed"].map(Parameters.isTrue) ?? true
-            let shown = microblog.announcements.current(for: user.name).filter { withDismissed || !$0.isRead }
+            let shown = microblog.announcements.current(for: user.reader).filter { withDismissed || !$0.isRead }
             return call.respond(.array(shown.map(call.entities.announcement)))
         }
         on(&routes, .post, "\(path)/:id/dismiss", needs: "write:accounts") { call, user in

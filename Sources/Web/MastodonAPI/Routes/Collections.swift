@@ -64,7 +64,7 @@ extension MastodonAPI {
         // People can leave the collections of others.
         on(&routes, .post, "\(path)/:id/items/:item/revoke", needs: "write:collections") { call, user in
             let (id, item) = (try call.id(), try call.id("item"))
-            let shown = try microblog.relationships.collection(id, for: user.name)
+            let shown = try microblog.relationships.collection(id, for: user.reader)
             guard shown.people.contains(where: { $0.id == item && $0.account.name == user.name }) else {
                 throw APIError.notAllowed
             }
@@ -74,13 +74,13 @@ extension MastodonAPI {
     }
 
     private func show(_ id: TupleID, _ call: Call) throws -> Response {
-        let shown = try microblog.relationships.collection(id, for: call.user?.name)
+        let shown = try microblog.relationships.collection(id, for: call.user?.reader)
         return call.respond(["collection": call.entities.collection(shown)])
     }
 
     /// The id of the user's own collection that the path names.
     private func own(_ call: Call, _ user: SignedInUser) throws -> TupleID {
-        let shown = try microblog.relationships.collection(try call.id(), for: user.name)
+        let shown = try microblog.relationships.collection(try call.id(), for: user.reader)
         guard shown.owner.name == user.name else { throw APIError.notAllowed }
         return shown.collection.id
     }
@@ -94,9 +94,9 @@ extension MastodonAPI {
 
     private static func changed(_ collection: PeopleCollection, _ parameters: Parameters) -> PeopleCollection {
         var new = collection
-        if let name = parameters["name"] { new.name = name.trimmed }
-        if let description = parameters["description"] { new.description = description.trimmed }
-        if let language = parameters["language"] { new.language = language.isEmpty ? nil : language }
+        if let name = parameters.text("name") { new.name = name }
+        if let description = parameters.text("description") { new.description = description }
+        if parameters["language"] != nil { new.language = parameters.language("language") }
         if let topic = parameters["tag_name"] { new.topic = topic.isEmpty ? nil : PostRules.plain(topic: topic) }
         if parameters["sensitive"] != nil { new.isSensitive = parameters.flag("sensitive") }
         if parameters["discoverable"] != nil { new.isDiscoverable = parameters.flag("discoverable") }
@@ -106,7 +106,7 @@ extension MastodonAPI {
 
 extension MastodonAPI.Call {
     fileprivate func collections(_ all: [ShownCollection]) -> Response {
-        let limit = parameters.limit(usual: 40, most: 80)
+        let limit = parameters.limit(usual: 40, maximum: 80)
         let shown = all.dropFirst(offset).prefix(limit + 1)
         return respond(shown.map(entities.collection), limit: limit, named: "collections")
     }

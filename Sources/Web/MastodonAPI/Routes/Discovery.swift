@@ -77,7 +77,7 @@ extension MastodonAPI {
             let account = microblog.accounts.account(named: name),
             account.standing == .active || site != nil
         else { throw APIError(.notFound, "not-found", "there is nobody of that name here") }
-        let entities = Entities(microblog: microblog, kept: streams.kept, origin: context.origin.baseURL)
+        let entities = Entities(microblog: microblog, cache: streams.cache, origin: context.origin.baseURL)
         let (page, id) = (entities.url(account), entities.origin + PagePath.id(ofPerson: account.name))
         let links: [JSON] = [
             ["rel": "http://webfinger.net/rel/profile-page", "type": "text/html", "href": .string(page)],

@@ -17,7 +17,7 @@ extension MastodonAPI {
             guard case .post(let id)? = PagePath.target(of: address, origin: call.context.origin),
                 let status = try await microblog.timelines.statuses([id], for: nil).first
             else { throw APIError.noRecord }
-            let room = ["maxwidth", "maxheight"].map { call.parameters[$0].flatMap(Int.init) }
+            let room = ["maxwidth", "maxheight"].map(call.parameters.hint)
             let (frame, author) = (
                 EmbeddedPost(status, at: call.entities.origin, within: room[0], room[1]), status.original.account
             )

@@ -13,14 +13,14 @@ extension MastodonAPI {
             on(&routes, .post, "/api/v1/statuses/:id/\(path)", needs: "write:accounts") { call, user in
                 try await microblog.accounts.pin(try call.id(), isSet, as: user)
                 return call.respond(
-                    call.entities.status(try await microblog.timelines.status(try call.id(), for: user.name)))
+                    call.entities.status(try await microblog.timelines.status(try call.id(), for: user.reader)))
             }
         }
         for (path, isSet) in [("mute", true), ("unmute", false)] {
             on(&routes, .post, "/api/v1/statuses/:id/\(path)", needs: "write:mutes") { call, user in
                 try await microblog.relationships.muteConversation(of: try call.id(), isSet, as: user)
                 return call.respond(
-                    call.entities.status(try await microblog.timelines.status(try call.id(), for: user.name)))
+                    call.entities.status(try await microblog.timelines.status(try call.id(), for: user.reader)))
             }
         }
         // `pin` and `unpin` are the names before Mastodon 4.4.
@@ -30,10 +30,10 @@ extension MastodonAPI {
             }
         }
         on(&routes, .get, "/api/v1/endorsements", needs: "read:accounts") { call, user in
-            endorsements(call, of: user.account, try call.parameters.page(usual: 40, most: 80))
+            endorsements(call, of: user.account, try call.parameters.page(usual: 40, maximum: 80))
         }
         on(&routes, .get, "/api/v1/accounts/:id/endorsements") { call in
-            endorsements(call, of: try call.account(), try call.parameters.page(usual: 40, most: 80))
+            endorsements(call, of: try call.account(), try call.parameters.page(usual: 40, maximum: 80))
         }
         addFeaturedTags(to: &routes)
     }
@@ -44,7 +44,7 @@ extension MastodonAPI {
 
     private func addFeaturedTags(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/featured_tags", needs: "read:accounts") { call, user in
-            featuredTags(call, of: user.account, for: user.name)
+            featuredTags(call, of: user.account, for: user.reader)
         }
         on(&routes, .get, "/api/v1/accounts/:id/featured_tags") { call in
             featuredTags(call, of: try call.account(), for: call.reader)
@@ -65,7 +65,7 @@ extension MastodonAPI {
                 } else if let id = microblog.accounts.featured(name, by: user.name) {
                     try await microblog.accounts.unfeature(id, as: user)
                 }
-                let (topic, isFollowed) = microblog.timelines.topic(name, for: user.name, now: microblog.clock.now)
+                let (topic, isFollowed) = microblog.timelines.topic(name, for: user.reader, now: microblog.clock.now)
                 return call.respond(call.entities.tag(topic, isFollowed: isFollowed))
             }
         }
@@ -75,7 +75,7 @@ extension MastodonAPI {
         }
     }
 
-    private func featuredTags(_ call: Call, of account: Account, for reader: AccountName?) -> Response {
+    private func featuredTags(_ call: Call, of account: Account, for reader: Reader?) -> Response {
         let topics = microblog.accounts.featuredTopics(of: account.name, for: reader)
         return call.respond(.array(topics.map { call.entities.featured($0, of: account) }))
     }

@@ -89,7 +89,7 @@ extension MastodonAPI {
         }
         on(&routes, .post, "/api/v2/filters/:id/statuses", needs: "write:filters") { call, user in
             guard let id = try call.parameters.id("status_id") else { throw APIError.invalid("'status_id' is missing") }
-            let post = PostFilter.Post(try await microblog.timelines.status(TupleID(id), for: user.name).id)
+            let post = PostFilter.Post(try await microblog.timelines.status(TupleID(id), for: user.reader).id)
             _ = try await microblog.timelines.changeFilter(try call.id(), as: user) { filter in
                 guard !filter.posts.contains(where: { $0.post == post.post }) else {
                     throw APIError.invalid("Status has already been taken")
@@ -130,7 +130,9 @@ extension MastodonAPI {
         on(&routes, .post, "/api/v1/filters", needs: "write:filters") { call, user in
             let phrase = call.parameters["phrase"] ?? ""
             var filter = try changedAsBefore(PostFilter(title: phrase, places: []), call.parameters)
-            filter.words = [PostFilter.Word(phrase, isWhole: call.parameters.flag("whole_word"))]
+            filter.words = [
+                PostFilter.Word(phrase, isWhole: call.parameters["whole_word"].map(Parameters.isTrue) ?? true)
+            ]
             filter = try await microblog.timelines.add(filter, as: user)
             return call.respond(call.entities.filter(filter, filter.words[0]))
         }

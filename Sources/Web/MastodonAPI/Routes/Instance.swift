@@ -173,7 +173,7 @@ extension MastodonAPI {
                 "reason_required": false,
                 "message": .text(Self.message(rule)), "min_age": nil, "url": .string("\(origin)/signup"),
             ], "contact": ["email": email, "account": contactAccount(call)], "rules": rules,
-            "api_versions": ["mastodon": 7],
+            "api_versions": ["mastodon": 10],
         ])
     }
 

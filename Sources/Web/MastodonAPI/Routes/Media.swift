@@ -68,13 +68,15 @@ extension MastodonAPI {
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ pattern: String, needs scope: String,
         _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response
     ) {
-        routes.on(method, pattern) { context in
-            let user = try call(context, Parameters(context.query)).user(scope)
-            return try await Self.inLanguage(of: context) {
-                let parameters = try await Parameters.read(
-                    context, upTo: GatewayLimits.uploadBytes,
-                    uploadsTo: try microblog.pictures.uploads.request(by: user.name))
-                return try await answer(call(context, parameters), user)
+        for method in Self.methods(like: method) {
+            routes.on(method, pattern) { context in
+                let user = try call(context, Parameters(context.query)).user(scope)
+                return try await Self.inLanguage(of: context) {
+                    let parameters = try await Parameters.read(
+                        context, upTo: GatewayLimits.uploadBytes,
+                        uploadsTo: try microblog.pictures.uploads.request(by: user.name))
+                    return try await answer(call(context, parameters), user)
+                }
             }
         }
     }
@@ -82,6 +84,7 @@ extension MastodonAPI {
     /// Clients use these limits to shrink a picture before they send it.
     func pictureLimits() async -> JSON {
         let limits = await microblog.pictures.pictureLimits()
+        await microblog.pictures.checkVideo()
         let takesVideo = microblog.pictures.takesVideo
         let types = limits.formats.flatMap(\.types) + (takesVideo ? VideoLimits.types : [])
         return [
@@ -98,8 +101,8 @@ extension MastodonAPI {
     private func picture(_ context: RequestContext, isSmall: Bool) async throws -> Response {
         let key = context.query.first { $0.name == "key" }?.value
         // Pages and clients have an address with a key if they need one. Programs may send a token instead.
-        var reader = context.user?.name
-        if reader == nil { reader = try? await microblog.sessions.user(showing: context.applicationToken)?.name }
+        var reader = context.user?.reader
+        if reader == nil { reader = try? await microblog.sessions.user(showing: context.applicationToken)?.reader }
         guard let id = UInt64(context.parameter("id")),
             let found = try await microblog.pictures.findPicture(TupleID(id), key: key, for: reader)
         else {

@@ -32,7 +32,9 @@ extension MastodonAPI {
         on(&routes, .put, "/api/v1/notifications/policy", needs: "write:notifications") { call, user in
             var policy = microblog.notifications.notificationPolicy(of: user)
             for people in Self.oldNames where call.parameters["filter_\(people.rawValue)"] != nil {
-                policy.actions[people] = call.parameters.flag("filter_\(people.rawValue)") ? .filter : .accept
+                // This version shows `drop` as true, too.
+                let isFiltered = call.parameters.flag("filter_\(people.rawValue)")
+                policy.actions[people] = isFiltered ? max(policy[people], .filter) : .accept
             }
             try await microblog.notifications.setNotificationPolicy(policy, of: user)
             return try await self.policy(call, user, isOld: true)
@@ -43,10 +45,10 @@ extension MastodonAPI {
 
     /// - Parameter isOld: whether to use the format of the first version, which had only yes and no.
     private func policy(_ call: Call, _ user: SignedInUser, isOld: Bool) async throws -> Response {
-        let actions = microblog.notifications.notificationPolicy(of: user).actions
+        let policy = microblog.notifications.notificationPolicy(of: user)
         let requests = try await microblog.notifications.notificationRequests(of: user)
         let members = (isOld ? Self.oldNames : NotificationPolicy.People.allCases).map { people in
-            let action = actions[people] ?? .accept
+            let action = policy[people]
             return JSON.Member(
                 "\(isOld ? "filter" : "for")_\(people.rawValue)",
                 isOld ? .bool(action != .accept) : .string(action.rawValue))
@@ -62,7 +64,7 @@ extension MastodonAPI {
 
     func addNotificationRequests(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/notifications/requests", needs: "read:notifications") { call, user in
-            let page = try call.parameters.page(usual: 40, most: 80)
+            let page = try call.parameters.page(usual: 40, maximum: 80)
             let found = try await microblog.notifications.notificationRequests(of: user)
             let shown = page.part(of: found, \.account.id)
             let oldest = shown.last?.account.id

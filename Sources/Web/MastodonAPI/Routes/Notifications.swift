@@ -15,7 +15,7 @@ extension MastodonAPI {
             let numbers = await microblog.notifications.numbers(of: user.name)
             let selection = try selection(call)
             let found = try await microblog.notifications.notifications(
-                of: user, only: selection, numbers.ids(try call.parameters.page(usual: 40, most: 80)))
+                of: user, only: selection, numbers.ids(try call.parameters.page(usual: 40, maximum: 80)))
             let (oldest, newest) = (found.last?.notification.id, found.first?.notification.id)
             return call.respond(
                 found.map { call.entities.notification($0, numbers, fallback(call)) },
@@ -30,7 +30,7 @@ extension MastodonAPI {
         on(&routes, .get, "/api/v1/notifications/:id", needs: "read:notifications") { call, user in
             let numbers = await microblog.notifications.numbers(of: user.name)
             guard let id = numbers.id(of: try call.id().rawValue),
-                let found = try await microblog.notifications.notice(near: id, for: user.name)
+                let found = try await microblog.notifications.notice(near: id, for: user.reader)
             else {
                 throw APIError.noRecord
             }
@@ -61,18 +61,19 @@ extension MastodonAPI {
     }
 
     private static func countLimit(_ call: Call) -> Int {
-        min(max(call.parameters["limit"].flatMap(Int.init) ?? 100, 1), 1_000)
+        min(max(call.parameters.hint("limit") ?? 100, 1), 1_000)
     }
 
     private func selection(_ call: Call) throws -> BlogIndex.NotificationSelection {
         let (wanted, unwanted) = (call.parameters.all("types"), call.parameters.all("exclude_types"))
         var selection = BlogIndex.NotificationSelection()
         selection.kinds = selection.kinds.filter {
-            (wanted.isEmpty || wanted.contains($0.word)) && !unwanted.contains($0.word)
+            (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
         }
         // If the account does not exist, use the empty name, which nobody has.
         selection.from = try call.parameters.id("account_id").map { microblog.accounts.account($0)?.name ?? "" }
-        selection.withKeptBack = call.parameters.flag("include_filtered")
+        // Apps show a request by asking for the notifications from its account.
+        selection.includingFiltered = call.parameters.flag("include_filtered") || selection.from != nil
         return selection
     }
 
@@ -90,7 +91,7 @@ extension MastodonAPI {
             let selection = try selection(call)
             let found = try await microblog.notifications.notificationGroups(
                 of: user, only: selection, together: Self.grouped(call),
-                numbers.ids(try call.parameters.page(usual: 40, most: 80)))
+                numbers.ids(try call.parameters.page(usual: 40, maximum: 80)))
             return call.respond(
                 call.entities.notificationGroups(found.groups, numbers, fallback(call), isPartial: accounts != "full"),
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),
@@ -133,8 +134,8 @@ extension MastodonAPI {
     }
 
     /// The kinds of notifications that the client shows in groups.
-    private static func grouped(_ call: Call) -> Set<BlogIndex.Notification.Kind> {
+    private static func grouped(_ call: Call) -> Set<NotificationKind> {
         let named = call.parameters.all("grouped_types")
-        return BlogIndex.Notification.Kind.grouped.filter { named.isEmpty || named.contains($0.word) }
+        return NotificationKind.grouped.filter { named.isEmpty || named.contains($0.apiName) }
     }
 }

@@ -13,7 +13,7 @@ extension MastodonAPI {
         }
         on(&routes, .post, "/api/v1/polls/:id/votes", needs: "write:statuses") { call, user in
             let choices = try call.parameters.all("choices").map { text in
-                guard let choice = Int(text) else {
+                guard let choice = Parameters.number(text) else {
                     throw APIError(
                         .unprocessableContent, "invalid",
                         "A choice is the number of an option, and not '\(text.prefix(32))'")
@@ -34,7 +34,7 @@ extension MastodonAPI {
     func poll(_ parameters: Parameters) throws -> Poll? {
         let options = parameters.all("poll[options]")
         guard options.contains(where: { !$0.isEmpty }) else { return nil }
-        guard let seconds = parameters["poll[expires_in]"].flatMap({ Int($0) }) else {
+        guard let seconds = try parameters.number("poll[expires_in]") else {
             throw APIError(
                 .unprocessableContent, "invalid", "'poll[expires_in]' is missing: for how many seconds the poll is open"
             )

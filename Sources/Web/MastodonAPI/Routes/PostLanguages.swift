@@ -1,9 +1,10 @@
 import Foundation
+import MicroblogHTTP
 import TupleJSON
 
 /// The languages that a post can have, by ISO 639-1 code and English name.
 enum PostLanguages {
-    private static let codes = Locale.LanguageCode.isoLanguageCodes.map(\.identifier).filter { $0.count == 2 }.sorted()
+    private static let codes = LanguageCodes.all.filter { $0.count == 2 }.sorted()
 
     static let json = JSON.array(
         codes.map { code in

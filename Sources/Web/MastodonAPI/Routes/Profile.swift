@@ -44,7 +44,12 @@ extension MastodonAPI {
             throw APIError.invalid("there are no previews of articles here that could name their author")
         }
         // Check everything before the first change.
-        let preferences = try microblog.accounts.preferences(of: user.name).changed(by: parameters)
+        let former = microblog.accounts.preferences(of: user.name)
+        var preferences = try former.changed(by: parameters)
+        // Apps save all that they read, also the language that stands in for none.
+        if former.language == nil, preferences.language == call.entities.preferences(of: user.name).language {
+            preferences.language = nil
+        }
         var profile = try user.account.profile.changed(by: parameters).checked()
         try await microblog.pictures.addPictures(parameters, to: &profile, as: user, limits)
         try await microblog.accounts.set(preferences, as: user)

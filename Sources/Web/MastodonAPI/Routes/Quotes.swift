@@ -10,25 +10,25 @@ import TupleSpace
 extension MastodonAPI {
     func addQuotes(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/statuses/:id/quotes", needs: "read:statuses") { call, user in
-            let post = try await microblog.timelines.status(try call.id(), for: user.name).original.id
+            let post = try await microblog.timelines.status(try call.id(), for: user.reader).original.id
             return try await list(call, .quotes(of: post), of: user)
         }
         on(&routes, .post, "/api/v1/statuses/:id/quotes/:quote/revoke", needs: "write:statuses") { call, user in
             let (post, quote) = (try call.id(), try call.id("quote"))
-            _ = try await microblog.timelines.status(post, for: user.name)
+            _ = try await microblog.timelines.status(post, for: user.reader)
             try await microblog.posts.withdraw(from: quote, quoted: post, as: user)
             // The user may not see the quote, because its author blocks them.
-            let status = try await microblog.timelines.statuses([quote], for: user.name).first
+            let status = try await microblog.timelines.statuses([quote], for: user.reader).first
             return call.respond(status.map(call.entities.status) ?? [:])
         }
         on(&routes, .put, "/api/v1/statuses/:id/interaction_policy", needs: "write:statuses") { call, user in
             let id = try call.id()
-            let status = try await microblog.timelines.status(id, for: user.name)
+            let status = try await microblog.timelines.status(id, for: user.reader)
             guard status.original.account.name == user.name else { throw APIError.noRecord }
             let policy =
                 try Self.quotePolicy(call.parameters) ?? microblog.accounts.preferences(of: user.name).quotePolicy
             try await microblog.posts.setQuotePolicy(policy, of: status.original.id, as: user)
-            return call.respond(call.entities.status(try await microblog.timelines.status(id, for: user.name)))
+            return call.respond(call.entities.status(try await microblog.timelines.status(id, for: user.reader)))
         }
     }
 

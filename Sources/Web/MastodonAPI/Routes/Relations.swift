@@ -45,12 +45,11 @@ extension MastodonAPI {
             return call.respond(call.entities.relationship(of: user.name, to: account, isNew: true))
         }
         change(&routes, "mute", "write:mutes") { call, account, user in
-            let text = call.parameters["duration"] ?? ""
-            guard text.isEmpty || UInt64(text) != nil else {
+            guard let duration = UInt64(exactly: try call.parameters.number("duration") ?? 0) else {
                 throw APIError.invalid("'duration' is a number of seconds, and 0 for ever")
             }
             let hearsThem = call.parameters["notifications"].map { !Parameters.isTrue($0) } ?? false
-            let seconds = UInt64(text).flatMap { $0 > 0 ? $0 : nil }
+            let seconds = duration > 0 ? duration : nil
             try await microblog.relationships.mute(account.name, hearsThem: hearsThem, seconds: seconds, as: user)
         }
         change(&routes, "remove_from_followers", "write:follows") { _, account, user in
@@ -85,7 +84,8 @@ extension MastodonAPI {
 
     private func addRelationLists(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/mutes", needs: "read:mutes") { call, user in
-            let found = microblog.timelines.accounts(mutedBy: user.name, try call.parameters.page(usual: 40, most: 80))
+            let found = microblog.timelines.accounts(
+                mutedBy: user.name, try call.parameters.page(usual: 40, maximum: 80))
             let accounts = found.accounts.map { account in
                 let end = microblog.relationships.followOptions(of: user.name, about: account.name).mutedUntil
                 return call.entities.account(account).adding([
@@ -96,7 +96,8 @@ extension MastodonAPI {
         }
         on(&routes, .get, "/api/v1/blocks", needs: "read:blocks") { call, user in
             accounts(
-                call, microblog.timelines.accounts(blockedBy: user.name, try call.parameters.page(usual: 40, most: 80)))
+                call,
+                microblog.timelines.accounts(blockedBy: user.name, try call.parameters.page(usual: 40, maximum: 80)))
         }
     }
 }

@@ -22,11 +22,8 @@ extension MastodonAPI {
                 call.entities.scheduled(try microblog.posts.scheduledPost(try call.id(), of: user), of: user.account))
         }
         on(&routes, .put, "\(path)/:id", needs: "write:statuses") { call, user in
-            let time = try Self.time(try call.parameters.required("scheduled_at"))
-            guard try await isLater(time) else {
-                throw APIError(
-                    .unprocessableContent, "invalid",
-                    "'scheduled_at' is at least \(BlogLimits.soonestPostMilliseconds / 60_000) minutes from now")
+            guard let time = try await laterTime(call.parameters) else {
+                throw APIError.invalid("'scheduled_at' is a time in the future")
             }
             return call.respond(
                 call.entities.scheduled(
@@ -38,24 +35,9 @@ extension MastodonAPI {
         }
     }
 
-    /// The time at which the post will be published. Nil if it is published at once, as is everything that is due in the next minutes.
+    /// The time at which the post will be published; nil if none is given, or if it has passed.
     func laterTime(_ parameters: Parameters) async throws -> UInt64? {
-        guard let text = parameters["scheduled_at"], !text.isEmpty else { return nil }
-        let time = try Self.time(text)
-        return try await isLater(time) ? time : nil
-    }
-
-    private func isLater(_ time: UInt64) async throws -> Bool {
-        try await time > microblog.database.clusterTime() + BlogLimits.soonestPostMilliseconds
-    }
-
-    private static func time(_ text: String) throws -> UInt64 {
-        // A date without a time means midnight.
-        guard let time = WrittenTime.milliseconds(text.utf8.count == 10 ? "\(text)T00:00:00Z" : text) else {
-            throw APIError(
-                .unprocessableContent, "invalid",
-                "'scheduled_at' is a time such as 2027-01-31T08:00:00Z, and not '\(text.prefix(64))'")
-        }
-        return time
+        guard let time = try parameters.time("scheduled_at") else { return nil }
+        return try await time > microblog.database.clusterTime() ? time : nil
     }
 }

@@ -17,14 +17,14 @@ extension MastodonAPI {
         // `trends` is the path before Mastodon 3.5.
         for path in ["trends", "trends/tags"] {
             on(&routes, .get, "/api/v1/\(path)") { call in
-                let limit = call.parameters.limit(usual: 10, most: 20)
+                let limit = call.parameters.limit(usual: 10, maximum: 20)
                 let topics = microblog.timelines.popularTopics(
                     limit: limit + 1, offset: call.offset, for: call.reader)
                 return call.respond(topics.map { call.entities.tag($0) }, limit: limit)
             }
         }
         on(&routes, .get, "/api/v1/trends/links") { call in
-            let limit = call.parameters.limit(usual: 10, most: 20)
+            let limit = call.parameters.limit(usual: 10, maximum: 20)
             let pages = microblog.previews.trending(limit: limit + 1, offset: call.offset, for: call.reader)
             return call.respond(pages.map(call.entities.trending), limit: limit)
         }
@@ -33,7 +33,7 @@ extension MastodonAPI {
             guard let order = DirectoryOrder(rawValue: name.isEmpty ? "active" : name) else {
                 throw APIError.invalid("'order' is active or new, and not '\(name.prefix(32))'")
             }
-            let limit = try call.parameters.page(usual: 40, most: 80).limit
+            let limit = try call.parameters.page(usual: 40, maximum: 80).limit
             let found = microblog.timelines.directory(order, limit: limit, offset: call.offset, for: call.reader)
             return call.respond(.array(found.map(call.entities.account)))
         }
@@ -71,7 +71,7 @@ extension MastodonAPI {
     private func suggestions(
         _ call: Call, _ user: SignedInUser
     ) throws -> [(account: Account, reason: SuggestionReason)] {
-        try microblog.timelines.suggestions(for: user.name, limit: call.parameters.page(usual: 40, most: 80).limit)
+        try microblog.timelines.suggestions(for: user.name, limit: call.parameters.page(usual: 40, maximum: 80).limit)
     }
 
     // MARK: - Search
@@ -85,7 +85,7 @@ extension MastodonAPI {
             try await search(call) { .string($0.name) }
         }
         on(&routes, .get, "/api/v1/accounts/search", needs: "read:accounts") { call, _ in
-            let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(usual: 40, most: 80).limit)
+            let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(usual: 40, maximum: 80).limit)
             let found = call.wantsStrangers ? try await find(text, call, "read:accounts") : nil
             return call.respond(.array(accounts(found, like: text, limit, call).map(call.entities.account)))
         }

@@ -56,7 +56,9 @@ extension MastodonAPI {
         var text: String
 
         init(_ field: String, _ code: String, _ text: String) {
-            (self.field, self.code, self.text) = (field, code, text)
+            self.field = field
+            self.code = code
+            self.text = text
         }
     }
 

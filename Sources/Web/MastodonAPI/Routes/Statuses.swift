@@ -27,39 +27,42 @@ extension MastodonAPI {
         }
         on(&routes, .put, "/api/v1/statuses/:id", needs: "write:statuses") { call, user in
             let id = try call.id()
-            let message = call.context.origin.withLocalNames(call.parameters["status"] ?? "")
+            let message = call.context.origin.withLocalNames(call.parameters.text("status") ?? "")
             var details = try await details(call, user)
             // Many clients send neither a language nor a format, so keep the old ones.
-            let old = try await microblog.timelines.status(id, for: user.name).original.post.details
+            let old = try await microblog.timelines.status(id, for: user.reader).original.post.details
             guard old.isMembersOnly || Self.isLocalOnly(call.parameters) != true else {
                 throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
             }
-            if call.parameters["language"] == nil { details.language = old.language }
+            details.language = details.language ?? old.language
             if call.parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
             let policy = try Self.quotePolicy(call.parameters)
             try await microblog.posts.edit(id, message, details, as: user)
             if let policy { try await microblog.posts.setQuotePolicy(policy, of: id, as: user) }
-            return call.respond(call.entities.status(try await microblog.timelines.status(id, for: user.name)))
+            return call.respond(call.entities.status(try await microblog.timelines.status(id, for: user.reader)))
         }
         on(&routes, .delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { call, user in
             let id = try call.id()
-            let status = try await microblog.timelines.status(id, for: user.name)
+            let status = try await microblog.timelines.status(id, for: user.reader)
             if case .boost = status.content {
                 guard status.account.name == user.name else { throw BlogError.noPost }
                 try await microblog.posts.mark(status.original.id, .boost, false, as: user)
             } else {
+                if status.account.name == user.name {
+                    try await microblog.posts.expectRedraft(of: status.original.post, by: user)
+                }
                 _ = try await microblog.posts.delete(id, as: user)
             }
             // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
             // key.
             return call.respond(
-                call.entities.status(status).adding(["text": .string(status.original.post.words)]))
+                call.entities.status(status).adding(["text": .string(status.original.post.wordsForApps)]))
         }
         on(&routes, .get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
-            let status = try await microblog.timelines.status(try call.id(), for: user.name)
+            let status = try await microblog.timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
-                "id": .string(status.id.description), "text": .string(post.words),
+                "id": .string(status.id.description), "text": .string(post.wordsForApps),
                 "spoiler_text": .string(post.details.warning),
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
@@ -83,7 +86,7 @@ extension MastodonAPI {
             return call.respond(status.original.post.card.map(call.entities.card) ?? [:])
         }
         on(&routes, .post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { call, user in
-            _ = try await microblog.timelines.status(try call.id(), for: user.name)
+            _ = try await microblog.timelines.status(try call.id(), for: user.reader)
             throw APIError(.unprocessableContent, "unsupported", "This server translates no posts")
         }
         let marks: [(String, String, Mark, Bool)] = [
@@ -97,19 +100,19 @@ extension MastodonAPI {
                 if !isSet, let hidden = try await microblog.posts.unmark(hidden: try call.id(), mark, as: user) {
                     return call.respond(call.entities.status(hidden))
                 }
-                let id = try await microblog.timelines.status(try call.id(), for: user.name).original.id
+                let id = try await microblog.timelines.status(try call.id(), for: user.reader).original.id
                 let boost = try await microblog.posts.mark(id, mark, isSet, as: user)
                 return call.respond(
                     call.entities.status(
                         try await microblog.timelines.status(
-                            boost.flatMap { mark == .boost ? $0 : nil } ?? id, for: user.name))
+                            boost.flatMap { mark == .boost ? $0 : nil } ?? id, for: user.reader))
                 )
             }
         }
         for (path, mark) in [("favourited_by", Mark.favourite), ("reblogged_by", .boost)] {
             on(&routes, .get, "/api/v1/statuses/:id/\(path)") { call in
                 let status = try await microblog.timelines.status(try call.id(), for: call.reader)
-                let page = try call.parameters.page(usual: 40, most: 80)
+                let page = try call.parameters.page(usual: 40, maximum: 80)
                 return accounts(
                     call, microblog.timelines.accounts(who: mark, status.original.id, page, for: call.reader))
             }
@@ -138,8 +141,9 @@ extension MastodonAPI {
         guard microblog.index.isReady else { throw BlogError.reading }
         let preferences = microblog.accounts.preferences(of: user.name)
         var draft = Draft(
-            message: call.context.origin.withLocalNames(parameters["status"] ?? ""), topic: parameters["topic"],
+            message: call.context.origin.withLocalNames(parameters.text("status") ?? ""), topic: parameters["topic"],
             answers: try parameters.id("in_reply_to_id").map(TupleID.init))
+        draft.addressesParent = false
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {
                 let names = Visibility.allCases.map(\.rawValue).joined(separator: ", ")
@@ -149,39 +153,55 @@ extension MastodonAPI {
             }
             draft.visibility = visibility
         } else {
-            draft.visibility = try await microblog.posts.usualVisibility(answering: draft.answers, as: user)
+            draft.visibility = try await microblog.posts.defaultVisibility(answering: draft.answers, as: user)
         }
         draft.quotePolicy = try Self.quotePolicy(parameters) ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
         draft.details = try await details(call, user)
-        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? microblog.posts.isUsuallyForMembers(draft)
+        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? microblog.posts.isForMembersByDefault(draft)
+        if Self.isLocalOnly(parameters) == nil, try await microblog.posts.mayBeRedraft(draft, by: user) {
+            draft.details.isMembersOnly = true
+        }
+        try checkMentions(of: draft, call)
         // If there is a warning but no message, the warning is the message.
         if draft.message.allSatisfy(\.isWhitespace), draft.details.images.isEmpty, draft.quoted == nil {
-            (draft.message, draft.details.warning) = (draft.details.warning, "")
+            draft.message = draft.details.warning
+            draft.details.warning = ""
         }
         if parameters["sensitive"] == nil { draft.details.isSensitive = preferences.isSensitive }
-        draft.details.language = draft.details.language ?? preferences.language
-        // Many clients do not send a language. The letters of the text may tell it, or else the language of the device.
-        if draft.details.language == nil, PostDetails.language(of: draft.message) == nil {
-            draft.details.language = PostLanguages.first(of: call.entities.languages)
-        }
+        // Many clients do not send a language. Without a preference, that of the device counts.
+        let usual = preferences.language ?? PostLanguages.first(of: call.entities.languages)
+        draft.details.language = draft.details.language ?? PostDetails.language(of: draft.message, usual: usual)
         return draft
+    }
+
+    /// An app may list the ids of the accounts that its user means to mention.
+    private func checkMentions(of draft: Draft, _ call: Call) throws {
+        guard !call.parameters.all("allowed_mentions").isEmpty else { return }
+        let allowed = call.accounts("allowed_mentions", upTo: .max).map(\.name)
+        let others = Set(microblog.posts.mentioned(in: draft.message, draft.details)).subtracting(allowed).sorted()
+        guard let other = others.first else { return }
+        let refusal: JSON = [
+            "error": .string("Validation failed: the post mentions @\(other), who is not in 'allowed_mentions'"),
+            "unexpected_accounts": .array(
+                others.compactMap { microblog.accounts.account(named: $0) }.map(call.entities.account)),
+        ]
+        throw ResponseInstead(.json(refusal, status: .unprocessableContent))
     }
 
     private func details(_ call: Call, _ user: SignedInUser) async throws -> PostDetails {
         var details = PostDetails()
-        details.warning = (call.parameters["spoiler_text"] ?? "").trimmed
+        details.warning = call.parameters.text("spoiler_text") ?? ""
         details.isSensitive = call.parameters.flag("sensitive")
-        details.language = call.parameters["language"].flatMap { $0.isEmpty ? nil : $0 }
+        details.language = call.parameters.language("language")
         details.poll = try poll(call.parameters)
-        (details.isMarkdown, details.replyPolicy) = (
-            try Self.isMarkdown(call.parameters), try Self.replyPolicy(call.parameters)
-        )
+        details.isMarkdown = try Self.isMarkdown(call.parameters)
+        details.replyPolicy = try Self.replyPolicy(call.parameters)
         details.application = user.session.kind == .application ? user.session.application : nil
         let pictures = call.parameters.objects("media_attributes") ?? []
-        let named = call.parameters.all("media_ids")
+        let named = try call.parameters.ids("media_ids")
         // A client that only describes pictures keeps them.
-        let ids = (named.isEmpty ? pictures.compactMap { $0["id"] } : named).compactMap { UInt64($0).map(TupleID.init) }
+        let ids = (named.isEmpty ? pictures.compactMap { $0["id"].flatMap(UInt64.init) } : named).map(TupleID.init)
         for picture in pictures {
             guard let id = picture["id"].flatMap(UInt64.init).map(TupleID.init), ids.contains(id) else { continue }
             if let description = picture["description"] {

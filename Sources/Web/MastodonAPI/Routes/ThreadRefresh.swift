@@ -23,7 +23,11 @@ struct ThreadRefresh: Equatable {
     /// When the app read the thread, in milliseconds since 1970.
     var begin: UInt64
 
-    init(of post: TupleID, known: Int, begin: UInt64) { (self.post, self.known, self.begin) = (post, known, begin) }
+    init(of post: TupleID, known: Int, begin: UInt64) {
+        self.post = post
+        self.known = known
+        self.begin = begin
+    }
 
     /// Nil if this is no id that `id` returns.
     init?(_ id: String) {

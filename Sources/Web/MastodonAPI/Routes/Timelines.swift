@@ -38,7 +38,7 @@ extension MastodonAPI {
     func list(_ call: Call, _ selection: PostSelection, of owner: SignedInUser? = nil) async throws -> Response {
         // Mastodon does not have this parameter. The list then contains everything that was posted at any server before the request.
         if call.parameters["consistency"] == "linearizable" { try await microblog.database.catchUp(.linearizable) }
-        let (wanted, reader) = (try call.parameters.page(), owner?.name ?? call.reader)
+        let (wanted, reader) = (try call.parameters.page(), owner?.reader ?? call.reader)
         let page = try await microblog.timelines.statuses(selection, wanted, for: reader)
         let hasOlder =
             if wanted.minID != nil, let oldest = page.oldest {
@@ -71,7 +71,7 @@ extension MastodonAPI {
                 try await microblog.relationships.follow(topic: name, isSet, as: user)
                 return call.respond(
                     call.entities.tag(
-                        microblog.timelines.topic(name, for: user.name, now: microblog.clock.now).summary,
+                        microblog.timelines.topic(name, for: user.reader, now: microblog.clock.now).summary,
                         isFollowed: isSet))
             }
         }
@@ -91,8 +91,8 @@ extension MastodonAPI.Call {
             conditions.anyTopics = parameters.all("any").filter { !$0.isEmpty }
             conditions.allTopics = parameters.all("all").filter { !$0.isEmpty }
             conditions.noTopics = parameters.all("none").filter { !$0.isEmpty }
-            let most = [conditions.anyTopics, conditions.allTopics, conditions.noTopics].map(\.count).max() ?? 0
-            guard most <= Self.topics else {
+            let maximum = [conditions.anyTopics, conditions.allTopics, conditions.noTopics].map(\.count).max() ?? 0
+            guard maximum <= Self.topics else {
                 throw APIError.invalid("'any', 'all' and 'none' have at most \(Self.topics) hashtags each")
             }
             return conditions

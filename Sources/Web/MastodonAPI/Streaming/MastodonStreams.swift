@@ -10,7 +10,7 @@ package final class MastodonStreams: Sendable {
     struct Audience: Hashable, Sendable {
         var stream: StreamName
         /// The user as whom they read, or nil if nobody is signed in.
-        var reader: AccountName?
+        var reader: Reader?
 
         var hasAnnouncements: Bool { if case .user = stream { true } else { false } }
     }
@@ -43,7 +43,7 @@ package final class MastodonStreams: Sendable {
     }
 
     private let microblog: Microblog
-    let kept = EntityCache()
+    let cache = EntityCache()
     private let state = Mutex(State())
 
     package init(microblog: Microblog) { self.microblog = microblog }
@@ -103,7 +103,7 @@ package final class MastodonStreams: Sendable {
             tell(StreamEvent("delete", word: id.description), listeners) { audience in
                 guard audience.stream.hasPosts else { return false }
                 guard let reader = audience.reader else { return wasPublic }
-                return readers.contains(reader) && !microblog.notifications.isBlocked(author, reader)
+                return readers.contains(reader.name) && !microblog.notifications.isBlocked(author, reader)
             }
         case .fact(.withdrawnQuote(_, let quote, _), _):
             // Apps must no longer show the quoted post, or show it again.
@@ -155,7 +155,7 @@ package final class MastodonStreams: Sendable {
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in listeners where audience.stream.notified == name {
             for listener in listeners.values {
-                let view = View(listener, reader: name)
+                let view = View(listener, reader: .member(name))
                 listener.hear(
                     &events[view, default: StreamEvent("notification", entities(view).notification(notice, numbers))])
             }
@@ -170,7 +170,7 @@ package final class MastodonStreams: Sendable {
         for (audience, listeners) in listeners {
             guard case .direct(let name) = audience.stream, let conversation = try? await find(name) else { continue }
             for listener in listeners.values {
-                let entities = entities(View(listener, reader: name))
+                let entities = entities(View(listener, reader: .member(name)))
                 var event = StreamEvent("conversation", entities.conversation(conversation))
                 listener.hear(&event)
             }
@@ -180,20 +180,22 @@ package final class MastodonStreams: Sendable {
     /// Everything on which the text of an event depends: the reader, the addresses and the app.
     private struct View: Hashable {
         /// Nil if the reader has no relation to the post. All such readers see the same.
-        var reader: AccountName?
+        var reader: Reader?
         var origin: String
         var knowsBlur: Bool
         /// Whether the listener may quote the post.
         var mayQuote = false
 
-        init(_ listener: Listener, reader: AccountName?) {
-            (self.reader, origin, knowsBlur) = (reader, listener.origin, listener.knowsBlur)
+        init(_ listener: Listener, reader: Reader?) {
+            self.reader = reader
+            origin = listener.origin
+            knowsBlur = listener.knowsBlur
         }
     }
 
     private func entities(_ view: View) -> Entities {
         Entities(
-            microblog: microblog, kept: kept, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
+            microblog: microblog, cache: cache, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
     }
 
     // MARK: - Announcements
@@ -221,7 +223,15 @@ package final class MastodonStreams: Sendable {
 
     /// - Parameter author: the person who wrote or boosted the post.
     private func tell(_ name: String, of id: TupleID, by author: AccountName, _ listeners: Listeners) async {
-        let wanting = listeners.filter { isShown(id, by: author, to: $0.key) }
+        let wanting = listeners.filter { audience, _ in
+            // Apps also show a post in the notification of a mention.
+            if name == "status.update", case .user(let user, _) = audience.stream,
+                microblog.timelines.mentions(user, in: id)
+            {
+                return true
+            }
+            return isShown(id, by: author, to: audience)
+        }
         guard !wanting.isEmpty else { return }
         var common = try? await microblog.timelines.status(id, for: nil)
         var events: [View: StreamEvent] = [:]
@@ -237,7 +247,7 @@ package final class MastodonStreams: Sendable {
                 if own == nil, isShared { common = status } else { reader = audience.reader }
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }
-            let mayQuote = audience.reader.map { microblog.posts.mayQuote(id, $0) } ?? false
+            let mayQuote = audience.reader.map { microblog.posts.mayQuote(id, $0.name) } ?? false
             let quotable = status.changed { $0.mayQuote = mayQuote }
             for listener in listeners.values {
                 var view = View(listener, reader: reader)
@@ -252,9 +262,11 @@ package final class MastodonStreams: Sendable {
         case .user(let name, _): microblog.timelines.isAtHome(id, by: author, for: name)
         case .everybody(let origin, let onlyMedia):
             microblog.timelines.isListed(id, from: origin, for: audience.reader)
+                && !microblog.timelines.isReplyToOther(id)
                 && (!onlyMedia || microblog.notifications.hasPictures(id))
         case .hashtag(let tag, let origin):
-            microblog.timelines.isUnder(tag, id) && microblog.timelines.isListed(id, from: origin, for: audience.reader)
+            microblog.timelines.hasHashtag(tag, id)
+                && microblog.timelines.isListed(id, from: origin, for: audience.reader)
         case .list(let list, let name): microblog.relationships.isOnList(id, by: author, list: list, of: name)
         case .notifications, .direct: false
         }

@@ -7,9 +7,15 @@ struct StreamEvent {
     /// JSON or a plain word, or nil if the name is enough.
     private let payload: [UInt8]?
 
-    init(_ name: String, _ payload: JSON) { (self.name, self.payload) = (name, payload.bytes) }
+    init(_ name: String, _ payload: JSON) {
+        self.name = name
+        self.payload = payload.bytes
+    }
 
-    init(_ name: String, word: String? = nil) { (self.name, payload) = (name, word.map { Array($0.utf8) }) }
+    init(_ name: String, word: String? = nil) {
+        self.name = name
+        payload = word.map { Array($0.utf8) }
+    }
 
     /// The event for server-sent events. Each colon is followed by exactly one space, because some clients remove one character without checking it.
     private(set) lazy var block: ByteBuffer = {

@@ -20,7 +20,10 @@ struct StreamSession: Sendable {
     }
 
     init(call: MastodonAPI.Call, streams: MastodonStreams, openRequests: OpenRequests, socket: WebSocket) {
-        (self.call, self.streams, self.openRequests, self.socket) = (call, streams, openRequests, socket)
+        self.call = call
+        self.streams = streams
+        self.openRequests = openRequests
+        self.socket = socket
         outlet = StreamOutlet { socket.hangUp() }
     }
 

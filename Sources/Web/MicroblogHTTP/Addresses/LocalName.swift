@@ -5,13 +5,13 @@ extension RequestOrigin {
     /// Shortens `@bob@here` to `@bob`, so that bob is notified. People write the long form if they are used to other
     /// instances.
     package func withLocalNames(_ message: String) -> String {
-        var (plain, place) = ("", message.startIndex)
+        var (plain, offset) = ("", message.startIndex)
         for case .handle(let name, let host) in MessagePart.parts(of: message)
         where localName("\(name)@\(host)") != nil {
-            plain += message[place..<name.endIndex]
-            place = host.endIndex
+            plain += message[offset..<name.endIndex]
+            offset = host.endIndex
         }
-        return plain + message[place...]
+        return plain + message[offset...]
     }
 
     /// The name in `bob`, `@bob`, `bob@here` or `acct:bob@here`; nil for a remote user. Phones add a space after each
@@ -21,11 +21,11 @@ extension RequestOrigin {
         let name = text.dropFirst(text.lowercased().hasPrefix(scheme) ? scheme.count : 0).drop { $0 == "@" }
         let parts = name.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2 else { return parts.first.map { AccountName($0) } }
-        let (place, here) = (parts[1].lowercased(), host.lowercased())
+        let (offset, here) = (parts[1].lowercased(), host.lowercased())
         // People may leave out the port, or use the name by which their browser calls this server.
         let isHere =
-            [here, String(here.prefix { $0 != ":" }), called?.lowercased(), accountDomain()].contains(place)
-            || isOurs(place)
+            [here, String(here.prefix { $0 != ":" }), called?.lowercased(), accountDomain()].contains(offset)
+            || isOurs(offset)
         return isHere ? AccountName(parts[0]) : nil
     }
 }

@@ -12,10 +12,10 @@ extension WebSessions {
 
     /// The browser's number if this name signed in there before; otherwise nil.
     package func knownBrowser(_ context: RequestContext, _ name: AccountName) async throws -> String? {
-        let secret = try await microblog.database.clusterSecret()
+        let secret = try await microblog.database.currentSecret()
         return await marks(context).first { mark in
             let number = String(mark.prefix(Self.numberLength))
-            return Secret.isSame(mark.utf8, Self.mark(number, name, secret).utf8)
+            return ConstantTime.areEqual(mark.utf8, Self.mark(number, name, secret).utf8)
         }.map { String($0.prefix(Self.numberLength)) }
     }
 
@@ -24,7 +24,7 @@ extension WebSessions {
         let former = try await knownBrowser(context, name)
         let others = await marks(context).filter { mark in former.map { mark.hasPrefix($0) } != true }
         let number = Secret.text(of: RandomBytes.make(8))
-        let new = Self.mark(number, name, try await microblog.database.clusterSecret())
+        let new = Self.mark(number, name, try await microblog.database.currentSecret())
         let text = (others.suffix(Self.people - 1) + [new]).joined(separator: ".")
         return await cookie("known", text, for: Self.seconds, context)
     }

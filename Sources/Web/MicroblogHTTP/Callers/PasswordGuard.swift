@@ -1,5 +1,7 @@
 import HTTPServer
+import HTTPTypes
 import Microblog
+import Semaphores
 import TupleSpace
 
 /// Limits the guessing of passwords and second factors. It counts only wrong ones, and nobody's wrong attempts lock out somebody else.
@@ -20,9 +22,20 @@ package struct PasswordGuard: Sendable {
 
     package let microblog: Microblog
     package let limits: RequestLimits
-    private let turns = PasswordTurns()
+    /// A check takes some seconds of one thread, so addresses take turns. There are two permits, so that the next check is ready when one ends.
+    private let turns = FairSemaphore(
+        permits: 2,
+        queueLimit: .init(
+            GatewayLimits.totalWaitingSignIns, perKey: GatewayLimits.waitingSignIns,
+            error: APIError(
+                .tooManyRequests, "too-many",
+                "Many people sign in at this moment: \(GatewayLimits.waitingSignIns) from one address may wait. Try again in a minute.",
+                headers: [.retryAfter: "60"])))
 
-    package init(microblog: Microblog, limits: RequestLimits) { (self.microblog, self.limits) = (microblog, limits) }
+    package init(microblog: Microblog, limits: RequestLimits) {
+        self.microblog = microblog
+        self.limits = limits
+    }
 
     /// - Parameter body: must throw `notAllowed` if the password is wrong.
     /// - Throws: 429 after too many wrong passwords; otherwise the closure's error.
@@ -41,7 +54,7 @@ package struct PasswordGuard: Sendable {
             }
         }
         try checkCounts()
-        return try await turns.take(context.origin.network) {
+        return try await turns.run(for: context.origin.network) {
             // People before this one in the line may have used up the attempts.
             try checkCounts()
             do {
@@ -58,7 +71,7 @@ package struct PasswordGuard: Sendable {
     package func inTurn<T: Sendable>(_ context: RequestContext, _ body: @Sendable () async throws -> T) async throws
         -> T
     {
-        try await turns.take(context.origin.network, body)
+        try await turns.run(for: context.origin.network, body)
     }
 
     /// Makes an account. Accounts without an invitation are counted.

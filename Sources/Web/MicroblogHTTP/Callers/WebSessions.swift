@@ -4,6 +4,7 @@ import ClusterStatus
 import HTTPTypes
 import HummingbirdCore
 import Microblog
+import Sodium
 import Synchronization
 
 /// The cookies by which browsers are signed in.
@@ -22,7 +23,9 @@ package struct WebSessions: Sendable {
     }
 
     package init(microblog: Microblog, cluster: any ClusterView, push: any PushSubscribing, isDemo: Bool = false) {
-        (self.microblog, self.cluster, self.push) = (microblog, cluster, push)
+        self.microblog = microblog
+        self.cluster = cluster
+        self.push = push
         self.isDemo = isDemo
     }
 
@@ -96,18 +99,25 @@ package struct WebSessions: Sendable {
 
     /// A secret that only pages contain that were made for this session.
     package func formToken(_ user: SignedInUser) async throws -> String {
-        ClientApplication.sign("form:" + user.session.digest.text, try await microblog.database.clusterSecret())
+        let secret = try await formSecret(user)
+        // Servers of earlier releases take only the plain secret.
+        return microblog.database.hasFeatureLevel10 ? MaskedSecret.mask(secret) : secret
+    }
+
+    private func formSecret(_ user: SignedInUser) async throws -> String {
+        ClientApplication.sign("form:" + user.session.digest.text, try await microblog.database.currentSecret())
     }
 
     /// Signs a text in the address of a page that shows this text. So nobody else can make links that show their own words on our pages.
     package func seal(_ text: String, for user: SignedInUser) async throws -> String {
-        ClientApplication.sign("said:\(user.session.digest.text):\(text)", try await microblog.database.clusterSecret())
+        ClientApplication.sign("said:\(user.session.digest.text):\(text)", try await microblog.database.currentSecret())
     }
 
     /// - Throws: unless the form is on a page that was made for this user.
     package func check(_ form: Parameters, _ user: SignedInUser?) async throws {
         guard let user else { return }
-        guard Secret.isSame((form["token"] ?? "").utf8, try await formToken(user).utf8) else {
+        let sent = MaskedSecret.unmask(form["token"] ?? "")
+        guard ConstantTime.areEqual(sent.utf8, try await formSecret(user).utf8) else {
             throw APIError(
                 .forbidden, "old-form",
                 "This form was made before you signed in. Go back, load the page anew and send it again.")

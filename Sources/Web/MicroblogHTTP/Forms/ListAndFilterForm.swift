@@ -60,11 +60,12 @@ extension PostFilter {
             filter.places = Place.allCases.filter { names.contains($0.rawValue) }
         }
         if form.isNull("expires_in") { filter.end = nil }
-        if let text = form["expires_in"] {
-            guard text.isEmpty || (Int(text).map { (0...Self.longestSeconds).contains($0) } ?? false) else {
+        if form["expires_in"] != nil {
+            let seconds = try form.number("expires_in")
+            guard (0...Self.longestSeconds).contains(seconds ?? 0) else {
                 throw .invalid("'expires_in' is a number of seconds, up to \(Self.longestSeconds), or empty")
             }
-            filter.end = Int(text).map { now + UInt64($0) * 1_000 }
+            filter.end = seconds.map { now + UInt64($0) * 1_000 }
         }
         return filter
     }

@@ -66,7 +66,8 @@ private struct FormWithFiles {
     private var textBytes = 0
 
     init(boundary: String, _ request: UploadSpace.Request?) {
-        (reader, self.request) = (MultipartReader(boundary: boundary), request)
+        reader = MultipartReader(boundary: boundary)
+        self.request = request
     }
 
     mutating func add(_ bytes: some Sequence<UInt8>) throws {

@@ -20,7 +20,8 @@ package struct Parameters: Sendable {
 
     /// Takes the values of a form that was already read.
     package init(_ values: [(name: String, value: String)], uploads: [String: UploadedFile] = [:]) {
-        (self.values, self.uploads) = (values, uploads)
+        self.values = values
+        self.uploads = uploads
     }
 
     package static func read(_ context: RequestContext, upTo limit: Int = GatewayLimits.formBytes) async throws
@@ -135,16 +136,16 @@ package struct Parameters: Sendable {
         return text
     }
 
-    package func page(usual: Int = 20, most: Int = 40) throws(APIError) -> StatusPage {
+    package func page(usual: Int = 20, maximum: Int = 40) throws(APIError) -> StatusPage {
         StatusPage(
-            limit: limit(usual: usual, most: most), maxID: place("max_id"), sinceID: place("since_id"),
+            limit: limit(usual: usual, maximum: maximum), maxID: place("max_id"), sinceID: place("since_id"),
             minID: place("min_id"))
     }
 
     /// The number of entries on a page. An empty text and a word count as no limit.
-    package func limit(usual: Int, most: Int) -> Int {
-        guard let limit = self["limit"].flatMap({ Int($0.trimmed) }) else { return usual }
-        return Int(min(max(limit.magnitude, 1), UInt(most)))
+    package func limit(usual: Int, maximum: Int) -> Int {
+        guard let limit = hint("limit") else { return usual }
+        return Int(min(max(limit.magnitude, 1), UInt(maximum)))
     }
 
     /// The id at which a page begins. A word counts as 0, as in Mastodon.

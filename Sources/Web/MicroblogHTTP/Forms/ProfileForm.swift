@@ -10,7 +10,7 @@ extension Profile {
     package func changed(by form: Parameters) -> Profile {
         var profile = self
         if let name = form["display_name"] { profile.displayName = name }
-        if let note = form["note"] { profile.note = note }
+        if let note = form.text("note") { profile.note = note }
         if form["bot"] != nil { profile.isBot = form.flag("bot") }
         // The form contains all fields. A field that is missing, or has no name, is removed.
         if let fields = form.objects("fields_attributes") {
@@ -42,14 +42,15 @@ extension Preferences {
             }
             new.quotePolicy = policy
         }
-        if form["source[sensitive]"] != nil { new.isSensitive = form.flag("source[sensitive]") }
-        if let code = form["source[language]"] { new.language = code.isEmpty ? nil : code }
-        if form["discoverable"] != nil { new.isDiscoverable = form.flag("discoverable") }
-        if form["indexable"] != nil { new.isIndexable = form.flag("indexable") }
-        if form["hide_collections"] != nil { new.hidesFollows = form.flag("hide_collections") }
-        if form["show_media"] != nil { new.showsMedia = form.flag("show_media") }
-        if form["show_media_replies"] != nil { new.showsMediaInReplies = form.flag("show_media_replies") }
-        if form["show_featured"] != nil { new.showsFeatured = form.flag("show_featured") }
+        if let code = form["source[language]"] {
+            new.language = code.isEmpty ? nil : form.language("source[language]") ?? code
+        }
+        if let name = form["pages[scheme]"] { new.scheme = ColourScheme(rawValue: name) }
+        if form.has("read_languages") {
+            new.readLanguages = Set(form.all("read_languages").filter { (2...8).contains($0.utf8.count) }.prefix(100))
+                .sorted()
+        }
+        for flag in Self.flags where form[flag.parameter] != nil { new[flag] = form.flag(flag.parameter) }
         if form["locked"] != nil { new.approvesFollowers = form.flag("locked") }
         return new
     }

@@ -13,6 +13,7 @@ extension PictureService {
         guard let content = file.content else {
             if file.isEmpty { throw BlogError(.invalid, "The file is empty.") }
             guard file.isVideoOrSound else { throw BlogError(.tooManyBytes(limit: PictureFile.byteLimit)) }
+            await checkVideo()
             throw takesVideo && use == .post ? BlogError(video: .tooManyBytes) : BlogError(.videoOrSound)
         }
         return try await upload(content, for: use, description: description, as: user)

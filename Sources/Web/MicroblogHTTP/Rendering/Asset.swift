@@ -50,11 +50,13 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
+    /// The stylesheet for members, whose browsers keep it.
+    package static let styleFile = Asset("starling.css", "text/css; charset=utf-8", Array(style.utf8))
     package static let all = [
-        script, composerScript, pushScript, passkeyScript, bird, manifest, icon, smallIcon, thumbnail,
+        styleFile, script, composerScript, pushScript, passkeyScript, bird, manifest, icon, smallIcon, thumbnail,
     ]
 
-    /// The stylesheet. Every page contains it, so that a browser can paint the page without another request.
+    /// The stylesheet. Every visitor's page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(
         String(decoding: Resource.bytes("starling.css"), as: UTF8.self))
     /// The stylesheet of the post form, which contains it.

@@ -24,8 +24,8 @@ package enum BlurredPoster {
             rows.append(0)
             for x in 0..<width {
                 var light = SIMD3<Double>()
-                for (place, wave) in waves.enumerated() {
-                    light += wave * basis(place % columns, x, of: width) * basis(place / columns, y, of: height)
+                for (offset, wave) in waves.enumerated() {
+                    light += wave * basis(offset % columns, x, of: width) * basis(offset / columns, y, of: height)
                 }
                 rows += [light.x, light.y, light.z].map { UInt8(pow(min(max($0, 0), 1), 1 / 2.2) * 255) }
             }
@@ -33,8 +33,8 @@ package enum BlurredPoster {
         return PNGFile.bytes(rows: rows, width: width, height: height, bits: 8)
     }
 
-    private static func basis(_ frequency: Int, _ place: Int, of side: Int) -> Double {
-        cos(.pi * Double(frequency * place) / Double(side))
+    private static func basis(_ frequency: Int, _ offset: Int, of side: Int) -> Double {
+        cos(.pi * Double(frequency * offset) / Double(side))
     }
 
     /// The amplitudes of the cosine waves in linear light, row by row.
@@ -45,8 +45,8 @@ package enum BlurredPoster {
         let mean = hash[2..<6].reduce(0) { $0 * 83 + $1 }
         var waves = [SIMD3<Double>([16, 8, 0].map { (shift: Int) in pow(Double(mean >> shift & 255) / 255, 2.2) })]
         let scale = Double(hash[1] + 1) / 166
-        for place in stride(from: 6, to: hash.count, by: 2) {
-            let number = hash[place] * 83 + hash[place + 1]
+        for offset in stride(from: 6, to: hash.count, by: 2) {
+            let number = hash[offset] * 83 + hash[offset + 1]
             let steps: [Int] = [number / 361, number / 19 % 19, number % 19]
             waves.append(SIMD3(steps.map { Double(($0 - 9) * abs($0 - 9)) / 81 * scale }))
         }

@@ -3,7 +3,7 @@ import Microblog
 
 /// A frame that shows a post on a page of another site.
 package struct EmbeddedPost: Sendable {
-    package static let usualWidth = 400
+    package static let defaultWidth = 400
 
     package var width: Int
     package var height: Int
@@ -15,7 +15,7 @@ package struct EmbeddedPost: Sendable {
     ///   - width, height: the space on the other page; nil for as much as needed.
     package init(_ status: Status, at origin: String, within width: Int? = nil, _ height: Int? = nil) {
         let (id, author, post) = status.original
-        self.width = max(1, width ?? Self.usualWidth)
+        self.width = max(1, width ?? Self.defaultWidth)
         // Without a script on the other page, the frame cannot follow its content. If the text needs more space, the
         // frame scrolls.
         let lineLength = max(10, self.width / 9)

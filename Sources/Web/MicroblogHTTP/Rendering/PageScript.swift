@@ -5,8 +5,9 @@ import HTTPServer
 package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
-        "texts", "times", "menus", "retries", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
-        "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts",
+        "texts", "times", "menus", "retries", "lost", "renew", "paging", "position", "live", "pictures", "drafts",
+        "compose", "elsewhere",
+        "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
     ]
 
     /// The modules of the post form. They may import those of the page, too.
@@ -65,8 +66,8 @@ package enum PageScript {
     private static func packed(_ line: Substring) -> String {
         let parts = line.split(separator: "\"", omittingEmptySubsequences: false).map(String.init)
         guard !parts.count.isMultiple(of: 2) else { return String(line) }
-        return parts.enumerated().map { place, part in
-            guard place.isMultiple(of: 2) else { return part }
+        return parts.enumerated().map { index, part in
+            guard index.isMultiple(of: 2) else { return part }
             return signs.reduce(part) { text, sign in text.replacing(sign, with: sign.filter { $0 != " " }) }
         }.joined(separator: "\"")
     }

@@ -17,7 +17,8 @@ package struct AnswerAddress: Hashable, Sendable {
     package init(_ context: RequestContext, language: String = "", session: TokenDigest? = nil) {
         let uri = context.request.uri
         url = "\(context.origin.baseURL)\(uri.path)?\(uri.query ?? "")"
-        (self.language, self.session) = (language, session)
+        self.language = language
+        self.session = session
     }
 }
 

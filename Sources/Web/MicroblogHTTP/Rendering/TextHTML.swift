@@ -8,7 +8,10 @@ package struct TextHTML {
     private let people: [Account]
 
     /// - Parameter people: the mentioned people. A mention of any other local name stays text.
-    package init(origin: String? = nil, people: [Account] = []) { (self.origin, self.people) = (origin, people) }
+    package init(origin: String? = nil, people: [Account] = []) {
+        self.origin = origin
+        self.people = people
+    }
 
     /// - Parameters:
     ///   - emoji: those that become pictures.
@@ -16,7 +19,8 @@ package struct TextHTML {
     package func html(of text: FormattedText, emoji: [CustomEmoji] = [], showsQuote: Bool = false) -> String {
         // Between blocks, an empty line would make a wider gap than their margins do.
         var renderer = renderer(origin == nil && !text.hasBlocks ? .preserved : .paragraphs)
-        (renderer.emoji, renderer.hidesQuoteLink) = (emoji, showsQuote)
+        renderer.emoji = emoji
+        renderer.hidesQuoteLink = showsQuote
         return renderer.html(of: text)
     }
 
@@ -25,7 +29,8 @@ package struct TextHTML {
     /// A text that admins wrote in Markdown, in paragraphs.
     package func html(ofMarkdown text: String, headingLevel: Int? = nil, emoji: [CustomEmoji] = []) -> String {
         var renderer = renderer(.paragraphs)
-        (renderer.headingLevel, renderer.emoji) = (headingLevel, emoji)
+        renderer.headingLevel = headingLevel
+        renderer.emoji = emoji
         return renderer.html(of: FormattedText(markdownSource: text))
     }
 

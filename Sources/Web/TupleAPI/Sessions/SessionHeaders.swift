@@ -13,7 +13,7 @@ extension HTTPField.Name {
 /// The headers that place a request in a session.
 extension RequestContext {
     /// The command header of a request that may be in a session; nil if it is in none.
-    func placeInSession() throws(APIError) -> CommandHeader? {
+    func slotInSession() throws(APIError) -> CommandHeader? {
         guard let text = request.headers[.starlingSession] else {
             for name in [HTTPField.Name.starlingSequence, .starlingAcknowledged] where request.headers[name] != nil {
                 throw .malformed("\(name) needs a session: name it in Starling-Session")

@@ -7,11 +7,11 @@ import TupleSpace
 
 extension TupleRoutes {
     /// The session's timeout in milliseconds if the client sets none.
-    private static let usualTimeout: UInt64 = 60_000
+    private static let defaultTimeout: UInt64 = 60_000
 
     /// The routes for a request that may be in a session. Their store sends the command under the request's number in that session.
     func inSession(_ context: RequestContext) throws(APIError) -> TupleRoutes {
-        guard let header = try context.placeInSession() else { return self }
+        guard let header = try context.slotInSession() else { return self }
         var routes = self
         routes.store = CommandInSession(store: store, header: header)
         return routes
@@ -44,7 +44,7 @@ extension TupleRoutes {
         }
         let body = try await jsonBody(context)
         var fields = try RequestFields(body)
-        let timeout = try fields.sessionTimeout() ?? Self.usualTimeout
+        let timeout = try fields.sessionTimeout() ?? Self.defaultTimeout
         let failureTuples = try fields.failureTuples() ?? []
         try fields.finish(allowing: "timeout, failure")
         let id = Self.newSession(try Self.idempotencyKey(context, body: body), context)

@@ -26,6 +26,8 @@ struct FormPage: FramedView {
         /// The options of a list. If there are none, the field is for text.
         var choices: [Choice] = [] { didSet { hasChoices = !choices.isEmpty } }
         private(set) var hasChoices = false
+        /// Whether the first option is empty, and the form cannot be sent with it.
+        var needsChoice = false
     }
 
     /// An answer that the page hides until the viewer opens its question.
@@ -89,6 +91,7 @@ extension WebPages {
         form.problem = problem
         if (error as? BlogError)?.canAppeal == true {
             form.links.insert(.init(text: say("Appeal the suspension"), url: ModerationPages.appealPath), at: 0)
+            form.links.insert(.init(text: say("Download your data"), url: SettingsPages.suspendedDataPath), at: 1)
         }
         return show(form, status: status)
     }
@@ -124,6 +127,12 @@ extension WebPages {
         } catch let problem as BlogError where problem == BlogError.wrongPassword {
             throw BlogError(.notAllowed, "Your current password is wrong.")
         }
+    }
+
+    /// Checks the user's password before an action for which a borrowed browser must not be enough.
+    func confirm(_ user: SignedInUser, password: String?, _ context: RequestContext) async throws {
+        guard let password, !password.isEmpty else { throw BlogError(.invalid, "Enter your password for this.") }
+        try await asked(user, context) { try await microblog.sessions.verify(password: password, of: user) }
     }
 }
 
@@ -199,7 +208,7 @@ extension WebPages {
         _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
         let (read, viewer, user) = try await submitted(context, form, needs: role)
-        let notice: FlashMessage
+        var notice: FlashMessage
         do { notice = try await body(user, read) } catch {
             guard let (problem, status) = Self.problem(error, viewer.say) else { throw error }
             if let refusal = error as? BlogError, refusal.kind == .notAllowed {
@@ -209,6 +218,7 @@ extension WebPages {
             if status == .serviceUnavailable { response.status = status }
             return response
         }
+        if let next = read["next"] { notice.address = Self.own(next) }
         let shown = try await page(try await self.viewer(context), user, .done)
         return try await send(notice, with: shown, to: user, context)
     }

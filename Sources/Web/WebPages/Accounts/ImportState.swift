@@ -22,7 +22,10 @@ struct ImportState: Sendable {
     var leftOut: [Reason] = []
     var hasLeftOut = false
 
-    init(done: Int, total: Int) { (self.done, self.total) = (done, total) }
+    init(done: Int, total: Int) {
+        self.done = done
+        self.total = total
+    }
 
     /// - Parameter leftOut: entries that were left out while the file was read, before the import began.
     init(_ result: Result<AccountImport, any Error>, _ leftOut: SkippedItems, _ say: Language) {

@@ -92,7 +92,7 @@ struct IncomingAccountFile {
 
 /// Separates the content of a form's first file from the rest of the form, while the form arrives.
 struct FileForm {
-    private enum Place {
+    private enum ParserState {
         case before, within, behind
     }
 
@@ -100,7 +100,7 @@ struct FileForm {
     private(set) var rest: [UInt8] = []
     /// The last bytes of the file so far, which may be the beginning of `mark`.
     private var pending: [UInt8] = []
-    private var place = Place.before
+    private var parserState = ParserState.before
     /// The boundary that ends the file.
     private let mark: [UInt8]
 
@@ -108,19 +108,19 @@ struct FileForm {
 
     /// - Returns: the bytes that belong to the file's content.
     mutating func add(_ bytes: some Sequence<UInt8>) -> [UInt8] {
-        guard place == .within else {
+        guard parserState == .within else {
             rest += bytes
-            guard place == .before, let name = Multipart.find(Array("filename=".utf8), in: rest[...]),
+            guard parserState == .before, let name = Multipart.find(Array("filename=".utf8), in: rest[...]),
                 let head = Multipart.find(Array("\r\n\r\n".utf8), in: rest[name.upperBound...])
             else { return [] }
-            place = .within
+            parserState = .within
             let content = rest[head.upperBound...]
             rest.removeSubrange(head.upperBound...)
             return add(Array(content))
         }
         pending += bytes
         if let end = Multipart.find(mark, in: pending[...]) {
-            place = .behind
+            parserState = .behind
             rest += pending[end.lowerBound...]
             defer { pending = [] }
             return Array(pending[..<end.lowerBound])

@@ -25,7 +25,8 @@ extension SettingsPages {
                 let say = WebPages.language(context)
                 var subscription = try await pages.sessions.push.subscription(
                     form, of: user, token: "", origin: context.origin.baseURL)
-                (subscription.isStandard, subscription.language) = (true, say.code)
+                subscription.isStandard = true
+                subscription.language = say.code
                 try await microblog.notifications.push(subscription, of: user)
                 return say("This device now gets notifications.")
             }

@@ -77,7 +77,9 @@ extension SettingsPages {
             say("Your followers will follow the new account instead, if their instances support this."),
             say("Your profile here will lead to the new account."),
             say("Your posts and messages stay here. You can still sign in, and download them."),
-            say("The people whom you follow do not come along. Download your data, and import it there."),
+            say(
+                "The people whom you follow do not come along. Download your data with pictures, and import its file following_accounts.csv there."
+            ),
             say("You can cancel this later, but followers who have left do not come back."),
         ]
         page.links = [.init(text: say("Cancel"), url: path)]

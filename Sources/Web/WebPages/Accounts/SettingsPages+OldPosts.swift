@@ -16,7 +16,8 @@ extension SettingsPages {
         routes.on(.post, path) { context in
             try await pages.answer(context, showing: oldPostsPage) { user, form in
                 var rule = AutoDeletionRule(days: form["days"].flatMap { Int($0) } ?? 0)
-                (rule.keepsPinned, rule.keepsBookmarked) = (form.flag("pinned"), form.flag("bookmarked"))
+                rule.keepsPinned = form.flag("pinned")
+                rule.keepsBookmarked = form.flag("bookmarked")
                 rule.keepsDirect = form.flag("direct")
                 let forecast = try await microblog.autoDeletion.forecast(rule, for: user.name)
                 // The number grows if an import finishes while the question is open.

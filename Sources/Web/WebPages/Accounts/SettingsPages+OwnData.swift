@@ -24,12 +24,13 @@ extension SettingsPages {
             let (form, viewer, user) = try await pages.submitted(context, file.form)
             do {
                 var upload = try file.content.get()
-                upload.visibility = form["visibility"].flatMap(Visibility.init)
+                upload.limit(to: form["visibility"] ?? "")
                 return try await importPage(upload, viewer, user, context)
             } catch let problem as BlogError where problem.kind == .invalid {
                 return await dataPage(viewer, .problem(viewer.say(problem)))
             }
         }
+        addSuspendedData(to: &routes)
         routes.on(.get, "/api/starling/data", .app) { context in
             let pictures = context.query.first { $0.name == "pictures" }?.value
             // An operator downloads somebody else's data by a ticket: see `starling admin user export`.
@@ -44,10 +45,9 @@ extension SettingsPages {
             let user = try owner(context, "write")
             var upload = try await IncomingAccountFile.read(context, for: microblog, by: user.name).get()
             if let visibility = context.query.first(where: { $0.name == "visibility" }) {
-                guard let visibility = Visibility(rawValue: visibility.value) else {
-                    throw APIError.malformed("'visibility' is one of \(Visibility.allCases.map(\.rawValue))")
+                guard upload.limit(to: visibility.value) else {
+                    throw APIError.malformed("'visibility' is one of \(ImportedData.audiences)")
                 }
-                upload.visibility = visibility
             }
             let headers: HTTPFields = [.contentType: "application/x-ndjson", .cacheControl: "no-store"]
             return try importing(upload, as: user, context, headers, Languages.english, between: ("", "")) {

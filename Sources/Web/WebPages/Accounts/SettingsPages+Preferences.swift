@@ -5,7 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 
-/// A user's preferences for posting, for who can find them, and for the language of the pages.
+/// A user's preferences for posting, for reading, for who can find them, and for the language of the pages.
 extension SettingsPages {
     func addPreferences(to routes: inout Routes) {
         pages.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { await preferencesPage($1, $2) }
@@ -27,8 +27,15 @@ extension SettingsPages {
         let view = PreferencesView(
             frame: frame, settings: head, audiences: Visibility.choices(chosen: preferences.visibility, say),
             quotePolicies: QuotePolicy.choices(chosen: preferences.quotePolicy, say),
-            languages: PostLanguage.choices(chosen: preferences.language, say), isSensitive: preferences.isSensitive,
-            isIndexable: preferences.isIndexable, hidesFollows: preferences.hidesFollows,
+            languages: PostLanguage.choices(chosen: preferences.language, say),
+            postingFlags: PreferencesView.checkboxes(in: .posting, preferences, say),
+            findingFlags: PreferencesView.checkboxes(in: .finding, preferences, say),
+            readingFlags: PreferencesView.checkboxes(in: .reading, preferences, say),
+            notifyingFlags: PreferencesView.checkboxes(in: .notifying, preferences, say),
+            schemes: [(nil, say("As on this device")), (ColourScheme.light, say("Light")), (.dark, say("Dark"))].map {
+                Choice(value: $0?.rawValue ?? "", label: $1, isChosen: $0 == preferences.scheme)
+            },
+            readLanguages: PostLanguage.choices(chosen: preferences.readLanguages),
             approvesFollowers: preferences.approvesFollowers, isFederated: viewer.isFederated)
         return pages.page(view, template: "preferences", status: outcome.status)
     }
@@ -40,11 +47,23 @@ struct PreferencesView: FramedView {
     var audiences: [Choice]
     var quotePolicies: [Choice]
     var languages: [Choice]
-    var isSensitive: Bool
-    var isIndexable: Bool
-    var hidesFollows: Bool
+    var postingFlags: [Choice]
+    var findingFlags: [Choice]
+    var readingFlags: [Choice]
+    var notifyingFlags: [Choice]
+    var schemes: [Choice]
+    var readLanguages: [Choice]
     var approvesFollowers: Bool
     let isFederated: Bool
+
+    /// Each choice has the name of its parameter as its value.
+    static func checkboxes(in section: PreferenceFlag.Section, _ preferences: Preferences, _ say: Language) -> [Choice]
+    {
+        Preferences.flags.compactMap { flag in
+            guard let label = flag.label, label.section == section else { return nil }
+            return Choice(value: flag.parameter, label: say(label.text), isChosen: preferences[flag])
+        }
+    }
 }
 
 /// The languages in which people write, each with its own name.
@@ -67,6 +86,11 @@ enum PostLanguage {
     static func choices(chosen: String?, _ say: Language) -> [Choice] {
         [Choice(value: "", label: say("Not set"), isChosen: chosen == nil)]
             + known(chosen).map { Choice(value: $0.0, label: $0.1, isChosen: $0.0 == chosen) }
+    }
+
+    static func choices(chosen: [String]) -> [Choice] {
+        let others = chosen.filter { code in !all.contains { $0.0 == code } }.map { ($0, $0) }
+        return (others + all).map { Choice(value: $0.0, label: $0.1, isChosen: chosen.contains($0.0)) }
     }
 
     /// The same languages as HTML. Every page with a post form has them, so they are no part of its template.

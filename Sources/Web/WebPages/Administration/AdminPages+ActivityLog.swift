@@ -75,7 +75,7 @@ struct ActivityLine: Sendable {
     var relative: String
 
     init(_ record: AuditRecord, _ clock: ClusterClock, _ say: Language) {
-        text = ActivityWords.sentence(record, say)
+        text = ActivityText.sentence(record, say)
         let time = clock.time(of: record.id)
         iso = Timestamp.iso8601(milliseconds: time)
         relative = say.time(time, now: clock.now)

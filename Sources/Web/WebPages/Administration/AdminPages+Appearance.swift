@@ -28,7 +28,7 @@ extension AdminPages {
         let former = microblog.site.look.theme?.accent
         var accent = try form["accent"].map { try Colour(parsing: $0) } ?? former
         // A colour field always has a value, so the usual colour means no choice.
-        if form.flag("remove-accent") || accent == Theme.usualAccent { accent = nil }
+        if form.flag("remove-accent") || accent == Theme.defaultAccent { accent = nil }
         // All files are read first, so that a refused one changes nothing.
         var uploads: [SitePicture.Kind: TupleID] = [:]
         for kind in SitePicture.Kind.allCases {
@@ -52,7 +52,7 @@ extension AdminPages {
 
     private func appearancePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let (say, look) = (viewer.say, microblog.site.look)
-        let theme = look.theme ?? Theme(accent: Theme.usualAccent)
+        let theme = look.theme ?? Theme(accent: Theme.defaultAccent)
         let view = AppearanceView(
             frame: await pages.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
             tabs: adminTabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
@@ -82,7 +82,10 @@ struct AppearanceView: FramedView {
         var label, paper, fill, ink: String
 
         init(_ label: String, _ palette: Theme.Palette) {
-            (self.label, paper, fill, ink) = (label, palette.paper.text, palette.accent.text, palette.accentInk.text)
+            self.label = label
+            paper = palette.paper.text
+            fill = palette.accent.text
+            ink = palette.accentInk.text
         }
     }
 

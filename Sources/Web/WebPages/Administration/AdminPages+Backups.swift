@@ -52,7 +52,7 @@ extension AdminPages {
             // Read the list of backups first: this fails in time if the disk hangs, and then the disk is not asked again.
             view.store = .init(
                 place: store.place, isOnDataDisk: false, isNightly: plan.isNightly, kept: plan.kept,
-                keptLeast: BackupPlan.keptRange.lowerBound, keptMost: BackupPlan.keptRange.upperBound)
+                minimumKept: BackupPlan.retentionRange.lowerBound, maximumKept: BackupPlan.retentionRange.upperBound)
             do {
                 view.backups = try await service.saved().reversed().map {
                     .init($0, damage: damaged[$0.name], microblog.clock.now, say)
@@ -62,6 +62,7 @@ extension AdminPages {
             view.hasBackups = !view.backups.isEmpty
         }
         let actions = try await microblog.restoring.undoneActions()
+        view.awaitsAdmin = try await microblog.restoring.stage() == .awaitsAdmin
         view.hasUndone = !actions.isEmpty
         view.undone = actions.prefix(Self.shownActions).map { .init($0, say) }
         let rest = actions.count - view.undone.count
@@ -143,6 +144,13 @@ extension AdminPages {
     private static let shownActions = 100
 
     private func addUndoneActions(to routes: inout Routes) {
+        routes.on(.post, "\(Self.path)/reopen") { context in
+            try await pages.answer(context, needs: .admin, showing: backupsPage) { user, _ in
+                try await microblog.restoring.reopen(by: .user(user))
+                let say = WebPages.language(context)
+                return say("Done.")
+            }
+        }
         routes.on(.post, "\(Self.path)/undone/:id") { context in
             try await pages.answer(context, needs: .admin, showing: backupsPage) { user, _ in
                 let say = WebPages.language(context)
@@ -267,8 +275,8 @@ struct BackupsView: FramedView {
         var isOnDataDisk: Bool
         var isNightly: Bool
         var kept: Int
-        var keptLeast: Int
-        var keptMost: Int
+        var minimumKept: Int
+        var maximumKept: Int
     }
 
     struct Row: Sendable {
@@ -293,17 +301,19 @@ struct BackupsView: FramedView {
     struct Undone: Sendable {
         var id: String
         var text: String
+        var canBeRepeated: Bool
 
         init(_ action: UndoneAction, _ say: Language) {
             id = action.id.description
-            let name = action.name
+            canBeRepeated = action.kind.canBeRepeated
+            let (name, count) = (action.name, Int(action.detail) ?? 0)
             text =
                 switch action.kind {
                 case .deletedAccount: say("\(name) had deleted their account")
                 case .suspension: say("\(name) was suspended")
                 case .role:
                     say(
-                        "The role of \(name) had changed: \(ActivityWords.role(Account.Role(rawValue: action.detail) ?? .user, say))"
+                        "The role of \(name) had changed: \(ActivityText.role(Account.Role(rawValue: action.detail) ?? .user, say))"
                     )
                 case .password: say("The password of \(name) had changed")
                 case .signOut:
@@ -314,6 +324,14 @@ struct BackupsView: FramedView {
                 case .deletedPosts where action.detail.isEmpty:
                     say("\(action.posts.count) posts by \(name) were deleted")
                 case .deletedPosts: say("A post by \(name) was deleted: \(action.detail)")
+                case .editedPosts: say("Posts by \(name) that show an earlier text again: \(action.posts.count)")
+                case .lostPosts: say("Later posts that are lost: \(count)")
+                case .lostAccount: say("\(name) joined later, and can sign in to an empty account")
+                case .policy:
+                    say("The policy of this space had changed: \(action.detail.isEmpty ? "*" : action.detail)")
+                case .topicRights: say("The rights of this topic had changed: \(action.detail)")
+                case .personalChoices: say("Follows or privacy settings of \(name) had changed")
+                case .endedLinks: say("Invitations and links that no longer work: \(count)")
                 }
         }
     }
@@ -338,6 +356,8 @@ struct BackupsView: FramedView {
     var hasBackups = false
     /// The newest first.
     var backups: [Row] = []
+    /// Whether a restored site is closed until an admin opens it.
+    var awaitsAdmin = false
     var hasUndone = false
     var undone: [Undone] = []
     var moreUndone: String?

@@ -15,11 +15,16 @@ extension AdminPages {
             try await invite(context) { user, form in
                 guard let role = Account.Role(rawValue: form["role"] ?? "user") else { throw Self.unknown("role") }
                 guard let places = Int(form["places"] ?? "1") else { throw Self.unknown("places") }
-                guard let days = Int(form["days"] ?? "\(Invitation.usualDays)") else { throw Self.unknown("days") }
+                guard let days = Int(form["days"] ?? "\(Invitation.defaultDays)") else { throw Self.unknown("days") }
                 let wish = Invitation(as: role, places: places, note: form["note"] ?? "")
-                _ = try await microblog.accounts.invite(wish, days: days, by: user)
+                if role == .admin, user.role == .admin {
+                    try await pages.confirm(user, password: form["password"], context)
+                }
+                let code = try await microblog.accounts.invite(wish, days: days, by: user).code ?? ""
                 let say = WebPages.language(context)
-                return say("Here is your link. It stays on this page until it expires.")
+                return FlashMessage(
+                    say("Here is your link. Copy it now, because it is not stored."),
+                    secret: "\(context.origin.baseURL)/signup?invitation=\(code)")
             }
         }
         routes.on(.post, "/admin/invitations/:id/take-back") { context in
@@ -27,7 +32,7 @@ extension AdminPages {
                 guard let id = UInt64(context.parameter("id")) else { throw Self.unknown("id") }
                 try await microblog.accounts.takeBack(invitation: TupleID(id), by: user)
                 let say = WebPages.language(context)
-                return say("Revoked. Nobody can sign up with that link any more.")
+                return FlashMessage(say("Revoked. Nobody can sign up with that link any more."))
             }
         }
         routes.on(.post, "/admin/sign-up") { context in
@@ -35,7 +40,7 @@ extension AdminPages {
                 guard let rule = form["rule"].flatMap(SignUpRule.init) else { throw Self.unknown("rule") }
                 try await microblog.accounts.setSignUp(rule, by: user)
                 let say = WebPages.language(context)
-                return say("Sign-ups: \(rule.label(say))")
+                return FlashMessage(say("Sign-ups: \(rule.label(say))"))
             }
         }
     }
@@ -45,10 +50,10 @@ extension AdminPages {
     }
 
     private func invite(
-        _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> String
+        _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
-        try await pages.answer(
-            context, needs: .moderator, showing: { try await invitationsPage($0, $1, $2, context) }, body)
+        try await pages.reply(
+            to: context, needs: .moderator, showing: { try await invitationsPage($0, $1, $2, context) }, body)
     }
 
     private func invitationsPage(
@@ -66,10 +71,10 @@ extension AdminPages {
                 .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == rule)
             },
             roles: Account.Role.allCases.map {
-                .init(value: $0.rawValue, label: ActivityWords.role($0, say), isChosen: $0 == .user)
+                .init(value: $0.rawValue, label: ActivityText.role($0, say), isChosen: $0 == .user)
             },
-            spans: [1, Invitation.usualDays, 30, Invitation.dayLimit].map {
-                .init(value: "\($0)", label: Self.span($0, say), isChosen: $0 == Invitation.usualDays)
+            spans: [1, Invitation.defaultDays, 30, Invitation.dayLimit].map {
+                .init(value: "\($0)", label: Self.span($0, say), isChosen: $0 == Invitation.defaultDays)
             },
             hasInvitations: !invitations.isEmpty,
             invitations: invitations.map {
@@ -103,7 +108,7 @@ struct InvitationsView: FramedView {
         init(_ invitation: Invitation, isGood: Bool, isOwn: Bool, _ origin: String, _ say: Language) {
             id = invitation.id.description
             link = isGood ? invitation.code.map { "\(origin)/signup?invitation=\($0)" } : nil
-            let role = invitation.role == .user ? "" : " (\(ActivityWords.role(invitation.role, say)))"
+            let role = invitation.role == .user ? "" : " (\(ActivityText.role(invitation.role, say)))"
             heading = (invitation.note.isEmpty ? say("No note") : invitation.note) + role
             let date = say.date(invitation.end)
             var parts = [say("\(invitation.used) of \(invitation.places) signed up")]
@@ -116,7 +121,8 @@ struct InvitationsView: FramedView {
             }
             if !isOwn { parts.append(say("made by \(invitation.host)")) }
             state = parts.joined(separator: " · ")
-            (copy, revoke) = (say("Copy the link: \(heading)"), say("Revoke: \(heading)"))
+            copy = say("Copy the link: \(heading)")
+            revoke = say("Revoke: \(heading)")
         }
     }
 

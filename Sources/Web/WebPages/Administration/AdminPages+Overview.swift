@@ -44,11 +44,12 @@ extension AdminPages {
         let undone = try await microblog.restoring.undoneActions().count
         let (reports, rule) = (microblog.moderation.openReports(for: user), try await microblog.accounts.signUpRule())
         let missing = status.members.filter { !$0.isReachable }.map(\.name)
+        let warning = ClusterWarning.all(status, say).first?.heading ?? status.pictureStoreProblem?.heading(say)
         let servers =
             if !missing.isEmpty {
                 say("No answer from \(say.list(missing))")
             } else {
-                status.pictureStoreProblem?.heading(say) ?? say("All \(status.members.count) answer")
+                warning ?? say("All \(status.members.count) answer")
             }
         let storage = StorageRoom(microblog.pictures.pictureRoom, status, say)
         var lines: [OverviewView.Line] = [
@@ -57,10 +58,13 @@ extension AdminPages {
             .init(AdminPage.invitations.rawValue, say("Sign-ups"), rule.label(say)),
             .init(
                 "/cluster", say("Servers"), servers,
-                isWarning: !missing.isEmpty || status.pictureStoreProblem != nil),
+                isWarning: !missing.isEmpty || warning != nil),
             .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
             .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
         ]
+        if let obstacle = await microblog.pictures.checkVideo() {
+            lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))
+        }
         lines.insert(contentsOf: try await mailWarnings(say), at: 0)
         if undone > 0 {
             let path = AdminPage.backups.rawValue + "#undone"
@@ -89,7 +93,10 @@ struct OverviewView: FramedView {
         var isWarning: Bool
 
         init(_ url: String, _ name: String, _ value: String, isWarning: Bool = false) {
-            (self.url, self.name, self.value, self.isWarning) = (url, name, value, isWarning)
+            self.url = url
+            self.name = name
+            self.value = value
+            self.isWarning = isWarning
         }
     }
 

@@ -64,6 +64,8 @@ extension AdminPages {
             }
         }
         on(":id/hurry") { actions, id, say in try await actions.hurry(id) ? say("The job will run now.") : nil }
+        on(":id/cancel") { actions, id, say in try await actions.cancel(id) ? say("The job will end in a moment.") : nil
+        }
         on(":id/delete") { actions, id, say in try await actions.delete(id) ? say("Job deleted.") : nil }
     }
 
@@ -117,6 +119,11 @@ extension AdminPages {
                     id: job.id.description, text: String(job.text.prefix(500)), state: job.error,
                     traceback: traceback.isEmpty ? nil : traceback))
         }
+        let finished = try await actions.finished(limit: Self.shownJobs).map { job in
+            QueuesView.Job(
+                id: job.id, text: String(job.result.prefix(500)),
+                state: say.time(microblog.clock.time(of: job.record), now: microblog.clock.now))
+        }
         let isOpen = try await isOpenToMembers(queue)
         func job(_ job: ListedJob, _ state: String) -> QueuesView.Job {
             .init(id: job.id.description, text: String(job.text.prefix(500)), state: state)
@@ -131,7 +138,7 @@ extension AdminPages {
             later: later.map { one in
                 job(one, say.span(one.secondsLeft ?? 0))
             },
-            counts: QueuesView.Row(overview, isOpen: isOpen, say))
+            finished: finished, counts: QueuesView.Row(overview, isOpen: isOpen, say))
     }
 }
 
@@ -153,9 +160,11 @@ struct QueuesView: FramedView {
             name = queue.name
             url = PagePath.component(queue.name).map { "\(AdminPage.queues.rawValue)/\($0)" }
             waiting = say.number(Int(clamping: queue.waiting))
-            (running, later) = (say.number(queue.running), say.number(queue.later))
+            running = say.number(queue.running)
+            later = say.number(queue.later)
             failed = say.number(Int(clamping: queue.failed))
-            (hasFailed, isPaused) = (queue.failed > 0, queue.isPaused)
+            hasFailed = queue.failed > 0
+            isPaused = queue.isPaused
         }
     }
 
@@ -174,6 +183,7 @@ struct QueuesView: FramedView {
         var failed: [Job]
         var waiting: [Job]
         var later: [Job]
+        var finished: [Job]
         var counts: Row
     }
 

@@ -37,14 +37,14 @@ extension AdminPages {
             tabs: adminTabs(.relays, viewer),
             token: viewer.formToken,
             problem: outcome.problem,
-            relays: microblog.federationAdmin.relays.map { .init(host: $0.host, state: states[$0.state] ?? "") })
+            relays: microblog.federationAdmin.relays.map { .init(inbox: $0.inbox, state: states[$0.state] ?? "") })
         return pages.page(view, template: "relays", status: outcome.status)
     }
 }
 
 struct RelaysView: FramedView {
     struct Row: Sendable {
-        var host: String
+        var inbox: String
         var state: String
     }
 

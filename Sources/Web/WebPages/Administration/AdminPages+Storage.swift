@@ -19,11 +19,11 @@ extension AdminPages {
             let others = tuples.filter { name, _ in !pictures.contains { $0.name == name } }.map {
                 (name: $0.key, usage: PictureUsage())
             }
-            let most = (pictures + others).sorted { a, b in
+            let maximum = (pictures + others).sorted { a, b in
                 let (first, second) = (a.usage.bytes + (tuples[a.name] ?? 0), b.usage.bytes + (tuples[b.name] ?? 0))
                 return (second, a.name) < (first, b.name)
             }
-            let people = most.prefix(Self.shownPeople).map { name, usage in
+            let people = maximum.prefix(Self.shownPeople).map { name, usage in
                 let memory = say("\(say.number(PictureUsage.megabytes(tuples[name] ?? 0))) MB")
                 return StorageView.Person(user: name.text, cells: [StorageView.text(usage, say), memory])
             }

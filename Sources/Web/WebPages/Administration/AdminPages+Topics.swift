@@ -55,8 +55,10 @@ struct AdminTopicsView: FramedView {
         var sentence: String
 
         init(_ name: String, _ rights: TopicRights, _ say: Language) {
-            (self.name, isNew) = (name, name.isEmpty)
-            (isRestricted, isPrivate) = (rights.isRestricted, rights.isPrivate)
+            self.name = name
+            isNew = name.isEmpty
+            isRestricted = rights.isRestricted
+            isPrivate = rights.isPrivate
             posters = rights.posters.map(\.text).joined(separator: " ")
             readers = rights.readers.map(\.text).joined(separator: " ")
             sentence = TopicRightsForm.sentence(name, rights, say)

@@ -10,14 +10,14 @@ enum AdminPage: String, CaseIterable {
     case invitations = "/admin/invitations"
     case access = "/admin/access"
     case secondFactors = "/admin/second-factors"
-    case topics = "/admin/topics"
-    case announcements = "/admin/announcements"
     case log = "/admin/log"
     case site = "/admin/site"
     case appearance = "/admin/appearance"
+    case topics = "/admin/topics"
+    case announcements = "/admin/announcements"
+    case emoji = "/admin/emoji"
     case federation = "/admin/federation"
     case relays = "/admin/relays"
-    case emoji = "/admin/emoji"
     case mail = "/admin/mail"
     case storage = "/admin/storage"
     case queues = "/admin/queues"
@@ -52,11 +52,16 @@ enum AdminPage: String, CaseIterable {
 
     /// The tabs of the pages that the viewer may open.
     static func tabs(_ current: AdminPage, _ viewer: Viewer, reports: Int = 0, held: Int = 0) -> [PageTab] {
-        allCases.filter { $0.isForModerators || viewer.user?.role == .admin }.map { page in
+        let say = viewer.say
+        let groups: [AdminPage: String] = [
+            .reports: say("Community"), .site: say("This site"), .federation: say("Other instances"),
+            .mail: say("Operation"),
+        ]
+        return allCases.filter { $0.isForModerators || viewer.user?.role == .admin }.map { page in
             let count = [.reports: reports, .spam: held][page] ?? 0
             return PageTab(
                 url: page.rawValue, label: page.label(viewer.say), isCurrent: page == current,
-                count: count > 0 ? viewer.say.number(count) : nil)
+                count: count > 0 ? viewer.say.number(count) : nil, group: groups[page])
         }
     }
 }

@@ -42,8 +42,10 @@ struct FederationView: FramedView {
 
         init(_ rule: HostRule?, _ say: Language) {
             heading = rule == nil ? say("Add a rule") : say("Change the rule")
-            (host, comment) = (rule?.host ?? "", rule?.comment ?? "")
-            (refusesPictures, refusesReports) = (rule?.refusesPictures ?? false, rule?.refusesReports ?? false)
+            host = rule?.host ?? ""
+            comment = rule?.comment ?? ""
+            refusesPictures = rule?.refusesPictures ?? false
+            refusesReports = rule?.refusesReports ?? false
             kinds = [HostRule.Kind.block, .limit, .allow, .accept].map { kind in
                 Choice(value: kind.rawValue, label: Self.label(kind, say), isChosen: kind == rule?.kind ?? .block)
             }
@@ -102,7 +104,10 @@ struct FederationView: FramedView {
         frame: Frame, tabs: [PageTab], token: String, problem: String?, _ overview: FederationOverview,
         _ list: RuleList, like sought: String, edited: HostRule?, now: UInt64, _ say: Language
     ) {
-        (self.frame, self.tabs, self.token, self.problem) = (frame, tabs, token, problem)
+        self.frame = frame
+        self.tabs = tabs
+        self.token = token
+        self.problem = problem
         isOn = overview.setting?.state == .on
         isKnown = overview.setting != nil
         problems = overview.problems.map { say(FederationAdmin.sentence(for: $0)) }
@@ -131,8 +136,11 @@ struct FederationView: FramedView {
                 reason: say(FederationAdmin.sentence(forRefusal: String(record.reason.prefix(100)))),
                 count: say.number(record.count), latest: say.time(record.latest, now: now))
         }
-        (hasSilent, hasRefused) = (!silent.isEmpty, !refused.isEmpty)
-        (self.sought, hasSearch, ruleCount) = (sought, overview.rules > 0, say("\(list.count) rules"))
+        hasSilent = !silent.isEmpty
+        hasRefused = !refused.isEmpty
+        self.sought = sought
+        hasSearch = overview.rules > 0
+        ruleCount = say("\(list.count) rules")
         rules = list.rules.map { Rule($0.rule, say) }
         hasRules = !rules.isEmpty
         nextURL = list.next.map { Self.address("q", sought, "after", $0) + "#rules" }
@@ -142,10 +150,9 @@ struct FederationView: FramedView {
             Choice(value: "limit", label: say("Limit them"), isChosen: false),
             Choice(value: "allow", label: say("Allow them"), isChosen: false),
         ]
-        (isOnlyForAllowed, needsSignatures, publishesRules) = (
-            overview.setting?.isOnlyForAllowed ?? false, overview.setting?.needsSignatures ?? false,
-            overview.setting?.publishesRules ?? false
-        )
+        isOnlyForAllowed = overview.setting?.isOnlyForAllowed ?? false
+        needsSignatures = overview.setting?.needsSignatures ?? false
+        publishesRules = overview.setting?.publishesRules ?? false
     }
 
     private static let shownHosts = 200
@@ -153,9 +160,9 @@ struct FederationView: FramedView {
 
     /// The address of the page with these parameters: names and values in turn.
     static func address(_ parameters: String...) -> String {
-        let pairs = stride(from: 0, to: parameters.count - 1, by: 2).compactMap { place in
-            parameters[place + 1].isEmpty
-                ? nil : "\(parameters[place])=\(PercentCoding.encode(parameters[place + 1]))"
+        let pairs = stride(from: 0, to: parameters.count - 1, by: 2).compactMap { index in
+            parameters[index + 1].isEmpty
+                ? nil : "\(parameters[index])=\(PercentCoding.encode(parameters[index + 1]))"
         }
         return "\(AdminPage.federation.rawValue)?\(pairs.joined(separator: "&"))"
     }
@@ -163,7 +170,8 @@ struct FederationView: FramedView {
 
 extension FederationView.Rule {
     init(_ rule: HostRule, _ say: Language) {
-        (host, comment) = (rule.host, rule.comment.isEmpty ? nil : rule.comment)
+        host = rule.host
+        comment = rule.comment.isEmpty ? nil : rule.comment
         let kind: String? =
             switch rule.kind {
             case .block: say("blocked")

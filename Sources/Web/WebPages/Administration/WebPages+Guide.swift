@@ -16,9 +16,12 @@ extension WebPages {
     /// The guide for the frame of a page. The page works without it.
     func guide(at path: String, _ viewer: Viewer) async -> GuideView? {
         guard let last = Self.guidedPages[path], let user = viewer.user, user.role == .admin else { return nil }
-        return await microblog.log.attempt(to: "read the first steps") {
-            try await guide(after: last, user, viewer.say)
-        } ?? nil
+        var view =
+            await microblog.log.attempt(to: "read the first steps") {
+                try await guide(after: last, user, viewer.say)
+            } ?? nil
+        view?.savesForm = [AdminPage.site, .appearance, .access].contains { $0.rawValue == path }
+        return view
     }
 
     /// - Parameter last: the last step of the page that shows the guide.
@@ -39,7 +42,7 @@ extension WebPages {
     private func isOpen(_ step: FirstStep, for user: SignedInUser, _ status: ClusterStatus) async throws -> Bool {
         let (site, look) = (microblog.site.current, microblog.site.look)
         return switch step {
-        case .name: site.name == Site.usualName && site.description.isEmpty
+        case .name: site.name == Site.defaultName && site.description.isEmpty
         case .rules: site.rules.isEmpty
         case .about: site.about.isEmpty
         case .previews: !microblog.previews.isOn && !microblog.previews.isDecided
@@ -70,43 +73,56 @@ struct GuideView: Sendable {
             id = step.rawValue
             switch step {
             case .name:
-                (title, url) = (say("Name this place"), "/admin/site")
+                title = say("Name this place")
+                url = "/admin/site"
                 text = say("A name and a sentence tell visitors where they are.")
             case .rules:
-                (title, url) = (say("Write a few rules"), "/admin/site#rules")
+                title = say("Write a few rules")
+                url = "/admin/site#rules"
                 text = say("People see them before they sign up.")
             case .about:
-                (title, url) = (say("Tell people more"), "/admin/site#about")
+                title = say("Tell people more")
+                url = "/admin/site#about"
                 text = say("Describe your community, and check the privacy text.")
             case .look:
-                (title, url) = (say("Choose a colour and a logo"), AdminPage.appearance.rawValue)
+                title = say("Choose a colour and a logo")
+                url = AdminPage.appearance.rawValue
                 text = say("One colour is enough. Readable light and dark themes follow from it.")
             case .announcement:
-                (title, url) = (say("Welcome your members"), AdminPage.announcements.rawValue)
+                title = say("Welcome your members")
+                url = AdminPage.announcements.rawValue
                 text = say("Members see an announcement above their timeline and in apps, until they dismiss it.")
             case .access:
-                (title, url) = (say("Decide what visitors see"), AdminPage.access.rawValue)
+                title = say("Decide what visitors see")
+                url = AdminPage.access.rawValue
                 text = say("Posts can be for everybody, or for members only.")
             case .security:
-                (title, url) = (say("Protect your account"), SettingsPage.security.rawValue)
+                title = say("Protect your account")
+                url = SettingsPage.security.rawValue
                 text = say("With a second factor, a stolen password is not enough to take over the site.")
             case .mail:
-                (title, url) = (say("Connect a mail server"), AdminPage.mail.rawValue)
+                title = say("Connect a mail server")
+                url = AdminPage.mail.rawValue
                 text = say("Then people can reset their own passwords. The site also works without one.")
             case .people:
-                (title, url) = (say("Invite people"), "/admin/invitations")
+                title = say("Invite people")
+                url = "/admin/invitations"
                 text = say("One link is enough for everybody you know.")
             case .servers where servers < 3:
-                (title, url) = (say("Add servers"), "/cluster")
+                title = say("Add servers")
+                url = "/cluster"
                 text = say("With three servers, one can fail and everything keeps working.")
             case .servers:
-                (title, url) = (say("See why a server does not answer"), "/cluster")
+                title = say("See why a server does not answer")
+                url = "/cluster"
                 text = say("The page says what to do.")
             case .backup:
-                (title, url) = (say("Make a backup"), "/admin/backups")
+                title = say("Make a backup")
+                url = "/admin/backups"
                 text = say("It brings back what was deleted by mistake.")
             case .previews:
-                (title, url) = (say("Decide about previews of links"), "/admin/site#previews")
+                title = say("Decide about previews of links")
+                url = "/admin/site#previews"
                 text = say("Posts can show the title and a picture of a linked page.")
             }
             skip = say("Skip: \(title)")
@@ -116,4 +132,6 @@ struct GuideView: Sendable {
     var progress: String
     var next: Step
     var steps: [Step]
+    /// Whether the page is one form, which the way to the next step saves.
+    var savesForm = false
 }

@@ -32,7 +32,7 @@ extension WebPages {
         guard let name = viewer.user?.name else { return nil }
         let (all, unread) = microblog.announcements.counts(for: name)
         guard unread > 0 else { return all > 0 ? Frame.Announcements() : nil }
-        let newest = onTimeline ? microblog.announcements.current(for: name).last { !$0.isRead } : nil
+        let newest = onTimeline ? microblog.announcements.current(for: .member(name)).last { !$0.isRead } : nil
         return Frame.Announcements(unread: viewer.say.number(unread), newest: newest.map { view(of: $0, viewer.say) })
     }
 
@@ -54,7 +54,7 @@ extension WebPages {
     private func announcementsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let all = AnnouncementsView(
             frame: await frame(viewer.say("Announcements"), at: "/announcements", viewer), problem: outcome.problem,
-            items: microblog.announcements.current(for: user.name).reversed().map { view(of: $0, viewer.say) })
+            items: microblog.announcements.current(for: user.reader).reversed().map { view(of: $0, viewer.say) })
         return page(all, template: "announcements", status: outcome.status)
     }
 }

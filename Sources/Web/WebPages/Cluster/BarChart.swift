@@ -23,17 +23,17 @@ struct BarChart: Sendable {
         self.title = title
         self.firstColumn = firstColumn
         rows = values.map { Row(name: $0.name, value: Figures.milliseconds($0.milliseconds)) }
-        let most = values.map(\.milliseconds).filter(\.isFinite).max() ?? 0
+        let maximum = values.map(\.milliseconds).filter(\.isFinite).max() ?? 0
         let bars = values.enumerated().map { index, value in
-            Self.bar(at: Double(index) * Self.rowHeight, value.name, value.milliseconds, most: most)
+            Self.bar(at: Double(index) * Self.rowHeight, value.name, value.milliseconds, maximum: maximum)
         }
         let height = Double(values.count) * Self.rowHeight
         let label = MessageHTML.escape("\(title): " + rows.map { "\($0.name) \($0.value) ms" }.joined(separator: ", "))
         svg = "<svg viewBox=\"0 0 \(Self.width) \(height)\" role=\"img\" aria-label=\"\(label)\">\(bars.joined())</svg>"
     }
 
-    private static func bar(at top: Double, _ name: String, _ milliseconds: Double, most: Double) -> String {
-        let share = most > 0 && milliseconds.isFinite ? max(0, milliseconds / most) : 0
+    private static func bar(at top: Double, _ name: String, _ milliseconds: Double, maximum: Double) -> String {
+        let share = maximum > 0 && milliseconds.isFinite ? max(0, milliseconds / maximum) : 0
         let length = (max(2, share * barWidth) * 10).rounded() / 10
         let name = MessageHTML.escape(name.prefix(8))
         return """

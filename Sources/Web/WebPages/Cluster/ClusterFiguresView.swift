@@ -17,7 +17,8 @@ struct ClusterFiguresView: FramedView {
         var roundTrip: String
 
         init(_ member: MemberStatus, _ say: Language) {
-            (name, role) = (member.name, member.words(say))
+            name = member.name
+            role = member.words(say)
             term = Figures.count(member.term?.rawValue)
             last = Figures.count(member.lastIndex?.rawValue)
             commit = Figures.count(member.commitIndex?.rawValue)

@@ -17,6 +17,7 @@ struct ClusterPageView: FramedView {
         var url: String?
         /// The actions that an admin can take.
         var actions: [Action] = []
+        var logEnd: LogEnd?
     }
 
     struct Action: Sendable {
@@ -26,7 +27,8 @@ struct ClusterPageView: FramedView {
         var label: String
 
         init(_ text: String, _ kind: ClusterAction.Kind, _ member: MemberStatus) {
-            (self.text, label) = (text, "\(text): \(member.name)")
+            self.text = text
+            label = "\(text): \(member.name)"
             let key = kind == .add ? "?key=\(PercentCoding.encode(member.publicKey))" : ""
             url = "/cluster/\(kind.rawValue)/\(member.id.rawValue)\(key)"
         }
@@ -88,6 +90,7 @@ struct ClusterPageView: FramedView {
         pictureStore = isOperator ? status.pictureStoreProblem.map { PictureStoreView($0, say) } : nil
         members = status.members.map { member in
             var view = Self.member(member, status, say)
+            view.logEnd = LogEnd(of: member, in: status, say)
             // Without a leader nothing can be changed.
             if isAdmin, status.leader != nil { view.actions = Self.actions(member, status, say) }
             return view

@@ -6,6 +6,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import Raft
+import Sodium
 import WebBasics
 
 /// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and asks for the password again, so
@@ -50,7 +51,7 @@ extension ClusterPages {
     func done(_ query: [String: String], _ context: RequestContext) async throws -> String? {
         guard let kind = query["done"].flatMap(ClusterAction.Kind.init), let name = query["server"],
             let user = try? await pages.sessions.user(context),
-            Secret.isSame(
+            ConstantTime.areEqual(
                 (query["seal"] ?? "").utf8, try await pages.sessions.seal("\(kind.rawValue) \(name)", for: user).utf8)
         else { return nil }
         let status = await pages.cluster.snapshot()
@@ -134,7 +135,11 @@ extension ClusterPages {
             problem = say("The servers have no leader at the moment, so nothing can be changed.")
         }
         // An impossible action gets no button.
-        if let problem { (form.problem, form.fields, form.button) = (problem, [], nil) }
+        if let problem {
+            form.problem = problem
+            form.fields = []
+            form.button = nil
+        }
         form.links = [.init(text: say("Cancel"), url: "/cluster")]
         return (form, target)
     }

@@ -5,8 +5,8 @@ enum Figures {
     static func count(_ value: UInt64?) -> String {
         guard let value else { return unknown }
         var text = ""
-        for (place, digit) in String(value).reversed().enumerated() {
-            if place > 0, place % 3 == 0 { text.append(",") }
+        for (index, digit) in String(value).reversed().enumerated() {
+            if index > 0, index % 3 == 0 { text.append(",") }
             text.append(digit)
         }
         return String(text.reversed())

@@ -10,6 +10,8 @@ struct QuorumView: Sendable {
     let state: String
     let heading: String
     let text: String
+    /// The warnings that the heading does not show.
+    private(set) var warnings: [ClusterWarning]
 
     init(_ status: ClusterStatus, _ say: Language) {
         let voters = status.voters
@@ -18,6 +20,7 @@ struct QuorumView: Sendable {
         let missing = status.members.filter { !$0.isReachable }.map(\.name)
         let silent = say.list(missing)
         let state: State
+        warnings = ClusterWarning.all(status, say)
         switch status.leader {
         case _ where !status.members.contains { $0.name == status.server }:
             state = .electing
@@ -25,6 +28,11 @@ struct QuorumView: Sendable {
             text = say(
                 "\(status.server) is not part of the cluster yet. An admin can add it on this page of another server, or with “starling cluster add \(status.server)”."
             )
+        case .some where missing.isEmpty && !warnings.isEmpty:
+            state = .degraded
+            heading = warnings[0].heading
+            text = warnings[0].text
+            warnings.removeFirst()
         case .some where missing.isEmpty:
             state = .healthy
             heading = say("Healthy")

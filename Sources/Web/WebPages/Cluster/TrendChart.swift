@@ -15,13 +15,13 @@ struct TrendChart: Sendable {
     /// - Parameter values: the oldest first, and nil for seconds without a measurement.
     init?(_ title: String, unit: String, _ values: [Double?], _ say: Language, format: (Double) -> String) {
         let known = values.compactMap { $0 }.filter(\.isFinite)
-        guard known.count > 1, let most = known.max() else { return nil }
+        guard known.count > 1, let maximum = known.max() else { return nil }
         self.title = title
         self.unit = unit
         rows = [
             .init(name: say("Now"), value: (values.last ?? nil).map(format) ?? Figures.unknown),
             .init(name: say("On average"), value: format(known.reduce(0, +) / Double(known.count))),
-            .init(name: say("At most"), value: format(most)),
+            .init(name: say("At most"), value: format(maximum)),
         ]
         let step = Self.width / Double(max(1, values.count - 1))
         // A missing value ends a line. A single value between two gaps appears as a dot, because lines have round ends.
@@ -31,7 +31,7 @@ struct TrendChart: Sendable {
                 if !lines[lines.count - 1].isEmpty { lines.append([]) }
                 continue
             }
-            let y = Self.height - 4 - (most > 0 ? max(0, value / most) : 0) * (Self.height - 10)
+            let y = Self.height - 4 - (maximum > 0 ? max(0, value / maximum) : 0) * (Self.height - 10)
             lines[lines.count - 1].append("\(Self.short(Double(index) * step)) \(Self.short(y))")
         }
         let path = lines.filter { !$0.isEmpty }.map { "M" + $0.joined(separator: "L") + ($0.count == 1 ? "h0" : "") }

@@ -111,7 +111,7 @@ extension SettingsPages {
         var (frame, head) = await settings(.filters, viewer, outcome)
         let path = SettingsPage.filters.rawValue + (isNew ? "" : "/\(filter.id)")
         frame.path = isNew ? "\(path)/new" : path
-        let posts = (try? await microblog.timelines.statuses(filter.posts.map(\.post), for: user.name)) ?? []
+        let posts = (try? await microblog.timelines.statuses(filter.posts.map(\.post), for: user.reader)) ?? []
         // A few empty fields are for more words.
         let words =
             filter.words.map { ($0.text, $0.isWhole, String($0.id)) } + Array(repeating: ("", true, ""), count: 3)

@@ -18,7 +18,8 @@ struct CachedPage: Sendable {
     init(_ html: String, of empty: Response) {
         var headers = empty.headers
         headers[.contentLength] = nil
-        (status, self.headers) = (empty.status, headers)
+        status = empty.status
+        self.headers = headers
         pieces = html.split(separator: Self.key, omittingEmptySubsequences: false).map { ByteBuffer(substring: $0) }
         whole = pieces.count == 1 && status == .ok ? SharedBody(pieces[0]) : nil
     }

@@ -12,4 +12,6 @@ struct PageTab: Sendable {
     var isCurrent: Bool
     /// The number of open items on the page, or nil if there are none.
     var count: String?
+    /// The name of the group that begins with this tab.
+    var group: String?
 }

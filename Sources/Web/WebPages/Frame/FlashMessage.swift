@@ -3,6 +3,7 @@ import MicroblogHTTP
 import HTTPTypes
 import HummingbirdCore
 import Microblog
+import Sodium
 
 /// The result of a form. The form redirects to a page that shows the notice, so that reloading the page does not repeat the action. A cookie carries
 /// the notice, which is shown once.
@@ -20,7 +21,8 @@ struct FlashMessage: Sendable {
         let deletedPost: String?
 
         init(action: String, fields: [Field] = []) {
-            (self.action, self.fields) = (action, fields)
+            self.action = action
+            self.fields = fields
             deletedPost = action.wholeMatch(of: #/\/posts\/(\d+)\/restore/#).map { String($0.1) }
         }
     }
@@ -35,7 +37,10 @@ struct FlashMessage: Sendable {
     fileprivate(set) var end: String?
 
     init(_ text: String, undo: Undo? = nil, secret: String? = nil, address: String? = nil) {
-        (self.text, self.undo, self.secret, self.address) = (text, undo, secret, address)
+        self.text = text
+        self.undo = undo
+        self.secret = secret
+        self.address = address
     }
 
     // MARK: - As text
@@ -98,7 +103,7 @@ extension WebPages {
         guard let value = await sessions.values("notice", context, context.origin.isSecure).first else { return nil }
         let halves = value.split(separator: ".").map(String.init)
         guard halves.count == 2,
-            Secret.isSame(halves[1].utf8, try await sessions.seal("notice:\(halves[0])", for: user).utf8)
+            ConstantTime.areEqual(halves[1].utf8, try await sessions.seal("notice:\(halves[0])", for: user).utf8)
         else { return nil }
         var notice = FlashMessage(encoded: halves[0])
         notice?.end = await sessions.cookie("notice", "", for: 0, context)

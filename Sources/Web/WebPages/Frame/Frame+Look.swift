@@ -9,8 +9,10 @@ extension Frame {
         var light, dark: String
 
         init(_ theme: Theme) {
-            (style, digest) = (theme.style, theme.digest)
-            (light, dark) = (theme.light.paper.text, theme.dark.paper.text)
+            style = theme.style
+            digest = theme.digest
+            light = theme.light.paper.text
+            dark = theme.dark.paper.text
         }
     }
 
@@ -22,9 +24,11 @@ extension Frame {
         var width, height: Int
 
         init(_ picture: SitePicture) {
-            (url, smallURL) = (picture.path, picture.smallPath)
+            url = picture.path
+            smallURL = picture.smallPath
             let shape = Double(max(1, picture.record.width)) / Double(max(1, picture.record.height))
-            (width, height) = (Int(min(80, 32 * shape).rounded(.up)), Int(min(32, 80 / shape).rounded(.up)))
+            width = Int(min(80, 32 * shape).rounded(.up))
+            height = Int(min(32, 80 / shape).rounded(.up))
         }
     }
 

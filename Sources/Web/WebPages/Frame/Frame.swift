@@ -87,6 +87,12 @@ struct Frame: Sendable {
     var renewedCookie: String?
     /// The refused form that the reader sent.
     var sent: SentForm?
+    /// `light` or `dark`; nil: as the device says.
+    var scheme: String?
+    /// Whether no tab leads to this page. Phones then have a Back button.
+    var isInner = false
+    /// Whether the page names the servers. Members need not know of them.
+    var showsServers = true
 }
 
 /// A view that a template shows within the frame.
@@ -117,6 +123,9 @@ extension WebPages {
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
         frame.show(microblog.site.look)
+        frame.scheme = viewer.preferences.scheme?.rawValue
+        frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
+        frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true
         if frame.hasSettingsStyle { frame.guide = await guide(at: path, viewer) }
         frame.announcements = announcements(for: viewer, onTimeline: place == .home || place == .everyone)
         if place == .home, frame.banner == nil, let user = viewer.user, microblog.autoDeletion.isPaused(for: user.name)
@@ -141,9 +150,11 @@ extension WebPages {
         }
         var notifications = tab(.notifications, "/notifications", "notifications", say("Notifications"))
         let news = await unreadNotifications(of: user, upTo: 100)
-        (notifications.news, notifications.id) = (Self.badge(news, say), "news")
+        notifications.news = Self.badge(news, say)
+        notifications.id = "news"
         var messages = tab(.messages, "/messages", "message", say("Messages"))
-        (messages.news, messages.id) = (Self.badge(microblog.timelines.unreadConversations(of: user), say), "mail")
+        messages.news = Self.badge(microblog.timelines.unreadConversations(of: user), say)
+        messages.id = "mail"
         let more = [
             explore, tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
             tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
@@ -155,12 +166,13 @@ extension WebPages {
         news == 0 ? nil : news < 100 ? say.number(news) : "99+"
     }
 
-    /// The number of new notifications that the user will find on their page. The API counts the same.
+    /// The number of new notifications that the user will find on their page.
     func unreadNotifications(of user: SignedInUser, upTo limit: Int) async -> Int {
-        let all = microblog.notifications.unreadNotifications(of: user, only: .init(), upTo: limit)
+        let wanted = microblog.accounts.preferences(of: user.name).notifications
+        let all = microblog.notifications.unreadNotifications(of: user, only: wanted, upTo: limit)
         guard all > 0 else { return 0 }
         // Filters may hide some of them. Only this reads posts, which is not possible without the cluster.
-        return (try? await microblog.notifications.shownUnreadNotifications(of: user, only: .init(), upTo: limit))
+        return (try? await microblog.notifications.shownUnreadNotifications(of: user, only: wanted, upTo: limit))
             ?? all
     }
 

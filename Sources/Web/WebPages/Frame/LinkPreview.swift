@@ -28,7 +28,9 @@ extension LinkPreview {
         description: String, _ say: Language
     ) {
         let site = microblog.site.current
-        (url, title, self.description) = (origin + words.path, site.name, description)
+        url = origin + words.path
+        title = site.name
+        self.description = description
         image = origin + Asset.thumbnail.url
         show(microblog.site.look, origin)
         switch timeline {
@@ -36,10 +38,12 @@ extension LinkPreview {
         case .topic: title = say("\(words.title) at \(site.name)")
         case .user(let name):
             guard let account = microblog.accounts.account(named: name) else { return }
-            title = "\(account.displayName ?? account.handle.text) (@\(account.handle))"
+            title = "\(account.plainName) (@\(account.handle))"
             let note = account.shownProfile.note
             if !note.isEmpty { self.description = String(note.prefix(200)) }
-            (image, kind, size) = (origin + Avatar.url(of: account, isLarge: true), "profile", "summary")
+            image = origin + Avatar.url(of: account, isLarge: true)
+            kind = "profile"
+            size = "summary"
         }
     }
 

@@ -9,7 +9,10 @@ struct SentForm: Sendable {
     var action: String
     var values: [(name: String, value: String)]
 
-    init(_ form: Parameters, to action: String) { (self.action, values) = (action, form.values) }
+    init(_ form: Parameters, to action: String) {
+        self.action = action
+        values = form.values
+    }
 
     private subscript(name: String) -> String? { values.last { $0.name == name }?.value }
 
@@ -20,16 +23,16 @@ struct SentForm: Sendable {
         guard let form = form(in: tags) else { return html }
         // The form, or a part of it, may be folded.
         var folds: [Int] = []
-        for place in 0..<form.lowerBound {
-            if tags[place].hasPrefix("details") { folds.append(place) }
-            if tags[place].hasPrefix("/details") { _ = folds.popLast() }
+        for index in 0..<form.lowerBound {
+            if tags[index].hasPrefix("details") { folds.append(index) }
+            if tags[index].hasPrefix("/details") { _ = folds.popLast() }
         }
         folds += form.filter { tags[$0].hasPrefix("details") }
-        for place in folds { tags[place] = Self.set("open", true, in: tags[place]) }
+        for index in folds { tags[index] = Self.set("open", true, in: tags[index]) }
         var list = ""
-        for place in form {
-            if tags[place].hasPrefix("select ") { list = Self.attribute("name", of: tags[place]) ?? "" }
-            tags[place] = filled(tags[place], in: list)
+        for index in form {
+            if tags[index].hasPrefix("select ") { list = Self.attribute("name", of: tags[index]) ?? "" }
+            tags[index] = filled(tags[index], in: list)
         }
         return tags.joined(separator: "<")
     }
@@ -38,9 +41,9 @@ struct SentForm: Sendable {
     private func form(in tags: [String]) -> Range<Int>? {
         let target = "action=\"\(MessageHTML.escape(action))\""
         var (forms, begin): ([Range<Int>], Int?) = ([], nil)
-        for (place, tag) in tags.enumerated() {
-            if tag.hasPrefix("form") { begin = place }
-            if tag.hasPrefix("/form>"), let begin { forms.append(begin..<place) }
+        for (index, tag) in tags.enumerated() {
+            if tag.hasPrefix("form") { begin = index }
+            if tag.hasPrefix("/form>"), let begin { forms.append(begin..<index) }
         }
         func differences(_ form: Range<Int>) -> Int {
             tags[form].count { tag in

@@ -63,6 +63,7 @@ final class Templates: Sendable {
                 "<option value=\"\(other.code)\" lang=\"\(other.code)\"\(other.code == language.code ? " selected" : "")>\(other.name)</option>"
             }.joined()
         case "style": Asset.style
+        case "style file": Asset.styleFile.url
         case "composer": PostFormView.assets(in: language)
         case "settings style": PageStyle.settings
         case "script": Asset.script.url

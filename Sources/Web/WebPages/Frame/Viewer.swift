@@ -34,6 +34,7 @@ struct Viewer: Sendable {
     var isFederated = false
     /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
     var approvesFollowers = false
+    var preferences = Preferences()
     /// Translates texts into the viewer's language: `say("Reply")`.
     var say = Languages.english
     /// The result of the form that the viewer sent.
@@ -73,7 +74,7 @@ extension WebPages {
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
             isUpgrading: !microblog.database.hasFeatureLevel9,
             isFederated: isFederated,
-            approvesFollowers: preferences.approvesFollowers, say: say,
+            approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await notice(context, for: user)
                 ?? (user.lacksSecondFactor ? FlashMessage(say(BlogError.staffNeedFactor)) : nil),
             renewedCookie: await sessions.renewedCookie(of: user, context))

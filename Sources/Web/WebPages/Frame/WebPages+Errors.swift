@@ -34,6 +34,8 @@ extension WebPages {
         switch error.status {
         case .notFound:
             return (say("There is nothing here"), [say("The link may be wrong, or what was here has been deleted.")])
+        case .serviceUnavailable where error.code == "awaits-restore":
+            return (say("This site will be back soon"), [message])
         case .serviceUnavailable where status.leader == nil || error.code == "no-leader":
             let voters = status.voters
             let (reachable, needed) = (voters.count(where: \.isReachable), voters.count / 2 + 1)

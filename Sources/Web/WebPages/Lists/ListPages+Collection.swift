@@ -21,7 +21,7 @@ extension ListPages {
                     try await collectionPage(context, viewer, outcome)
                 }
             ) { user, form in
-                let shown = try collection(context, for: user.name)
+                let shown = try collection(context, for: user.reader)
                 // Undo names the people.
                 guard let names = form["people"] else { return try await follow(shown, context, as: user) }
                 for name in names.split(separator: " ").prefix(BlogLimits.collectedPeople) {
@@ -38,7 +38,7 @@ extension ListPages {
                     try await collectionPage(context, viewer, outcome)
                 }
             ) { user, _ in
-                let shown = try collection(context, for: user.name)
+                let shown = try collection(context, for: user.reader)
                 if let entry = shown.people.first(where: { $0.account.name == user.name }) {
                     try await microblog.relationships.remove(entry.id, fromCollection: shown.collection.id, as: user)
                 }
@@ -48,7 +48,7 @@ extension ListPages {
         }
     }
 
-    func collection(_ context: RequestContext, for reader: AccountName?) throws -> ShownCollection {
+    func collection(_ context: RequestContext, for reader: Reader?) throws -> ShownCollection {
         guard let id = UInt64(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such collection")
         }
@@ -83,7 +83,7 @@ extension ListPages {
     private func collectionPage(
         _ context: RequestContext, _ viewer: Viewer, _ outcome: FormOutcome
     ) async throws -> Response {
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         let shown = try collection(context, for: reader)
         let (collection, owner, people) = (shown.collection, shown.owner, shown.people.map(\.account))
         let path = Self.path(ofCollection: collection.id)
@@ -96,10 +96,10 @@ extension ListPages {
             url: address, title: collection.name,
             description: collection.isSensitive ? say("\(people.count) people") : summary,
             image: context.origin.baseURL + Avatar.url(of: owner, isLarge: true))
-        let isOwn = reader == owner.name
+        let isOwn = reader?.name == owner.name
         let canFollow = people.contains { one in
-            guard let reader, one.name != reader else { return false }
-            let known = microblog.relationships.relationship(of: reader, to: one.name)
+            guard let reader, one.name != reader.name else { return false }
+            let known = microblog.relationships.relationship(of: reader.name, to: one.name)
             return !known.isFollowing && !known.isBlocking
         }
         let view = CollectionView(
@@ -111,7 +111,7 @@ extension ListPages {
             topic: collection.topic.map { .init(name: $0, url: PagePath.topic($0)) },
             cover: collection.isSensitive && !isOwn ? say("Sensitive content") : nil,
             isHidden: isOwn && !collection.isDiscoverable, path: path, editURL: isOwn ? "\(path)/edit" : nil,
-            canFollow: canFollow, canLeave: people.contains { $0.name == reader },
+            canFollow: canFollow, canLeave: people.contains { $0.name == reader?.name },
             people: people.map { pages.personInList($0, back: path, viewer) }, address: address,
             shareURL: viewer.user.map { _ in
                 "/compose?text=\(PercentCoding.encode(collection.name))&url=\(PercentCoding.encode(address))"

@@ -48,7 +48,7 @@ extension ListPages {
 
     /// - Throws: 404 for a collection of somebody else, which only its owner can change.
     private func ownCollection(_ context: RequestContext, _ user: SignedInUser) throws -> ShownCollection {
-        let shown = try collection(context, for: user.name)
+        let shown = try collection(context, for: user.reader)
         guard shown.owner.name == user.name else {
             throw APIError(.notFound, "not-found", "there is no such collection")
         }
@@ -66,9 +66,9 @@ extension ListPages {
         let found =
             sought.isEmpty
             ? microblog.timelines.accounts(
-                followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.name
+                followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.reader
             ).accounts
-            : microblog.timelines.accounts(like: sought, limit: 2 * Self.suggestedPeople, for: user.name)
+            : microblog.timelines.accounts(like: sought, limit: 2 * Self.suggestedPeople, for: user.reader)
         let others = found.filter { account in
             !known.contains(account.name)
                 && (account.name == user.name || microblog.accounts.preferences(of: account.name).isDiscoverable)

@@ -14,7 +14,7 @@ extension ListPages {
             try await pages.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
                 var wish = PeopleCollection(name: "").changed(by: form)
                 wish.language = microblog.accounts.preferences(of: user.name).language
-                let twin = microblog.relationships.collections(of: user.name, for: user.name).map(\.collection)
+                let twin = microblog.relationships.collections(of: user.name, for: user.reader).map(\.collection)
                     .first { $0.name == wish.name && isJustMade($0.id) }
                 let id =
                     if let twin { twin.id } else {
@@ -44,7 +44,7 @@ extension ListPages {
 
     private func collectionsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let say = viewer.say
-        let own = microblog.relationships.collections(of: user.name, for: user.name)
+        let own = microblog.relationships.collections(of: user.name, for: user.reader)
         let others = microblog.relationships.collections(with: user).filter { $0.owner.name != user.name }
         let view = CollectionsView(
             frame: await pages.frame(say("Collections"), at: "/collections", viewer), heading: say("Collections"),
@@ -62,9 +62,9 @@ extension ListPages {
     func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
         let (viewer, account) = (try await pages.viewer(context), try pages.somebody(context))
-        let (say, name) = (viewer.say, account.displayName ?? account.handle.text)
+        let (say, name) = (viewer.say, account.plainName)
         let person = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
-        let found = microblog.relationships.collections(of: account.name, for: viewer.user?.name)
+        let found = microblog.relationships.collections(of: account.name, for: viewer.user?.reader)
         let heading = say("Collections by \(name)")
         var frame = await pages.frame(heading, at: "\(person)/collections", viewer)
         frame.isUnlisted = !microblog.accounts.preferences(of: account.name).isIndexable
@@ -100,8 +100,11 @@ struct CollectionFields: Sendable {
     let descriptionLimit = PeopleCollection.descriptionLength
 
     init(_ collection: PeopleCollection) {
-        (title, description, topic) = (collection.name, collection.description, collection.topic ?? "")
-        (isSensitive, isDiscoverable) = (collection.isSensitive, collection.isDiscoverable)
+        title = collection.name
+        description = collection.description
+        topic = collection.topic ?? ""
+        isSensitive = collection.isSensitive
+        isDiscoverable = collection.isDiscoverable
     }
 }
 
@@ -120,7 +123,8 @@ struct CollectionsView: FramedView {
 
         init(_ shown: ShownCollection, isOwn: Bool, _ say: Language) {
             let collection = shown.collection
-            (title, language) = (collection.name, collection.language)
+            title = collection.name
+            language = collection.language
             url = ListPages.path(ofCollection: collection.id)
             description = collection.isSensitive || collection.description.isEmpty ? nil : collection.description
             by = isOwn ? nil : "@\(shown.owner.name)"

@@ -70,10 +70,10 @@ extension ListPages {
         let followed =
             sought.isEmpty
             ? microblog.timelines.accounts(
-                followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.name
+                followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.reader
             ).accounts
             : microblog.timelines.accounts(
-                like: sought, isFollowed: true, limit: 2 * Self.suggestedMembers, for: user.name)
+                like: sought, isFollowed: true, limit: 2 * Self.suggestedMembers, for: user.reader)
         let others = followed.filter { !members.contains($0.name) }.prefix(Self.suggestedMembers)
         let back = context.request.method == .get ? WebPages.address(context) : path
         let view = ListView(
@@ -111,13 +111,13 @@ extension ListPages {
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
         let (account, say) = (try pages.somebody(context), viewer.say)
-        let (name, path) = (account.displayName ?? account.handle.text, "\(PagePath.id(ofPerson: account.name))/lists")
+        let (name, path) = (account.plainName, "\(PagePath.id(ofPerson: account.name))/lists")
         let known = Set(microblog.relationships.lists(of: user.name, with: account.name).map(\.id))
         let isFollowed =
             account.name == user.name
             || microblog.relationships.relationship(of: user.name, to: account.name).isFollowing
         let canCollect = account.name == user.name || microblog.accounts.preferences(of: account.name).isDiscoverable
-        let collections = canCollect ? microblog.relationships.collections(of: user.name, for: user.name) : []
+        let collections = canCollect ? microblog.relationships.collections(of: user.name, for: user.reader) : []
         let view = PersonListsView(
             frame: await pages.frame(say("Lists with \(name)"), at: path, viewer),
             heading: say("Lists with \(name)"),

@@ -83,7 +83,8 @@ struct ListFields: Sendable {
     let titleLimit = UserList.titleLength
 
     init(_ list: UserList, _ say: Language) {
-        (title, isExclusive) = (list.title, list.isExclusive)
+        title = list.title
+        isExclusive = list.isExclusive
         replies = [
             (UserList.Replies.list, say("To people on the list")), (.followed, say("To everybody I follow")),
             (.nobody, say("None")),

@@ -51,7 +51,7 @@ extension WebPages {
             var last = ""
             for await signal in signals {
                 var text = last
-                if signal.contains(.change), let now = try? await news(list, behind: newest, for: user) {
+                if signal.contains(.change), let now = try? await news(list, after: newest, for: user) {
                     text = now.text
                 }
                 // Heartbeats repeat the state, because the page's script cannot hear comments. A change that this reader may not see sends nothing.
@@ -120,10 +120,10 @@ extension WebPages {
     }
 
     /// Counts the posts that are newer than the newest on the page, the unread notifications and conversations, and for moderators the open reports.
-    private func news(_ list: LiveList?, behind newest: UInt64, for user: SignedInUser?) async throws -> JSON {
+    private func news(_ list: LiveList?, after newest: UInt64, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
         if let list {
-            news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.name, microblog))))
+            news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, microblog))))
         }
         if let user {
             news.append(.init("notifications", .count(await unreadNotifications(of: user, upTo: 100))))

@@ -47,7 +47,7 @@ extension AdminPages {
         settings.sender = text("sender")
         settings.server.host = text("host")
         settings.server.security = SMTPServer.Security(rawValue: text("security")) ?? .startTLS
-        settings.server.port = text("port").isEmpty ? settings.server.security.usualPort : Int(text("port")) ?? 0
+        settings.server.port = text("port").isEmpty ? settings.server.security.defaultPort : Int(text("port")) ?? 0
         settings.server.user = text("login")
         settings.server.password = form["password"] ?? ""
         settings.server.authority = text("authority")
@@ -82,7 +82,7 @@ extension AdminPages {
             frame: await pages.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
             tabs: adminTabs(.mail, viewer),
             token: viewer.formToken, problem: outcome.problem, isOn: overview.settings != nil, host: server.host,
-            port: server.port == server.security.usualPort ? "" : String(server.port),
+            port: server.port == server.security.defaultPort ? "" : String(server.port),
             securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
             login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
             authority: server.authority, mails: rows, hasMails: !rows.isEmpty, hasFailures: !overview.failed.isEmpty)

@@ -8,6 +8,7 @@ import MicroblogHTTP
 /// The settings page for a person's e-mail address.
 extension SettingsPages {
     func addMailbox(to routes: inout Routes) {
+        addStoppingMail(to: &routes)
         let (path, addresses) = (SettingsPage.email.rawValue, microblog.mail.addresses)
         pages.onPage(&routes, path, needs: .user) { try await mailboxPage($1, $2, .none) }
         onMailboxForm(&routes, path) { user, form, context in
@@ -37,7 +38,9 @@ extension SettingsPages {
         }
         onMailboxForm(&routes, "\(path)/options") { user, form, context in
             let language = Languages.named(form["language"] ?? "") ?? WebPages.language(context)
-            try await addresses.choose(language, getsStaffMail: form["staff"].map { $0 == "yes" }, for: user)
+            try await addresses.choose(
+                language, getsStaffMail: form["staff"].map { $0 == "yes" },
+                getsMissedMail: form["missed"].map { $0 == "yes" }, for: user)
             return Phrase("Saved")
         }
         onMailboxForm(&routes, "\(path)/remove") { user, form, context in
@@ -75,7 +78,8 @@ extension SettingsPages {
             mailLanguages: Languages.all.map {
                 Choice(value: $0.code, label: $0.name, isChosen: $0.code == mailbox?.language)
             },
-            isStaff: user.role >= .moderator, getsStaffMail: mailbox?.getsStaffMail ?? true)
+            isStaff: user.role >= .moderator, getsStaffMail: mailbox?.getsStaffMail ?? true,
+            getsMissedMail: mailbox?.getsMissedMail ?? false)
         return pages.page(view, template: "mailbox", status: outcome.status)
     }
 }
@@ -90,4 +94,5 @@ struct MailboxView: FramedView {
     var mailLanguages: [Choice]
     var isStaff: Bool
     var getsStaffMail: Bool
+    var getsMissedMail: Bool
 }

@@ -13,7 +13,8 @@ extension SignInPages {
             let viewer = try await pages.viewer(context)
             var page = await forgottenPasswordForm(viewer)
             if try context.query(allowing: "sent")["sent"] != nil {
-                (page.fields, page.button) = ([], nil)
+                page.fields = []
+                page.button = nil
                 page.paragraphs = [
                     viewer.say(
                         "If this account has a confirmed e-mail address, a link is on its way. Look in your spam folder, too."

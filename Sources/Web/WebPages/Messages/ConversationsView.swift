@@ -25,12 +25,15 @@ struct ConversationsView: FramedView {
         init(_ conversation: Conversation, for user: SignedInUser, _ clock: ClusterClock, _ say: Language) {
             let last = conversation.last.withoutNames(of: conversation.people + [user.account])
             let time = clock.time(of: last.id)
-            (id, url) = (String(conversation.id), "/messages/\(conversation.id)#post-\(last.id)")
+            id = String(conversation.id)
+            url = "/messages/\(conversation.id)#post-\(last.id)"
             names = ConversationsView.names(of: conversation.people, say)
             faces = conversation.people.prefix(Self.shownFaces).map { Avatar.url(of: $0) }
-            (isUnread, isOwn) = (conversation.isUnread, last.account.name == user.name)
+            isUnread = conversation.isUnread
+            isOwn = last.account.name == user.name
             excerpt = last.original.post.excerpt(say)
-            (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: clock.now))
+            iso = Timestamp.iso8601(milliseconds: time)
+            relative = say.time(time, now: clock.now)
         }
     }
 
@@ -45,7 +48,9 @@ struct ConversationsView: FramedView {
     var olderURL: String?
 
     init(frame: Frame, token: String, conversations: [Entry]) {
-        (self.frame, self.token, self.conversations) = (frame, token, conversations)
+        self.frame = frame
+        self.token = token
+        self.conversations = conversations
         hasConversations = !conversations.isEmpty
     }
 
@@ -53,7 +58,7 @@ struct ConversationsView: FramedView {
     private static let shownNames = 4
 
     static func names(of people: [Account], _ say: Language) -> String {
-        let names = people.map { $0.displayName ?? String($0.handle.text.prefix(64)) }
+        let names = people.map { $0.plainName }
         guard names.count > shownNames else { return names.joined(separator: ", ") }
         let (shown, rest) = (names.prefix(shownNames - 1).joined(separator: ", "), names.count - shownNames + 1)
         return say("\(shown) and \(rest) others")
@@ -87,7 +92,11 @@ struct ConversationView: FramedView {
     let isAlone: Bool
 
     init(frame: Frame, token: String, id: String, names: String, people: [Person]) {
-        (self.frame, self.token, self.id, self.names, self.people) = (frame, token, id, names, people)
+        self.frame = frame
+        self.token = token
+        self.id = id
+        self.names = names
+        self.people = people
         isAlone = people.isEmpty
     }
 }

@@ -128,12 +128,13 @@ extension WebPages {
         var view = ConversationView(
             frame: await frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
             token: viewer.formToken, id: String(id), names: names,
-            people: people.map { .init(name: $0.displayName ?? $0.handle.text, url: PagePath.person($0.name) ?? "/") })
+            people: people.map { .init(name: $0.plainName, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
             var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread)
             // The page says whom these reply to. Nobody can boost a private post.
-            (post.parent, post.topic) = (nil, nil)
+            post.parent = nil
+            post.topic = nil
             post.marks.removeAll { $0.action == "boost" }
             post.notice = noticeOfUnknownPeople(in: status, viewer)
             return post.html
@@ -162,7 +163,8 @@ extension WebPages {
         var form = messageForm(to: [], back: "/messages", viewer)
         form.recipients = .init(names: String(names.prefix(1_000)), isFixed: false)
         // From a profile, the recipient is known already.
-        (form.isOpen, form.isFocused) = (true, !names.isEmpty)
+        form.isOpen = true
+        form.isFocused = !names.isEmpty
         form.notice =
             viewer.isFederated
             ? viewer.say("The admins of this site, and of each recipient’s instance, can read messages, too.")

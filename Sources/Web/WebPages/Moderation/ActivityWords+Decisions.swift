@@ -1,7 +1,7 @@
 import Localization
 import Microblog
 
-extension ActivityWords {
+extension ActivityText {
     static func aboutDecisions(_ record: AuditRecord, _ who: String, _ about: String, _ say: Language) -> String? {
         switch record.what {
         case "warn": say("\(who) warned \(about)")

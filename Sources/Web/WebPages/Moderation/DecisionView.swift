@@ -24,6 +24,8 @@ struct DecisionView: Sendable {
     var message: String?
     var citations: [String]
     var deletedText: String?
+    /// The reported posts that still exist, and that the viewer may read.
+    var decidedPosts: [PostView.Link] = []
     var end: End?
     var appealText: String?
     var appealState: String?
@@ -35,7 +37,7 @@ struct DecisionView: Sendable {
     let answerLength = BlogLimits.suspensionReasonLength
     var token: String
 
-    init(_ decision: Decision, _ clock: ClusterClock, _ viewer: Viewer) {
+    fileprivate init(_ decision: Decision, _ clock: ClusterClock, _ viewer: Viewer) {
         func shown(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
         let (say, time, isOwn) = (viewer.say, clock.time(of: decision.id), viewer.user?.name == decision.name)
         (id, subject, token) = (decision.id.description, decision.name.text, viewer.formToken)
@@ -77,5 +79,20 @@ struct DecisionView: Sendable {
         say(
             "Only followers see the account’s posts in timelines and searches. Other people must accept its notifications and follows first."
         )
+    }
+}
+
+extension ModerationPages {
+    func views(of decisions: some Sequence<Decision>, _ viewer: Viewer) async throws -> [DecisionView] {
+        var views: [DecisionView] = []
+        for decision in decisions {
+            var view = DecisionView(decision, microblog.clock, viewer)
+            view.decidedPosts = try await microblog.timelines.statuses(decision.reportedPosts, for: viewer.user?.reader)
+                .map {
+                    PostView.Link(name: $0.original.post.excerpt(viewer.say), url: WebPages.path(of: $0))
+                }
+            views.append(view)
+        }
+        return views
     }
 }

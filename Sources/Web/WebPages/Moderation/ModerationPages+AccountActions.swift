@@ -59,7 +59,9 @@ extension ModerationPages {
         page.points = names.map { "@\($0)" }
         page.links = [.init(text: say("Cancel"), url: AdminPage.people.rawValue)]
         if names.isEmpty {
-            (page.problem, page.fields, page.button) = (say("Choose somebody first."), [], nil)
+            page.problem = say("Choose somebody first.")
+            page.fields = []
+            page.button = nil
         }
         return page
     }

@@ -57,18 +57,15 @@ extension ModerationPages {
             ?? pages.withLinks(contact.text)
         let view = OwnDecisionsView(
             frame: frame, settings: head,
-            decisions: try await microblog.decisions.decisions(of: user).map {
-                DecisionView($0, microblog.clock, viewer)
-            },
+            decisions: try await views(of: microblog.decisions.decisions(of: user), viewer),
             contactHTML: PostView.filled(viewer.say("If you have questions, ask: \(PostView.hole)"), link))
         return pages.page(view, template: "decisions", status: outcome.status)
     }
 
     private func appealsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         var view = await moderationView(.appeals, viewer, user, outcome)
-        view.appeals = try await microblog.decisions.openAppeals(for: .user(user)).prefix(Self.shownAppeals).map {
-            DecisionView($0, microblog.clock, viewer)
-        }
+        view.appeals = try await views(
+            of: microblog.decisions.openAppeals(for: .user(user)).prefix(Self.shownAppeals), viewer)
         if view.appeals.isEmpty { view.emptyText = viewer.say("No open appeals.") }
         return pages.page(view, template: "moderation", status: outcome.status)
     }

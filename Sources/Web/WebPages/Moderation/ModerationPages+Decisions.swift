@@ -18,6 +18,8 @@ struct MeasureForm: Sendable {
     var rules: [Choice]
     var hasSpans: Bool
     var spans: [Choice]
+    /// The reported posts, which the same form can delete.
+    var deletable: [Choice] = []
 }
 
 /// The forms that warn, limit and suspend people, and that write notes. They are on a person's page and below reports.
@@ -26,6 +28,9 @@ extension ModerationPages {
         ("warn", .warning), ("limit", .limit), ("suspend", .suspension),
     ]
     static let lifts: [(path: String, kind: Decision.Kind)] = [("unlimit", .limit), ("restore", .suspension)]
+
+    /// The number of reported posts that a decision names.
+    static let decidedPosts = 50
 
     static func moderationPath(of name: AccountName) -> String { "/admin/people/\(segment(name))" }
 
@@ -86,8 +91,21 @@ extension ModerationPages {
         if let lifted = try form.id("lifted") {
             try await microblog.decisions.reimpose(TupleID(lifted), on: name, by: .user(user))
         } else {
-            let measure = try Measure(kind, text: form["reason"] ?? "", form)
+            var measure = try Measure(kind, text: form["reason"] ?? "", form)
+            if isReported {
+                let reports = try await microblog.moderation.allReports(isResolved: false, for: user).filter {
+                    $0.name == name
+                }
+                measure.reportedPosts = Array(Set(reports.flatMap(\.posts)).sorted().suffix(Self.decidedPosts))
+            }
             try await microblog.decisions.decide(measure, about: name, by: .user(user), resolvingReports: isReported)
+            for post in measure.reportedPosts where form.all("delete").contains(post.description) {
+                do {
+                    try await microblog.posts.delete(post, canUndo: false, rules: measure.rules, as: user)
+                } catch let problem as BlogError where problem.kind == .notFound {
+                    // Its author was faster.
+                }
+            }
         }
         let text =
             switch kind {

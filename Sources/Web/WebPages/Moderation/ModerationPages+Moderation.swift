@@ -120,7 +120,8 @@ extension ModerationPages {
             people.append(try await person(name, reports, viewer, user))
         }
         var view = await moderationView(.reports, viewer, user, outcome)
-        (view.people, view.nextURL) = (people, next.map { "/moderation?after=\($0)" })
+        view.people = people
+        view.nextURL = next.map { "/moderation?after=\($0)" }
         if people.isEmpty { view.emptyText = say("No open reports.") }
         return pages.page(view, template: "moderation", status: outcome.status)
     }
@@ -141,13 +142,15 @@ extension ModerationPages {
         for report in shown where !view.people.contains(where: { $0.user == report.name.text }) {
             let reports = shown.filter { $0.name == report.name }
             var person = try await person(report.name, reports, viewer, user)
-            for (place, report) in reports.enumerated() {
+            for (index, report) in reports.enumerated() {
                 let record = try await microblog.moderation.resolution(of: report)
-                person.reports[place].resolution =
+                person.reports[index].resolution =
                     record.map { say("Resolved by \($0.who) on \(say.date(microblog.clock.time(of: $0.id)))") }
                     ?? say("Resolved")
             }
-            (person.measures, person.hasSeveral, person.canSuspend) = ([], false, false)
+            person.measures = []
+            person.hasSeveral = false
+            person.canSuspend = false
             person.lacksPosts = person.posts.count < Set(reports.flatMap(\.posts)).count
             view.people.append(person)
         }
@@ -166,6 +169,17 @@ extension ModerationPages {
         let canSuspend = account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false
         let cited = reports.flatMap(\.rules)
         let rules = account?.remote == nil ? ruleChoices(say, cited: cited) : []
+        let reported = try await microblog.moderation.reportedPosts(in: reports)
+        var deletable: [Choice] = []
+        for (id, _, post) in reported.filter({ $0.change != .deleted }).map(\.status.original)
+        where !deletable.contains(where: { $0.value == id.description }) {
+            deletable.append(
+                Choice(value: id.description, label: say("Also delete for good: “\(post.excerpt(say).prefix(80))”")))
+        }
+        var measures = account.map { measureForms(about: $0, at: "/moderation", cited: cited, say) } ?? []
+        for index in measures.indices where deletable.count <= Self.decidedPosts {
+            measures[index].deletable = deletable
+        }
         return .init(
             name: account?.displayName ?? String(name.text.prefix(64)), user: name.text,
             face: Avatar.url(named: name, account),
@@ -173,7 +187,7 @@ extension ModerationPages {
             history: Self.history(records, say), isLimited: microblog.decisions.isLimited(name),
             isSuspended: account?.standing == .suspended,
             canSuspend: canSuspend,
-            measures: account.map { measureForms(about: $0, at: "/moderation", cited: cited, say) } ?? [],
+            measures: measures,
             hasRules: !rules.isEmpty, rules: rules,
             hasSeveral: reports.count > 1,
             reports: reports.map { report in
@@ -189,7 +203,7 @@ extension ModerationPages {
                     iso: Timestamp.iso8601(milliseconds: time),
                     relative: say.time(time, now: microblog.clock.now))
             },
-            posts: Self.posts(try await microblog.moderation.reportedPosts(in: reports), microblog.clock, say))
+            posts: Self.posts(reported, microblog.clock, say))
     }
 
     private static func posts(

@@ -80,9 +80,9 @@ extension ModerationPages {
                 // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
                 let isOrdinary = account.role == .user
                 return .init(
-                    name: account.displayName ?? account.handle.text, user: account.name.text,
+                    name: account.plainName, user: account.name.text,
                     face: Avatar.url(of: account),
-                    role: isOrdinary ? nil : ActivityWords.role(account.role, say),
+                    role: isOrdinary ? nil : ActivityText.role(account.role, say),
                     isSuspended: account.standing == .suspended, canChoose: isOrdinary,
                     isChosen: isOrdinary && query["all"] != nil, choose: say("Choose \(account.name)"),
                     figures: say("\(count) posts"),

@@ -13,32 +13,9 @@ extension ModerationPages {
         pages.onPage(&routes, "/admin/people/:name", needs: .moderator) { context, viewer, user in
             try await personPage(AccountName(context.parameter("name")), viewer, user, .none)
         }
-        routes.on(.post, "/admin/users/:name") { context in
-            try await lookAfter(context, needs: .admin) { user, form in
-                guard let role = form["role"].flatMap(Account.Role.init) else {
-                    throw APIError(.unprocessableContent, "invalid", "'role' has a value that is not known.")
-                }
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
-                let former = microblog.accounts.account(named: name)?.role ?? .user
-                let account = try await microblog.accounts.setRole(role, of: name, by: user).account
-                let label = ActivityWords.role(role, say)
-                return FlashMessage(
-                    say("The role of \(account.name) is now: \(label)"),
-                    undo: .init(
-                        action: "/admin/users/\(account.name)", fields: [.init(name: "role", value: former.rawValue)]))
-            }
-        }
+        addRoles(to: &routes)
+        addPasswordLinks(to: &routes)
         addDecisions(to: &routes)
-        routes.on(.post, "/admin/people/:name/password") { context in
-            try await lookAfter(context) { user, _ in
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
-                let code = try await microblog.sessions.makePasswordLink(for: name, by: user)
-                return FlashMessage(
-                    say(
-                        "Send this link to \(name). It works once, within 24 hours, and is shown only now."),
-                    secret: "\(context.origin.baseURL)/new-password?code=\(code)")
-            }
-        }
         routes.on(.post, "/admin/people/:name/sign-out") { context in
             try await lookAfter(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
@@ -114,12 +91,12 @@ extension ModerationPages {
     }
 
     func lookAfter(
-        _ context: RequestContext, needs role: Account.Role = .moderator,
+        _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .moderator,
         _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
         let name = AccountName(context.parameter("name"))
         return try await pages.reply(
-            to: context, needs: role, showing: { try await personPage(name, $0, $1, $2) }, body)
+            to: context, form, needs: role, showing: { try await personPage(name, $0, $1, $2) }, body)
     }
 
     func person(_ context: RequestContext) throws(APIError) -> Account {
@@ -150,7 +127,7 @@ extension ModerationPages {
         let counts = microblog.accounts.counts(of: name)
         let since = say.date(microblog.clock.time(of: account.id))
         let isLocal = account.remote == nil
-        let membership = isLocal ? [ActivityWords.role(account.role, say), say("here since \(since)")] : []
+        let membership = isLocal ? [ActivityText.role(account.role, say), say("here since \(since)")] : []
         let reason = account.standing == .suspended ? try await microblog.database.suspensionReason(of: name) : ""
         let records = try await microblog.database.audit(about: name, for: user, limit: Self.shownRecords)
         var view = AdminPersonView(
@@ -167,15 +144,13 @@ extension ModerationPages {
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
             measures: measureForms(about: account, at: "/admin", say),
             roles: Account.Role.allCases.map {
-                .init(value: $0.rawValue, label: ActivityWords.role($0, say), isChosen: $0 == account.role)
+                .init(value: $0.rawValue, label: ActivityText.role($0, say), isChosen: $0 == account.role)
             },
             hasRecords: !records.isEmpty, records: records.map { ActivityLine($0, microblog.clock, say) },
             pictures: StorageView.text(microblog.pictures.pictureUsage(of: name), say),
             logURL: isAdmin ? "\(AdminPage.log.rawValue)?person=\(PercentCoding.encode(name.text))" : nil)
         if view.canModerate, !isLocal || !account.isStranger {
-            view.decisions = try await microblog.decisions.decisions(about: name, for: .user(user)).map {
-                DecisionView($0, microblog.clock, viewer)
-            }
+            view.decisions = try await views(of: microblog.decisions.decisions(about: name, for: .user(user)), viewer)
             view.notes = try await microblog.decisions.notes(about: name, for: .user(user)).map {
                 .init(
                     id: $0.id.description, text: $0.text, author: $0.author.text,

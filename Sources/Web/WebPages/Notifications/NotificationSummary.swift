@@ -35,24 +35,31 @@ struct NotificationSummary: Sendable {
     init(_ group: ShownNotificationGroup, _ microblog: Microblog, back: String, _ viewer: Viewer) {
         let (say, kind, post) = (viewer.say, group.latest.kind, group.status?.original.post)
         let time = microblog.clock.time(of: TupleID(group.latest.id))
-        (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: microblog.clock.now))
-        (icon, postURL) = (kind.icon, group.url)
-        (isPrivate, language) = (post?.visibility.isClosed ?? false, post?.details.language)
+        iso = Timestamp.iso8601(milliseconds: time)
+        relative = say.time(time, now: microblog.clock.now)
+        icon = kind.icon
+        postURL = group.url
+        isPrivate = post?.visibility.isClosed ?? false
+        language = post?.details.language
         excerpt =
             group.status?.excerpt(in: .notifications, say)
             ?? group.report.map { "@\($0.name) \($0.comment.prefix(200))" }
-        if let notice = microblog.notifications.federationNotice(group.latest) {
+        if let notice = microblog.notifications.accountNotice(group.latest) {
             sentenceHTML = MessageHTML.escape(say(notice.phrase))
             return
         }
         if let decision = microblog.decisions.decision(of: group.latest) {
             sentenceHTML = PostView.anchor(
                 SettingsPage.moderation.rawValue, "", MessageHTML.escape(say(decision.phrase)))
-            (postURL, excerpt) = (SettingsPage.moderation.rawValue, say("Read the details"))
+            postURL = SettingsPage.moderation.rawValue
+            excerpt = say("Read the details")
             return
         }
+        if let shown = microblog.relationships.collection(of: group.latest, for: viewer.user?.reader) {
+            (postURL, excerpt) = ("/collections/\(shown.collection.id)", shown.collection.name)
+        }
         sentenceHTML = group.sentenceHTML(say)
-        guard group.hasProfiles, let reader = viewer.user?.name else { return }
+        guard group.hasProfiles, let reader = viewer.user?.reader else { return }
         people = group.accounts.prefix(Self.shownFaces).map {
             let link = PostView.link(to: $0)
             return Person(name: link.name, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
@@ -61,9 +68,10 @@ struct NotificationSummary: Sendable {
             let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
             others = .init(
                 name: "+" + say.number(group.peopleCount - people.count),
-                url: list ?? PagePath.person(reader).map { $0 + Follows.followers.rawValue })
+                url: list ?? PagePath.person(reader.name).map { $0 + Follows.followers.rawValue })
         }
-        if kind == .followRequest, microblog.relationships.relationship(of: reader, to: group.account.name).isAsked {
+        if kind == .followRequest, microblog.relationships.relationship(of: reader.name, to: group.account.name).isAsked
+        {
             request = FollowRequestView(group.account, back: back, viewer)
         }
     }
@@ -128,25 +136,26 @@ extension ShownNotificationGroup {
         case .update: say("edited a post that you boosted:")
         case .quote: say("quoted your post:")
         case .quotedUpdate: say("edited a post that you quoted:")
+        case .addedToCollection: say("added you to a collection:")
         case .poll: say("made a poll that has ended:")
         case .report: say("reported:")
         // These have a sentence of their own.
-        case .severed, .undelivered, .moderationWarning: ""
+        case .severed, .undelivered, .accountNotice, .moderationWarning: ""
         }
     }
 }
 
-extension BlogIndex.Notification.Kind {
+extension NotificationKind {
     fileprivate var icon: String {
         switch self {
         case .mention: "reply"
         case .favourite: "like"
         case .boost: "boost"
-        case .follow, .followRequest: "person"
+        case .follow, .followRequest, .addedToCollection: "person"
         case .status, .update: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
-        case .report, .severed, .undelivered, .moderationWarning: "warning"
+        case .report, .severed, .undelivered, .accountNotice, .moderationWarning: "warning"
         }
     }
 }

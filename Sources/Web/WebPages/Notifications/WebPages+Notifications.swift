@@ -56,8 +56,11 @@ extension WebPages {
     ) async throws -> Response {
         let (wanted, say, service) = (try Self.page(context), viewer.say, microblog.notifications)
         let newest = service.newestNotification(of: user)
+        let all = viewer.preferences.notifications
+        var selection = tab.selection
+        selection.kinds.formIntersection(all.kinds)
         let found = try await service.notificationGroups(
-            of: user, only: tab.selection, together: BlogIndex.Notification.Kind.grouped, wanted)
+            of: user, only: selection, together: NotificationKind.grouped, wanted)
         let lastRead = service.markers(of: user)[.notifications]?.lastRead ?? 0
         let back = tab.rawValue + (wanted.maxID.map { "?before=\($0)" } ?? "")
         var rows = try await rows(found.groups, lastRead: lastRead, back: back, viewer)
@@ -65,7 +68,7 @@ extension WebPages {
         let isFirstPage = wanted.maxID == nil && wanted.minID == nil
         // The first page marks all notifications as read, unless some new ones are only on the other tab. This includes those that filters
         // hide, which would otherwise stay unread for ever.
-        var others = BlogIndex.NotificationSelection()
+        var others = all
         others.kinds.subtract(tab.selection.kinds)
         if isFirstPage, let newest, newest > lastRead, service.unreadNotifications(of: user, only: others, upTo: 1) == 0
         {
@@ -113,7 +116,8 @@ extension WebPages {
             }
             var post = PostView(status, microblog.clock, back: back, viewer: viewer, in: .notifications)
             post.showExcerpt(of: status.original.post.parent.flatMap { parents[$0.post] })
-            (post.cause, post.topic) = (group.cause(viewer.say), nil)
+            post.cause = group.cause(viewer.say)
+            post.topic = nil
             if post.mayReply { post.replyURL = Self.adding("reply=\(post.id)", to: back) }
             row.post = post.html
             return row
@@ -130,7 +134,7 @@ extension WebPages {
             let place = groups.firstIndex(where: { $0.wholePost?.id.description == id }),
             let status = groups[place].status
         else { return }
-        let (reader, back) = (viewer.user?.name, Self.adding("replied=\(id)", to: back))
+        let (reader, back) = (viewer.user?.reader, Self.adding("replied=\(id)", to: back))
         guard query["reply"] == nil else {
             rows[place].form = replyForm(to: status, back: back, viewer)
             rows[place].form?.isOpen = true
@@ -138,9 +142,11 @@ extension WebPages {
         }
         let thread = try await microblog.timelines.thread(
             around: status.id, before: nil, since: nil, upTo: (1, GatewayLimits.repliesPerPage), for: reader)
-        for reply in thread.below where reply.account.name == reader && reply.original.post.parent?.post == status.id {
+        for reply in thread.below
+        where reply.account.name == reader?.name && reply.original.post.parent?.post == status.id {
             var post = PostView(reply, microblog.clock, back: back, viewer: viewer, in: nil)
-            (post.isBelowParent, post.topic) = (true, nil)
+            post.isBelowParent = true
+            post.topic = nil
             rows[place].post?.append(post.html)
         }
     }

@@ -47,6 +47,7 @@ struct PollFormView: Sendable {
             (259_200, say("\(3) days")), (604_800, say("\(7) days")),
         ]
         durations = known.map { Choice(value: String($0), label: $1, isChosen: $0 == draft.seconds) }
-        (isMultiple, isOpen) = (draft.isMultiple, !draft.isEmpty)
+        isMultiple = draft.isMultiple
+        isOpen = !draft.isEmpty
     }
 }

@@ -22,9 +22,10 @@ struct PollView {
         viewer: Viewer
     ) {
         self.emoji = emoji
-        (self.results, self.language, self.now, say) = (
-            results, language == viewer.say.code ? nil : language, now, viewer.say
-        )
+        self.results = results
+        self.language = language == viewer.say.code ? nil : language
+        self.now = now
+        say = viewer.say
         let mayVote = viewer.user != nil && results.isOpenToReader && !results.isOver(at: now)
         form = mayVote ? ("/posts/\(post)/vote", viewer.formToken, back) : nil
     }

@@ -70,7 +70,7 @@ struct EnteredPost: Sendable {
     var audience: PostAudience { PostAudience(visibility, isMembersOnly: isMembersOnly) }
 
     /// The topic that the user typed, or else the one that the message names.
-    var usedTopic: String { topic.isEmpty ? Post.usualTopic(of: message) : topic }
+    var usedTopic: String { topic.isEmpty ? Post.defaultTopic(of: message) : topic }
 
     /// The message with the names of the recipients, as apps write them, too.
     var text: String { Self.mentioning(recipients, in: message) }
@@ -100,8 +100,13 @@ struct EnteredPost: Sendable {
         guard !parts.isEmpty else { return nil }
         var rest = self
         rest.message = rest.parts.removeFirst()
-        (rest.answers, rest.place) = (id, place + 1)
-        (rest.quotes, rest.quoted, rest.pictures, rest.descriptions, rest.poll) = (nil, nil, [], [:], PollDraft())
+        rest.answers = id
+        rest.place = place + 1
+        rest.quotes = nil
+        rest.quoted = nil
+        rest.pictures = []
+        rest.descriptions = [:]
+        rest.poll = PollDraft()
         if WebPages.isKey(key) { rest.key = Asset.digest(of: Array(key.utf8)) }
         return rest
     }

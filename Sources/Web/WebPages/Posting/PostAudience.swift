@@ -10,7 +10,8 @@ struct PostAudience: Equatable, Sendable {
 
     init(_ visibility: Visibility, isMembersOnly: Bool = false) {
         // Posts for followers or mentioned people have no second option. They inherit the limit from their parent.
-        (self.visibility, self.isMembersOnly) = (visibility, isMembersOnly && !visibility.isClosed)
+        self.visibility = visibility
+        self.isMembersOnly = isMembersOnly && !visibility.isClosed
     }
 
     /// Reads the value of the form's field `visibility`.

@@ -91,7 +91,7 @@ struct PostFormView: Sendable {
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
     var topicNames: [String] = []
     /// Whether posts for followers stay on this instance, because the author does not approve followers.
-    let keepsPrivatePosts: Bool
+    let hasOpenFollowers: Bool
     /// Whether the form says that direct posts can go to other instances.
     var sendsDirectPosts: Bool
     var messageLimit: Int
@@ -122,13 +122,15 @@ struct PostFormView: Sendable {
         question = viewer.say("What’s on your mind?")
         poll = PollFormView(PollDraft(), viewer.say)
         face = viewer.user.map { Avatar.url(of: $0.account) }
-        (attachmentTypes, pictureFormats) = (viewer.attachmentTypes, viewer.pictureFormats)
+        attachmentTypes = viewer.attachmentTypes
+        pictureFormats = viewer.pictureFormats
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
-        keepsPrivatePosts = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
+        hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
-        (messageLimit, replyPolicies) = (viewer.postLength, QuotePolicy.everybody.replyChoices(viewer.say))
+        messageLimit = viewer.postLength
+        replyPolicies = QuotePolicy.everybody.replyChoices(viewer.say)
         asksForName = viewer.choosesName
         user = viewer.user?.name.text ?? ""
         key = Self.newKey()
@@ -159,8 +161,6 @@ extension Visibility {
     /// The default visibility of a reply: the visibility of the parent post or the author's own default, whichever is
     /// narrower.
     static func ofAnswer(to post: PostContent, by viewer: Viewer) -> Visibility {
-        // A reply for followers would stay on this instance, and the author of the parent post would never get it.
-        if post.visibility == .private, post.remote != nil, !viewer.approvesFollowers { return .direct }
         // The cases are sorted from the widest to the narrowest.
         return allCases.last { $0 == post.visibility || $0 == viewer.visibility } ?? post.visibility
     }

@@ -25,9 +25,11 @@ extension WebPages {
                 return .redirect("\(context.path)?\(query)&key=\(PostFormView.newKey())")
             }
             var form = PostFormView(back: Self.formerPage(context) ?? "/", viewer: viewer)
-            (form.isOpen, form.isFocused) = (true, true)
+            form.isOpen = true
+            form.isFocused = true
             form.message = PostRules.plain(message: String(shared.joined(separator: "\n").prefix(10_000)))
-            (form.topic, form.warning) = (query["topic"] ?? "", query["warning"] ?? "")
+            form.topic = query["topic"] ?? ""
+            form.warning = query["warning"] ?? ""
             form.hasWarning = !form.warning.isEmpty
             form.poll = PollFormView(PollDraft(Parameters(context.query)), viewer.say)
             var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(PostAudience.init(value:)))
@@ -36,12 +38,13 @@ extension WebPages {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
                 do {
-                    let status = try await microblog.timelines.status(id, for: viewer.user?.name)
+                    let status = try await microblog.timelines.status(id, for: viewer.user?.reader)
                     let answered = status.original
                     form.answers = id.description
-                    heading = viewer.say("Reply to \(answered.account.displayName ?? answered.account.handle.text)")
+                    heading = viewer.say("Reply to \(answered.account.plainName)")
                     audience = audience ?? PostAudience(answering: answered.post, by: viewer)
-                    (isPrivate, staysHere) = (answered.post.visibility == .direct, answered.post.details.isMembersOnly)
+                    isPrivate = answered.post.visibility == .direct
+                    staysHere = answered.post.details.isMembersOnly
                     continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }

@@ -16,7 +16,7 @@ extension WebPages {
     func addNames(to routes: inout Routes) {
         routes.on(.get, "/names") { context in
             let begin = try context.query(allowing: "begin")["begin"] ?? ""
-            let reader = try await viewer(context).user?.name
+            let reader = try await viewer(context).user?.reader
             guard begin.count <= PostRules.topicLength.upperBound + 1 else { return .json(.array([])) }
             switch begin.first {
             case "@": return .json(.array(people(begin, reader).map(Self.json)))
@@ -28,17 +28,17 @@ extension WebPages {
     }
 
     /// People whom the reader follows come first.
-    private func people(_ begin: String, _ reader: AccountName?) -> [Account] {
+    private func people(_ begin: String, _ reader: Reader?) -> [Account] {
         let friends =
             reader == nil
             ? [] : microblog.timelines.accounts(like: begin, isFollowed: true, limit: Self.shownNames, for: reader)
-        let known = Set(friends.map(\.name) + [reader].compactMap { $0 })
+        let known = Set(friends.map(\.name) + [reader?.name].compactMap { $0 })
         // This result may contain the known people, too, so ask for that many more.
         let others = microblog.timelines.accounts(like: begin, limit: Self.shownNames + known.count, for: reader)
         return Array((friends + others.filter { !known.contains($0.name) }).prefix(Self.shownNames))
     }
 
-    private func topics(_ begin: String, _ reader: AccountName?) -> [JSON] {
+    private func topics(_ begin: String, _ reader: Reader?) -> [JSON] {
         guard !begin.isEmpty else { return [] }
         return microblog.timelines.topics(like: begin, limit: Self.shownNames, for: reader, now: microblog.clock.now)
             // A hashtag can contain no other characters.

@@ -14,7 +14,10 @@ struct Picture: Sendable {
     var digest: [UInt8] = []
     var isProcessing = false
 
-    init(_ shown: ShownPicture) { (image, address) = (shown.image, shown.thumbnail) }
+    init(_ shown: ShownPicture) {
+        image = shown.image
+        address = shown.thumbnail
+    }
 
     var view: PictureView { PictureView(id: "\(image.id)", url: address, description: image.description) }
 }
@@ -37,31 +40,31 @@ extension WebPages {
     ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
         var (pictures, problems) = try await kept(form, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form)
-        for place in 1...BlogLimits.picturesPerPost {
-            guard let sent = form.uploads["picture\(place)"], !sent.fileName.isEmpty else { continue }
+        for index in 1...BlogLimits.picturesPerPost {
+            guard let sent = form.uploads["picture\(index)"], !sent.fileName.isEmpty else { continue }
             do {
-                let description = descriptions[place] ?? ""
+                let description = descriptions[index] ?? ""
                 let image = try await microblog.pictures.upload(sent, description: description, as: user, limits)
                 pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
-                descriptions[place] = nil
+                descriptions[index] = nil
             } catch let problem as BlogError where problem.kind != .signedOut {
-                problems.append(Self.problem(problem.phrase, withFile: sent, at: place))
+                problems.append(Self.problem(problem.phrase, withFile: sent, at: index))
             } catch let error as APIError where error.status == .tooManyRequests {
-                problems.append(Self.problem(Language.waiting(error), withFile: sent, at: place))
+                problems.append(Self.problem(Language.waiting(error), withFile: sent, at: index))
             }
         }
         return (pictures, problems, descriptions)
     }
 
-    private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at place: Int) -> Phrase {
+    private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at index: Int) -> Phrase {
         let isPicture = file.fileName.lowercased().contains(#/\.(jpe?g|png|gif|webp|hei[cf]|avif)$/#)
-        return isPicture ? Phrase("Picture \(place): \(phrase)") : Phrase("File \(place): \(phrase)")
+        return isPicture ? Phrase("Picture \(index): \(phrase)") : Phrase("File \(index): \(phrase)")
     }
 
     /// The typed descriptions, by the numbers of their fields.
     static func descriptions(_ form: Parameters) -> [Int: String] {
-        (1...BlogLimits.picturesPerPost).reduce(into: [:]) { descriptions, place in
-            if let text = form["description\(place)"], !text.isEmpty { descriptions[place] = text }
+        (1...BlogLimits.picturesPerPost).reduce(into: [:]) { descriptions, index in
+            if let text = form["description\(index)"], !text.isEmpty { descriptions[index] = text }
         }
     }
 

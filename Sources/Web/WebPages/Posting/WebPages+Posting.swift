@@ -21,7 +21,8 @@ extension WebPages {
             entered.user = user.name.text
             do {
                 let found = try await pictures(form, of: user)
-                (entered.pictures, entered.descriptions) = (found.pictures, found.descriptions)
+                entered.pictures = found.pictures
+                entered.descriptions = found.descriptions
                 pictureProblems = found.problems.map { viewer.say($0.sentence) }
             } catch let failure as Failure {
                 return await failed(entered, failure, viewer)
@@ -67,7 +68,7 @@ extension WebPages {
         var names = EnteredPost.names(in: entered.text)
         // If the parent post cannot be read, posting reports that.
         if let id = entered.answers,
-            let author = try? await microblog.timelines.status(id, for: user.name).original.account,
+            let author = try? await microblog.timelines.status(id, for: user.reader).original.account,
             author.name != user.name, microblog.accounts.holdsHandle(author)
         {
             names.insert(author.handle, at: 0)
@@ -83,9 +84,9 @@ extension WebPages {
             return [say("A thread cannot be scheduled. Remove the time or the further posts.")]
         }
         if entered.isProcessing { return [say("Your file is still being converted. Press Post again in a moment.")] }
-        return entered.parts.enumerated().flatMap { place, part in
+        return entered.parts.enumerated().flatMap { index, part in
             PostRules.problems(user: entered.user, topic: Post.noTopic, message: part, limit: viewer.postLength)
-                .map { say("Post \(place + 2): \(say($0))") }
+                .map { say("Post \(index + 2): \(say($0))") }
         }
     }
 
@@ -159,7 +160,8 @@ extension WebPages {
             var entered = entered
             entered.user = user.name.text
             if let found = try? await pictures(form, of: user, isConfirmed: false) {
-                (entered.pictures, entered.descriptions) = (found.pictures, found.descriptions)
+                entered.pictures = found.pictures
+                entered.descriptions = found.descriptions
             }
             throw ResponseInstead(
                 await refused(
@@ -174,10 +176,12 @@ extension WebPages {
         var draft = Draft(
             message: origin.withLocalNames(entered.text), topic: entered.topic.isEmpty ? nil : entered.topic,
             answers: entered.answers)
-        (draft.visibility, draft.details.isMembersOnly) = (entered.visibility, entered.audience.isMembersOnly)
+        draft.visibility = entered.visibility
+        draft.details.isMembersOnly = entered.audience.isMembersOnly
         draft.quoted = entered.quoted.map(origin.address)
         draft.quotePolicy = entered.quotePolicy
-        (draft.details.replyPolicy, draft.details.isMarkdown) = (entered.replyPolicy, entered.isMarkdown)
+        draft.details.replyPolicy = entered.replyPolicy
+        draft.details.isMarkdown = entered.isMarkdown
         draft.details.warning = entered.warning
         draft.details.images = entered.pictures.map(\.image)
         let preferences = microblog.accounts.preferences(of: user.name)

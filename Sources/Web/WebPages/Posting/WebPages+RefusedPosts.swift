@@ -28,7 +28,8 @@ extension WebPages {
         _ entered: EnteredPost, _ title: String, _ problem: String, losesPictures: Bool, _ viewer: Viewer
     ) async -> Response {
         var form = form(entered, key: entered.key, viewer)
-        (form.problemsTitle, form.problems) = (title, [problem])
+        form.problemsTitle = title
+        form.problems = [problem]
         if losesPictures {
             form.problems.append(viewer.say("Choose the pictures again."))
             form.hasPictures = true
@@ -124,7 +125,8 @@ extension WebPages {
         _ form: PostFormView, status: HTTPResponse.Status, _ viewer: Viewer
     ) async -> Response {
         var form = form
-        (form.hasProblems, form.isOpen) = (true, true)
+        form.hasProblems = true
+        form.isOpen = true
         let heading = viewer.say("Not posted yet")
         let view = ComposeView(frame: await frame(heading, at: "/compose", viewer), heading: heading, form: form)
         return page(view, template: "compose", status: status)

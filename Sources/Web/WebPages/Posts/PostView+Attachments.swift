@@ -17,13 +17,13 @@ extension PostView {
         let label =
             images.count == pictures.count ? say("\(pictures.count) sensitive pictures") : say("Sensitive attachments")
         return
-            "<details class=\"warned\"><summary\(pageLanguage)>\(MessageHTML.escape(label))</summary>\(html)</details>"
+            "<details class=\"warned\"><summary\(pageLanguage)><img src=\"\(pictures[0].blurredURL)\" alt=\"\" loading=\"lazy\">\(MessageHTML.escape(label))</summary>\(html)</details>"
     }
 
     private func image(_ picture: Picture) -> String {
         let description = MessageHTML.escape(picture.description ?? say("Picture without a description"))
         return """
-            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
+            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.hasSize ? "" : " unsized")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
             \(picture.description == nil ? pageLanguage : "") width="\(picture.width)" height="\(picture.height)" loading="lazy"></a>
             """
     }

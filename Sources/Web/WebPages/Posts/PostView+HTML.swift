@@ -11,14 +11,15 @@ extension PostView {
         func text(_ text: String) -> String { MessageHTML.escape(text) }
         let place = isMain ? "post main" : "post"
         var html = "<article class=\"\(place)\" id=\"post-\(id)\" tabindex=\"-1\" aria-labelledby=\"by-\(id)\""
+        if let boost { html += " data-boost=\"\(boost)\"" }
+        if isOwn { html += " data-own" }
         html += isMain ? " aria-current=\"true\">\n" : ">\n"
         html += context
         html += Self.anchor(author.url, "face", faceHTML, more: " tabindex=\"-1\" aria-hidden=\"true\"")
         html +=
             "<header><div class=\"by\"><h2 id=\"by-\(id)\">" + Self.anchor(author.url, "user", nameHTML)
             + "</h2>"
-        let kind = user.contains("@") ? "name remote" : "name"
-        if author.name != user { html += " <bdi class=\"\(kind)\">@\(text(user))</bdi>" }
+        html += handleHTML
         if let edited { html += " <span class=\"quiet\" title=\"\(edited)\">\(text(say("(edited)")))</span>" }
         html +=
             " <a class=\"when\" href=\"\(path)\"><time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time></a></div>"
@@ -28,7 +29,7 @@ extension PostView {
         if let filtered { html += "<details class=\"warned\"><summary\(pageLanguage)>\(text(filtered))</summary>" }
         if let warning {
             html +=
-                "<details class=\"warned\"><summary><bdi>\(HTMLRenderer.html(of: warning, with: emoji))</bdi></summary>"
+                "<details class=\"warned\"\(opensWarning ? " open" : "")><summary><bdi>\(HTMLRenderer.html(of: warning, with: emoji))</bdi></summary>"
         }
         // A long text that comes with a video or a sound only describes it.
         let leadsWithPlayer = (isTall || hasTitle) && pictures.contains { $0.kind == .video || $0.kind == .audio }
@@ -55,6 +56,12 @@ extension PostView {
         if filtered != nil { html += "</details>" }
         html += "</div>\n"
         return html + buttons + "</article>"
+    }
+
+    /// Anybody can copy a display name, so the handle always stands beside it.
+    var handleHTML: String {
+        let kind = user.contains("@") ? "name remote" : "name"
+        return author.name == user ? "" : " <bdi class=\"\(kind)\">@\(MessageHTML.escape(user))</bdi>"
     }
 
     var message: String {
@@ -91,7 +98,7 @@ extension PostView {
         if let cause { html += line(cause.icon, cause.html) }
         if isPinned { html += line("bookmark", MessageHTML.escape(say("Pinned"))) }
         if let first = boosters.first {
-            let name = Self.anchor(first.url, "", Self.name(first.name))
+            let name = Self.anchor(first.url, "", first.nameHTML)
             let others = boosters.count - 1
             html += line(
                 "boost",
@@ -100,7 +107,7 @@ extension PostView {
                     name))
         }
         if let parent {
-            let name = Self.anchor(parent.url, "", Self.name(parent.name))
+            let name = Self.anchor(parent.url, "", parent.nameHTML)
             let language = parentLanguage.map { " lang=\"\(MessageHTML.escape($0))\"" } ?? ""
             let said = parentExcerpt.map { ": <q dir=\"auto\"\(language)>\(MessageHTML.escape($0))</q>" } ?? ""
             html += line("reply", Self.filled(say("Replying to \(Self.hole)"), name) + said)
@@ -161,7 +168,9 @@ extension PostView {
         for (path, text) in quoteLinks { html += link(path, text) }
         for mark in more { html += press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
         if edited != nil { html += link("/posts/\(id)/history", say("Earlier versions")) }
-        if audience == nil, original == nil { html += link("/posts/\(id)/embedding", say("Embed")) }
+        if isPublic, original == nil { html += link("/posts/\(id)/embedding", say("Embed")) }
+        // A line sets apart what changes the post, or the reader's relation to its author.
+        html += "<li class=\"apart\" aria-hidden=\"true\"></li>"
         if isOwn { html += link("/posts/\(id)/edit", say("Edit")) + press("/posts/\(id)/delete", say("Delete")) }
         if mayRemove { html += press("/moderation/posts/\(id)/delete", say("Delete as a moderator")) }
         let name = "@\(user)"

@@ -10,7 +10,8 @@ extension PostView {
     mutating func addQuote(
         of post: PostContent, _ clock: ClusterClock, viewer: Viewer, in filters: PostFilter.Place?
     ) {
-        (mayQuote, quotes) = (post.mayQuote, post.quotes)
+        mayQuote = post.mayQuote
+        quotes = post.quotes
         defer {
             // In lists, only the menu has this link. Visitors have no menu.
             if case .own = place, let quotesLink {
@@ -56,7 +57,7 @@ extension PostView {
 
     /// The post as a card within the one that quotes it.
     private var quotedHTML: String {
-        let name = Self.anchor(author.url, "user name", nameHTML)
+        let name = Self.anchor(author.url, "user name", nameHTML) + handleHTML
         let time = "<time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time>"
         var html =
             "<blockquote class=\"quoted\"><p class=\"by\">\(faceHTML)\(name)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"

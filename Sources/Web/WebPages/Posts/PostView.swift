@@ -12,6 +12,10 @@ struct PostView: Sendable {
     struct Link: Sendable {
         var name: String
         var url: String?
+        /// The pictures for the codes in a person's name.
+        var emoji: [CustomEmoji] = []
+
+        var nameHTML: String { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
     }
 
     struct Picture: Sendable {
@@ -21,18 +25,28 @@ struct PostView: Sendable {
         var description: String?
         var width: String
         var height: String
+        var hasSize: Bool
         /// Whether the picture is animated. The small version does not show that.
         var isAnimated: Bool
         var kind: MediaKind
         /// The address of a remote file on its own instance.
         var origin: String?
+        /// The address of a version that shows only the colours.
+        var blurredURL: String
 
         init(_ shown: ShownPicture) {
-            (url, smallURL) = (shown.address, shown.small?.address ?? shown.address)
+            url = shown.address
+            smallURL = shown.small?.address ?? shown.address
             description = shown.image.description.isEmpty ? nil : shown.image.description
-            (width, height) = (String(shown.image.width), String(shown.image.height))
-            (isAnimated, kind, origin) = (shown.isAnimated, shown.kind, shown.origin)
-            if kind != .image, shown.small == nil { smallURL = BlurredPoster.path(shown.blurhash) }
+            hasSize = shown.image.width > 0
+            // Without a size, the page reserves the space of a usual photo, and fits the picture into it.
+            width = String(hasSize ? shown.image.width : 1_200)
+            height = String(hasSize ? shown.image.height : 900)
+            isAnimated = shown.isAnimated
+            kind = shown.kind
+            origin = shown.origin
+            blurredURL = BlurredPoster.path(shown.blurhash)
+            if kind != .image, shown.small == nil { smallURL = blurredURL }
         }
     }
 
@@ -47,7 +61,11 @@ struct PostView: Sendable {
         var count: Int
 
         init(_ action: String, _ icon: String, _ label: String, _ count: Int = 0, isSet: Bool) {
-            (self.action, self.icon, self.label, self.count, self.isSet) = (action, icon, label, count, isSet)
+            self.action = action
+            self.icon = icon
+            self.label = label
+            self.count = count
+            self.isSet = isSet
         }
     }
 
@@ -89,7 +107,7 @@ struct PostView: Sendable {
     /// The hashtags of a remote post that are not in its text.
     var hashtags: [String] = []
     var emoji: [CustomEmoji]
-    var nameHTML: String
+    var nameHTML: String { author.nameHTML }
     var mayReply: Bool
     var isVerbatim: Bool
     var isShortened: Bool
@@ -100,6 +118,7 @@ struct PostView: Sendable {
     var relative: String
     /// The people who can read the post, or nil if everybody can.
     var audience: String?
+    var isPublic: Bool
     /// The icon beside them: a lock if not everybody can.
     var audienceIcon: String
     /// The time of the last edit.
@@ -134,6 +153,9 @@ struct PostView: Sendable {
     var isBelowParent = false
     /// The people who boosted the post.
     var boosters: [Link] = []
+    /// The id of the boost that put the post into its list.
+    var boost: String?
+    var opensWarning: Bool
     /// Whether the post comes first because its author pinned it.
     var isPinned = false
     /// The line that says why the post is among the reader's notifications.
@@ -171,10 +193,15 @@ struct PostView: Sendable {
         let body = whole.shortened(toBytes: place.folds ? GatewayLimits.listedBytes : GatewayLimits.shownBytes)
         let shown = body.text
         self.id = id.description
-        (self.place, self.say, self.back) = (place, say, back)
+        self.place = place
+        self.say = say
+        self.back = back
         path = PagePath.post(id, by: account.handle)
         user = String(account.handle.text.prefix(64))
-        author = Link(name: account.displayName ?? user, url: PagePath.person(account.name))
+        let shownEmoji = viewer.preferences.stopsEmoji ? post.emoji.map(\.still) : post.emoji
+        author = Self.link(to: account)
+        if post.remote == nil { author.emoji = shownEmoji }
+        opensWarning = viewer.preferences.opensWarnings
         faceHTML = Self.face(of: account, isInline: viewer.user == nil)
         // Most posts name their topic in the text, as in `#tea`.
         let isNamed =
@@ -183,10 +210,10 @@ struct PostView: Sendable {
         let titled = (post.remote?.page).flatMap(body.linkingTitle)
         hasTitle = titled != nil
         messageHTML = TextHTML(people: post.mentioned).html(
-            of: titled ?? body, emoji: post.emoji, showsQuote: post.quote != nil)
-        (hasBlocks, emoji, mayReply) = (body.hasBlocks, post.emoji, post.mayReply)
-        nameHTML =
-            "<bdi>\(HTMLRenderer.html(of: author.name, with: post.remote == nil ? post.emoji : account.remoteEmoji))</bdi>"
+            of: titled ?? body, emoji: shownEmoji, showsQuote: post.quote != nil)
+        hasBlocks = body.hasBlocks
+        emoji = shownEmoji
+        mayReply = post.mayReply
         isVerbatim = !body.hasBlocks && MessageHTML.isVerbatim(shown)
         isShortened = words.utf8.count > GatewayLimits.shownBytes
         if post.remote != nil {
@@ -213,7 +240,10 @@ struct PostView: Sendable {
         edited = post.edited.map { Timestamp.readable(milliseconds: clock.time(of: $0)) }
         language = post.details.language
         let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
-        audience = readers == PostAudience(.public) ? nil : readers.label(say)
+        // On a closed site, every post is for members.
+        let usual = PostAudience(.public, isMembersOnly: viewer.access == .closed)
+        isPublic = readers == PostAudience(.public)
+        audience = isPublic || readers == usual ? nil : readers.label(say)
         audienceIcon = post.visibility.isClosed || readers.isMembersOnly ? "lock" : "everyone"
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
@@ -226,20 +256,19 @@ struct PostView: Sendable {
             ).html
         }
         let hasCard = pictures.isEmpty && post.quote == nil
-        (card, awaitsCard) = (hasCard ? post.card : nil, hasCard && post.awaitsCard)
+        card = hasCard ? post.card : nil
+        awaitsCard = hasCard && post.awaitsCard
         // The preview's picture may show the sensitive content, too.
         if post.details.isSensitive || isBlurred { card?.picture = nil }
         parent = post.parent.map { parent in
             post.isParentGone
                 ? Link(name: say("a post that is gone"))
-                : Link(
-                    name: parent.account.displayName ?? String(parent.account.handle.text.prefix(64)),
-                    url: PagePath.post(parent.post, by: parent.account.handle))
+                : Self.link(to: parent.account, at: PagePath.post(parent.post, by: parent.account.handle))
         }
         if parent == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
             parent = Link(name: say("a post on another instance"), url: url)
         }
-        if case .boost = status.content { boosters = [Self.link(to: status.account)] }
+        if case .boost = status.content { (boosters, boost) = ([Self.link(to: status.account)], status.id.description) }
         replies = post.replies
         isOwn = viewer.user?.name == account.name
         otherPerson =
@@ -248,7 +277,8 @@ struct PostView: Sendable {
         if case .thread = place { next = post.parent?.post.description }
         mayRemove = !isOwn && viewer.user.map { $0.role >= .moderator } ?? false
         token = viewer.user == nil ? nil : viewer.formToken
-        (marks, figures) = ([], [])
+        marks = []
+        figures = []
         addQuote(of: post, clock, viewer: viewer, in: filters)
         if viewer.user == nil || isMain {
             if post.boosts > 0 { figures.append(("boost", say("Boosted \(post.boosts) times"), "\(path)/reblogs")) }
@@ -293,8 +323,10 @@ struct PostView: Sendable {
         return "<img class=\"avatar\" src=\"\(url)\" alt=\"\" width=\"44\" height=\"44\" loading=\"lazy\">"
     }
 
-    static func link(to account: Account) -> Link {
-        Link(name: account.displayName ?? String(account.handle.text.prefix(64)), url: PagePath.person(account.name))
+    static func link(to account: Account) -> Link { link(to: account, at: PagePath.person(account.name)) }
+
+    private static func link(to account: Account, at url: String?) -> Link {
+        Link(name: account.displayName ?? String(account.handle.text.prefix(64)), url: url, emoji: account.remoteEmoji)
     }
 }
 

@@ -67,7 +67,7 @@ extension WebPages {
     }
 
     private func isPresent(_ id: TupleID, for user: SignedInUser) async throws -> Bool {
-        try await !microblog.timelines.statuses([id], for: user.name).isEmpty
+        try await !microblog.timelines.statuses([id], for: user.reader).isEmpty
     }
 
     private func deletedPage(_ id: TupleID, _ viewer: Viewer, _ user: SignedInUser) async throws -> FormPage {

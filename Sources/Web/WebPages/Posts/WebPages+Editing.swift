@@ -66,9 +66,9 @@ extension WebPages {
         guard sent.flag("whole") else {
             // The forms of earlier versions do not list the attachments, and can only describe them.
             var images = status.original.post.details.images
-            for (place, image) in images.enumerated() {
-                guard let text = sent["description\(place + 1)"], text != image.description else { continue }
-                images[place] = try await microblog.pictures.describe(image.id, text, as: user)
+            for (index, image) in images.enumerated() {
+                guard let text = sent["description\(index + 1)"], text != image.description else { continue }
+                images[index] = try await microblog.pictures.describe(image.id, text, as: user)
             }
             return images
         }
@@ -85,15 +85,17 @@ extension WebPages {
     {
         let (say, post, details) = (viewer.say, status.original.post, Self.details(sent, of: status))
         var form = PostFormView(back: back ?? "", viewer: viewer)
-        (form.edited, form.isOpen, form.sendsDirectPosts) = (status.id.description, true, false)
+        form.edited = status.id.description
+        form.isOpen = true
+        form.sendsDirectPosts = false
         form.question = say("Message")
         form.notice = say("Everybody who can read the post can also see its earlier versions.")
         form.message = sent["message"].map(PostRules.plain(message:)) ?? post.words
         // The post may be from a time with a higher limit.
         form.messageLimit = max(form.messageLimit, PostRules.length(of: post.words))
-        (form.warning, form.hasWarning, form.isMarkdown) = (
-            details.warning, !details.warning.isEmpty, details.isMarkdown
-        )
+        form.warning = details.warning
+        form.hasWarning = !details.warning.isEmpty
+        form.isMarkdown = details.isMarkdown
         form.languages = PostLanguage.options(chosen: details.language ?? "")
         form.pictures = post.pictures.map { shown in
             var view = Picture(shown).view
@@ -124,7 +126,7 @@ extension WebPages {
     // MARK: - Earlier versions
 
     private func history(of id: TupleID, _ viewer: Viewer) async throws -> Response {
-        let (reader, say, clock) = (viewer.user?.name, viewer.say, microblog.clock)
+        let (reader, say, clock) = (viewer.user?.reader, viewer.say, microblog.clock)
         let status = try await microblog.timelines.status(id, for: reader)
         let (author, path) = (status.original.account, Self.path(of: status))
         let versions = try await microblog.timelines.history(of: status.original.id, for: reader)
@@ -132,12 +134,12 @@ extension WebPages {
         frame.isUnlisted = true
         let view = HistoryView(
             frame: frame, postURL: path,
-            versions: versions.enumerated().reversed().map { place, version in
+            versions: versions.enumerated().reversed().map { index, version in
                 let (details, words) = (version.details, version.details.words(of: version.message))
                 let since = clock.time(of: version.since)
                 return HistoryView.Version(
-                    label: place == versions.count - 1
-                        ? say("Current version") : place == 0 ? say("First version") : say("Version \(place + 1)"),
+                    label: index == versions.count - 1
+                        ? say("Current version") : index == 0 ? say("First version") : say("Version \(index + 1)"),
                     iso: Timestamp.iso8601(milliseconds: since),
                     readable: Timestamp.readable(milliseconds: since),
                     relative: say.time(since, now: clock.now),
@@ -146,7 +148,7 @@ extension WebPages {
                         of: details.body(of: words).shortened(toBytes: GatewayLimits.shownBytes)),
                     pictures: details.images.map {
                         PostView.Picture(
-                            microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader))
+                            microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
                     }, options: details.poll?.options ?? [])
             })
         return page(view, template: "history")

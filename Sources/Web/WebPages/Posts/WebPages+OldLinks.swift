@@ -26,7 +26,7 @@ extension WebPages {
             let id = try await microblog.oldLinks.post(
                 formerly: Self.postID(context), by: user.isEmpty ? nil : AccountName(user))
         else { return nil }
-        let status = try await microblog.timelines.status(id, for: viewer.user?.name)
+        let status = try await microblog.timelines.status(id, for: viewer.user?.reader)
         return Response(
             status: .movedPermanently, headers: [.location: Self.path(of: status), .cacheControl: "private, no-cache"])
     }

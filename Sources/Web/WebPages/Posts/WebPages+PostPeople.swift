@@ -25,7 +25,7 @@ extension WebPages {
         // The page's script copies the address itself.
         routes.on(.post, "/posts/:id/link") { context in
             try await pressed(context, at: Self.place(context)) { user, _, say in
-                let status = try await microblog.timelines.status(try Self.postID(context), for: user.name)
+                let status = try await microblog.timelines.status(try Self.postID(context), for: user.reader)
                 return FlashMessage(
                     say("Link to the post by \("@\(status.account.handle)")"),
                     secret: context.origin.baseURL + Self.path(of: status))
@@ -36,7 +36,7 @@ extension WebPages {
     private func people(_ kind: PostPeople, _ context: RequestContext) async throws -> Response {
         let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
         let viewer = try await viewer(context)
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         let status = try await microblog.timelines.status(try Self.postID(context), for: reader)
         let (id, author, _) = status.original
         let post = PagePath.post(id, by: author.handle)
@@ -45,7 +45,7 @@ extension WebPages {
         var wanted = StatusPage(limit: Self.accountsPerPage)
         wanted.maxID = before
         let found = microblog.timelines.accounts(who: kind == .likes ? .favourite : .boost, id, wanted, for: reader)
-        let title = say("Post by \(author.displayName ?? author.handle.text)")
+        let title = say("Post by \(author.plainName)")
         var frame = await frame("\(title) · \(kind.label(say))", at: path, viewer)
         frame.isUnlisted = true
         let view = FollowsView(

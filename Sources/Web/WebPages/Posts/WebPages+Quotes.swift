@@ -11,7 +11,7 @@ extension WebPages {
     func addQuotes(to routes: inout Routes) {
         routes.on(.get, "/posts/:id/quotes") { context in
             let viewer = try await viewer(context)
-            let status = try await microblog.timelines.status(try Self.postID(context), for: viewer.user?.name)
+            let status = try await microblog.timelines.status(try Self.postID(context), for: viewer.user?.reader)
             let (id, say) = (status.original.id, viewer.say)
             var view = try await list(.quotes(of: id), say("Quotes"), at: "/posts/\(id)/quotes", nil, context, viewer)
             view.frame.isUnlisted = true

@@ -45,7 +45,7 @@ extension WebPages {
         func postID(_ name: String) -> TupleID? { query[name].flatMap(UInt64.init).map(TupleID.init) }
         let (before, since) = (postID("before"), postID("since"))
         let viewer = try await viewer(context)
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         if let moved = try await redirect(fromOldLink: context, viewer) { return moved }
         var status = try await readable(try Self.postID(context), for: viewer)
         try checkAuthor(of: status, context)
@@ -57,7 +57,7 @@ extension WebPages {
         let thread = try await microblog.timelines.thread(
             around: id, before: before, since: since,
             upTo: (GatewayLimits.postsPerPage, GatewayLimits.repliesPerPage), for: reader)
-        let name = author.displayName ?? String(author.handle.text.prefix(64))
+        let name = author.plainName
         var frame = await frame("\(name): “\(post.excerpt(say).prefix(80))”", at: path, viewer)
         frame.preview = Self.preview(of: status, context.origin.baseURL, say)
         frame.isUnlisted = post.visibility != .public || !microblog.accounts.preferences(of: author.name).isIndexable
@@ -98,7 +98,7 @@ extension WebPages {
     static func preview(of status: Status, _ origin: String, _ say: Language) -> LinkPreview {
         let (id, account, post) = status.original
         var preview = LinkPreview(
-            url: origin + PagePath.post(id, by: account.name), title: account.displayName ?? account.handle.text,
+            url: origin + PagePath.post(id, by: account.name), title: account.plainName,
             description: post.excerpt(say))
         preview.kind = "article"
         if !post.visibility.isClosed, !post.details.isMembersOnly {
@@ -118,7 +118,7 @@ extension WebPages {
 
     /// - Throws: 404 if there is no such post, or 403 if the user is not its author.
     func own(_ context: RequestContext, _ user: SignedInUser) async throws -> Status {
-        let status = try await microblog.timelines.status(try Self.postID(context), for: user.name)
+        let status = try await microblog.timelines.status(try Self.postID(context), for: user.reader)
         guard status.account.name == user.name, case .post = status.content else {
             throw APIError(.forbidden, "not-allowed", "only its author may change a post")
         }
@@ -131,7 +131,7 @@ extension WebPages {
         _ context: RequestContext, _ user: SignedInUser
     ) async throws -> (id: TupleID, author: Account, status: Status?) {
         let id = try Self.postID(context)
-        if let status = try await microblog.timelines.statuses([id], for: user.name).first {
+        if let status = try await microblog.timelines.statuses([id], for: user.reader).first {
             return (id, status.account, status)
         }
         return (id, try microblog.moderation.author(ofReported: id, by: user), nil)
@@ -143,7 +143,9 @@ extension WebPages {
     ) async -> FormPage {
         let say = viewer.say
         var category = FormPage.Field(name: "category", label: say("Why are you reporting this?"))
+        category.needsChoice = true
         category.choices = [
+            .init(value: "", label: say("Choose a reason")),
             .init(value: "spam", label: say("Spam")), .init(value: "violation", label: say("It breaks the rules")),
             .init(value: "legal", label: say("It is illegal")), .init(value: "other", label: say("Something else")),
         ]

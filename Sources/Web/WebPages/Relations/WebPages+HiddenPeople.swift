@@ -101,13 +101,14 @@ extension WebPages {
             let hosts = microblog.relationships.hosts(blockedBy: user.name)
             view.servers = hosts.map { host in
                 var button = Self.blockButton(host: host, true, back: back, viewer)
-                (button.label, button.whose) = (say("Unblock"), host)
+                button.label = say("Unblock")
+                button.whose = host
                 return .init(host: host, unblock: button)
             }
             next = (hosts.count, nil)
         case .conversations:
             let found = microblog.relationships.mutedConversations(of: user.name, wanted)
-            let posts = try await microblog.timelines.statuses(found.map(\.first), for: user.name)
+            let posts = try await microblog.timelines.statuses(found.map(\.first), for: user.reader)
             view.conversations = found.map { conversation in
                 let post = posts.first { $0.id == conversation.first }
                 return .init(

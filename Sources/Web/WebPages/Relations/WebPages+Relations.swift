@@ -37,6 +37,19 @@ extension WebPages {
                     : FlashMessage(say("You no longer mute \(name)."))
             }
         }
+        for days: UInt64 in [1, 7] {
+            routes.on(.post, "/users/:user/mute/\(days)") { context in
+                try await hidden(context) { user, account, _, say in
+                    try await microblog.relationships.mute(
+                        account.name, hearsThem: false, seconds: days * 86_400, as: user)
+                    let name = "@\(account.handle)"
+                    return FlashMessage(
+                        say("You muted \(name)."), undo: .init(action: "\(PagePath.id(ofPerson: account.name))/mute"))
+                }
+            }
+        }
+        onFollowOption(&routes, "notify") { $0.wantsNews = $1 }
+        onFollowOption(&routes, "hide-boosts") { $0.hidesBoosts = $1 }
         routes.on(.post, "/users/:user/block") { context in
             try await hidden(context) { try await block(context, $0, $1, $2, $3) }
         }
@@ -46,6 +59,20 @@ extension WebPages {
                 try await microblog.relationships.follow(topic: topic, isSet, as: user)
                 let name = "#\(topic.prefix(64))"
                 return FlashMessage(isSet ? say("You now follow \(name).") : say("You no longer follow \(name)."))
+            }
+        }
+    }
+
+    private func onFollowOption(
+        _ routes: inout Routes, _ path: String, _ change: @escaping @Sendable (inout FollowOptions, Bool) -> Void
+    ) {
+        routes.on(.post, "/users/:user/\(path)") { context in
+            try await pressed(context) { user, form, say in
+                let name = try somebody(context).name
+                var options = microblog.relationships.followOptions(of: user.name, about: name)
+                change(&options, form.flag("set"))
+                try await microblog.relationships.setFollowOptions(options, about: name, as: user)
+                return FlashMessage(say("Saved"))
             }
         }
     }

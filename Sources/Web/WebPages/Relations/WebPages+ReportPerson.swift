@@ -33,7 +33,9 @@ extension WebPages {
         let (say, path) = (viewer.say, PagePath.id(ofPerson: account.name))
         var page = await reportForm((id: TupleID(0), author: account, status: nil), viewer, back: nil)
         page.heading = say("Report \("@\(account.handle)")")
-        (page.frame.title, page.frame.path, page.action) = (page.heading, "\(path)/report", "\(path)/report")
+        page.frame.title = page.heading
+        page.frame.path = "\(path)/report"
+        page.action = "\(path)/report"
         page.links = [.init(text: say("Cancel"), url: PagePath.person(account.name) ?? path)]
         return page
     }

@@ -16,8 +16,10 @@ struct FollowRequestView: Sendable {
     var back: String
 
     init(_ account: Account, back: String, _ viewer: Viewer) {
-        (name, path) = (account.displayName ?? account.handle.text, PagePath.id(ofPerson: account.name))
-        (token, self.back) = (viewer.formToken, back)
+        name = account.plainName
+        path = PagePath.id(ofPerson: account.name)
+        token = viewer.formToken
+        self.back = back
     }
 }
 
@@ -55,7 +57,8 @@ extension WebPages {
         return try await microblog.notifications.notificationRequests(of: user).prefix(Self.shownStrangers).map {
             held in
             var person = personInList(held.account, back: back, viewer)
-            (person.follow, person.note) = (nil, held.lastStatus?.excerpt(in: .notifications, viewer.say))
+            person.follow = nil
+            person.note = held.lastStatus?.excerpt(in: .notifications, viewer.say)
             var request = FollowRequestView(held.account, back: back, viewer)
             request.path = "/notifications/people/\(PercentCoding.encode(held.account.name.text))"
             person.request = request

@@ -47,7 +47,7 @@ extension WebPages {
         case .person(let name)?: microblog.accounts.account(named: name).flatMap { PagePath.person($0.name) }
         case .topic(let name)?: PagePath.topic(name)
         case .post(let id)?:
-            try await microblog.timelines.statuses([id], for: viewer.user?.name).first.map(Self.path)
+            try await microblog.timelines.statuses([id], for: viewer.user?.reader).first.map(Self.path)
         case nil: nil
         }
     }

@@ -51,7 +51,7 @@ extension WebPages {
     ///   here.
     func readable(_ post: TupleID, for viewer: Viewer) async throws -> Status {
         do {
-            return try await microblog.timelines.status(post, for: viewer.user?.name)
+            return try await microblog.timelines.status(post, for: viewer.user?.reader)
         } catch let problem as BlogError where problem.kind == .notFound && viewer.user == nil && viewer.isFederated {
             let federation = microblog.federation
             guard let site = federation.setting.flatMap({ SiteAddress($0.address) }),
@@ -68,7 +68,7 @@ extension WebPages {
         guard let user = viewer.user, viewer.isFederated else { return status }
         await microblog.federation.completeThread(around: status.original.id, for: user)
         guard status.original.post.remote != nil else { return status }
-        return try await microblog.timelines.status(status.id, for: user.name)
+        return try await microblog.timelines.status(status.id, for: user.reader)
     }
 
     /// The local or remote account to which somebody has moved.

@@ -42,7 +42,7 @@ extension AdminPages {
             isRequired: try await factors.isRequiredOfStaff(),
             staff: factors.staff.map {
                 .init(
-                    name: $0.account.name.text, role: ActivityWords.role($0.account.role, say), hasFactor: $0.hasFactor)
+                    name: $0.account.name.text, role: ActivityText.role($0.account.role, say), hasFactor: $0.hasFactor)
             })
         return pages.page(view, template: "adminfactors", status: outcome.status)
     }
@@ -63,7 +63,7 @@ struct AdminFactorsView: FramedView {
     var staff: [Row]
 }
 
-extension ActivityWords {
+extension ActivityText {
     static func aboutSecondFactors(_ record: AuditRecord, _ who: String, _ say: Language) -> String? {
         let about = String(record.about.prefix(64))
         switch record.what {

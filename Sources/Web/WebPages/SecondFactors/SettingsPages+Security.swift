@@ -88,7 +88,8 @@ extension SettingsPages {
                 heading(say), change.viewer, action: change.context.path, button: say("Continue"),
                 fields: [ModerationPages.password(say)],
                 hidden: change.form["id"].map { [("id", $0)] } ?? [])
-            (page.frame.path, page.links) = (Self.security, [.init(text: say("Cancel"), url: Self.security)])
+            page.frame.path = Self.security
+            page.links = [.init(text: say("Cancel"), url: Self.security)]
             guard change.form["password"] != nil else { return pages.show(page) }
             do { return try await pages.asked(change.user, change.context) { try await body(change) } } catch {
                 return try pages.again(page, error)

@@ -17,7 +17,9 @@ extension SignInPages {
                 let name = try await microblog.sessions.account(choosingPasswordBy: code).name
                 page.paragraphs = [viewer.say("For your account @\(name)")]
             } catch let problem as BlogError where problem.kind == .notAllowed {
-                (page.problem, page.fields, page.button) = (viewer.say(problem.phrase), [], nil)
+                page.problem = viewer.say(problem.phrase)
+                page.fields = []
+                page.button = nil
             }
             return pages.show(page)
         }

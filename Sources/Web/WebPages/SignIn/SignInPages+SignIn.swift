@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import Localization
 import Microblog
+import Sodium
 import WebBasics
 
 /// Signing up, in and out.
@@ -26,10 +27,15 @@ extension SignInPages {
         }
         routes.on(.get, "/signup") { context in
             let query = try context.query(allowing: "invitation", "back")
-            return pages.show(
-                try await signUpForm(
-                    try await pages.viewer(context), invitation: query["invitation"] ?? "",
-                    back: WebPages.own(query["back"])))
+            let viewer = try await pages.viewer(context)
+            var form = try await signUpForm(
+                viewer, invitation: query["invitation"] ?? "", back: WebPages.own(query["back"]))
+            // People send invitations in chats, which show a preview.
+            form.frame.preview = LinkPreview(
+                .everyone, (WebPages.address(context), form.heading), microblog, context.origin.baseURL,
+                description: await pages.siteDescription(viewer.say), viewer.say)
+            form.frame.isUnlisted = query["invitation"] != nil
+            return pages.show(form)
         }
         routes.on(.post, "/signup") { try await signUp($0) }
         routes.on(.get, "/setup") { context in
@@ -72,7 +78,9 @@ extension SignInPages {
         var form = await pages.form(
             say("Sign in"), viewer, action: "/login", button: say("Sign in"),
             fields: [
-                .init(name: "name", label: say("User name"), autocomplete: "username"),
+                .init(
+                    name: "name", label: say("User name"), autocomplete: "username",
+                    hint: microblog.mail.isOn ? say("Or your confirmed e-mail address") : nil),
                 .init(name: "password", label: say("Password"), type: "password", autocomplete: "current-password"),
             ], hidden: [("back", back)])
         if !viewer.hasAccounts {
@@ -127,9 +135,11 @@ extension SignInPages {
     private func signIn(_ context: RequestContext) async throws -> Response {
         let entered = try await Parameters.read(context)
         let viewer = try await pages.viewer(context, sending: entered)
-        let (name, back) = (AccountName(entered["name"] ?? ""), WebPages.own(entered["back"]))
+        let back = WebPages.own(entered["back"])
         let form = await signInForm(viewer, context, back: back)
         do {
+            let text = entered["name"] ?? ""
+            let name = try await microblog.mail.addresses.owner(of: text) ?? AccountName(text)
             let browser = try await pages.sessions.knownBrowser(context, name)
             let (password, agent) = (entered["password"] ?? "", Self.agent(context))
             let progress = try await pages.passwords.check(.stranger(name: name, browser: browser), context) {
@@ -145,13 +155,14 @@ extension SignInPages {
         let say = viewer.say
         var form = await pages.form(
             say("Sign up"), viewer, action: "/signup", button: say("Create account"),
-            fields: [Self.nameField(say), Self.newPassword(say), Self.displayNameField(say)], hidden: [("back", back)])
+            fields: [Self.displayNameField(say), Self.nameField(say), Self.newPassword(say)], hidden: [("back", back)])
         // If anybody can sign up, do not ask for an invitation.
         var asksForInvitation = true
         if !invitation.isEmpty {
             form.paragraphs = [say("You are invited to \(microblog.site.current.name). Choose a name and a password.")]
             do { try await microblog.accounts.check(invitation: invitation) } catch let problem as BlogError {
-                (form.paragraphs, form.problem) = ([], say(problem))
+                form.paragraphs = []
+                form.problem = say(problem)
             } catch {
                 // Without a majority, the invitation cannot be checked now. Sending the form checks it, and keeps the typed text if that fails.
             }
@@ -205,8 +216,7 @@ extension SignInPages {
             } then: {
                 try await microblog.sessions.signIn(name: name, password: password, application: agent)
             }
-            // Home shows new people whom they can follow.
-            var next = back == "/" ? "/home" : back
+            var next = back
             // The account exists now, so the form cannot be sent again. The user can enter a name that was not saved in the settings.
             if !profile.displayName.isEmpty, (try? await microblog.accounts.update(profile, of: signedIn.user)) == nil {
                 next = SettingsPage.profile.rawValue
@@ -230,7 +240,7 @@ extension SignInPages {
         -> Response
     {
         Response.redirect(
-            back, cookies: await pages.sessions.cookie(signedIn.secret, context),
+            back == "/" ? "/home" : back, cookies: await pages.sessions.cookie(signedIn.secret, context),
             try await pages.sessions.knownBrowserCookie(context, signedIn.user.name))
     }
 
@@ -251,6 +261,12 @@ extension SignInPages {
         form.paragraphs = [
             say("This will be the admin account. After this, everybody needs an account to post.")
         ]
+        if await microblog.restoreChoice.isPending() {
+            form.paragraphs.insert(
+                say(
+                    "This server has found backups. To get your site back, restore one instead of creating an account."),
+                at: 0)
+        }
         if pages.sessions.isDemo {
             form.paragraphs.append(
                 say("The guest and the invented people are deleted. Only the text of new public posts stays."))
@@ -284,7 +300,7 @@ extension SignInPages {
 
     /// Accepts the secret of any server, because a proxy may have led the user to a different one.
     func isSetupSecret(_ secret: String) async -> Bool {
-        if Secret.isSame(secret.utf8, pages.setupSecret.utf8) { return true }
+        if ConstantTime.areEqual(secret.utf8, pages.setupSecret.utf8) { return true }
         return (try? await microblog.accounts.isSetupSecret(secret)) == true
     }
 }

@@ -43,7 +43,7 @@ extension SpamPages {
     }
 }
 
-extension ActivityWords {
+extension ActivityText {
     static func aboutSpam(_ what: String, _ who: String, _ about: String, _ say: Language) -> String? {
         switch what {
         case "spam rules": say("\(who) changed the rules against spam")

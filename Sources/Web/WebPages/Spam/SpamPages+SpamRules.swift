@@ -16,9 +16,18 @@ extension SpamPages {
             let sent = try await Parameters.read(
                 context, upTo: GatewayLimits.formBytes + 3 * words * BlogLimits.refusedWordBytes)
             return try await pages.answer(context, sent, needs: .admin, showing: spamRulesPage) { user, form in
+                let list = try WordList(form["words"] ?? "", known: try await microblog.spam.rules().words)
+                if form["confirmed"] == nil {
+                    let trial = try await microblog.spam.trial(
+                        words: list.words, links: form.all("links"), by: .user(user))
+                    if !list.warnings.isEmpty || trial.refused > 0 {
+                        let viewer = try await pages.viewer(context)
+                        throw ResponseInstead(try await spamRulesPage(viewer, .none, asking: (form, list, trial)))
+                    }
+                }
                 try await microblog.spam.changeRules(from: form["version"].flatMap { Int($0) }, by: .user(user)) {
                     rules in
-                    (rules.words, rules.links) = (form.all("words"), form.all("links"))
+                    (rules.words, rules.links) = (list.words, form.all("links"))
                     let mentions = (form["mentions"] ?? "").trimmed
                     rules.mentions = mentions.isEmpty ? 0 : Int(mentions) ?? -1
                     rules.hold = form["hold"].flatMap(SpamRules.Hold.init) ?? rules.hold
@@ -31,12 +40,19 @@ extension SpamPages {
 
     private func spamRulesPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
     {
+        try await spamRulesPage(viewer, outcome, asking: nil)
+    }
+
+    /// - Parameter question: rules that are saved only after the admin has seen what they do.
+    private func spamRulesPage(
+        _ viewer: Viewer, _ outcome: FormOutcome, asking question: (form: Parameters, list: WordList, trial: RuleTrial)?
+    ) async throws -> Response {
         let (say, clock, rules) = (viewer.say, microblog.clock, try await microblog.spam.rules())
         let holds: [(SpamRules.Hold, String)] = [
             (.off, say("Nobody")), (.young, say("Accounts younger than a month")),
             (.all, say("All accounts that are new to this site")),
         ]
-        let view = SpamRulesView(
+        var view = SpamRulesView(
             frame: await frame(of: .rules, viewer), head: head(of: .rules, viewer, outcome), token: viewer.formToken,
             version: String(rules.version), words: rules.words.joined(separator: "\n"),
             links: rules.links.joined(separator: "\n"),
@@ -47,6 +63,16 @@ extension SpamPages {
                     author: post.author.text, time: say.time(clock.time(of: post.id), now: clock.now),
                     reason: say(post.reason.phrase), excerpt: post.excerpt.isEmpty ? nil : post.excerpt)
             })
+        if let (form, list, trial) = question {
+            (view.version, view.mentions) = (form["version"] ?? view.version, form["mentions"] ?? "")
+            (view.words, view.links) = (form["words"] ?? "", form["links"] ?? "")
+            view.holds = holds.map { Choice(value: $0.rawValue, label: $1, isChosen: $0.rawValue == form["hold"]) }
+            view.question = .init(
+                warnings: (list.warnings.prefix(20) + [trial.summary].compactMap { $0 }).map { say($0) },
+                examples: trial.examples.map {
+                    .init(author: $0.author.text, time: "", reason: say($0.reason), excerpt: $0.excerpt)
+                })
+        }
         return pages.page(view, template: "spamrules", status: outcome.status)
     }
 }
@@ -57,6 +83,11 @@ struct SpamRulesView: FramedView {
         var excerpt: String?
     }
 
+    struct Question: Sendable {
+        var warnings: [String]
+        var examples: [Refused]
+    }
+
     var frame: Frame
     var head: SpamHead
     var token, version, words, links, mentions: String
@@ -64,4 +95,5 @@ struct SpamRulesView: FramedView {
     var isFederated: Bool
     var holds: [Choice]
     var refused: [Refused]
+    var question: Question?
 }

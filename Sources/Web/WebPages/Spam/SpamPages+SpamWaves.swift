@@ -18,14 +18,14 @@ extension SpamPages {
         }
         for action in SpamService.Action.allCases {
             onWave(&routes, action.rawValue) { form, viewer, user in
-                let (say, names) = (viewer.say, form.all("name").map { AccountName($0) })
-                // Lifting a suspension does not bring a remote follower back.
-                if action == .suspend, form["confirmed"] == nil,
-                    case let members = microblog.spam.membersLinked(to: names), members > 0
+                // Undo sends several names of accounts in each field. Those have no spaces.
+                let listed = form.all("names").flatMap { $0.split(separator: " ").map(String.init) }
+                let (say, names) = (viewer.say, (form.all("name") + listed).map { AccountName($0) })
+                if action == .suspend, form["confirmed"] == nil, let questions = questions(beforeSuspending: names, say)
                 {
-                    throw await confirmation(
-                        say("Suspend"), of: "suspend", form, viewer, [say("Members who lose follows: \(members)")])
+                    throw await confirmation(say("Suspend"), of: "suspend", form, viewer, questions)
                 }
+                let active = names.filter { microblog.accounts.account(named: $0)?.standing == .active }
                 let outcome = try await microblog.spam.perform(
                     action, on: names, reason: form["reason"] ?? "", by: .user(user))
                 let text =
@@ -34,7 +34,12 @@ extension SpamPages {
                     case .restore: say("Suspensions lifted: \(outcome.done).")
                     case .release: say("Accounts released: \(outcome.done).")
                     }
-                return try Self.message(text, outcome, say)
+                var message = try Self.message(text, outcome, say)
+                if action == .suspend {
+                    message.undo = Self.undo(
+                        suspending: active.filter { name in !outcome.failures.contains { $0.0 == name.text } })
+                }
+                return message
             }
         }
         onWave(&routes, "delete") { form, viewer, user in
@@ -47,6 +52,26 @@ extension SpamPages {
             let outcome = try await microblog.spam.delete(ids, by: user)
             return try Self.message(say("Posts deleted: \(outcome.done)."), outcome, say)
         }
+    }
+
+    /// Nil for one remote account that has no follows here.
+    private func questions(beforeSuspending names: [AccountName], _ say: Language) -> [String]? {
+        // Lifting a suspension does not bring a remote follower back.
+        let (linked, members) = (microblog.spam.membersLinked(to: names), names.count { !$0.isRemote })
+        guard names.count > 1 || members > 0 || linked > 0 else { return nil }
+        return [say("Accounts to suspend: \(names.count). Members of this site among them: \(members).")]
+            + (linked > 0 ? [say("Members who lose follows: \(linked)")] : [])
+    }
+
+    /// Nil if the names do not fit into the message's cookie. The search for suspended accounts then lifts the suspensions.
+    private static func undo(suspending names: [AccountName]) -> FlashMessage.Undo? {
+        let lines = stride(from: 0, to: names.count, by: 10).map {
+            names[$0...].prefix(10).map(\.text).joined(separator: " ")
+        }
+        guard !lines.isEmpty, lines.allSatisfy({ $0.utf8.count <= 1_000 }), lines.joined().utf8.count <= 2_200 else {
+            return nil
+        }
+        return .init(action: "\(SpamPage.find.rawValue)/restore", fields: lines.map { .init(name: "names", value: $0) })
     }
 
     /// Moderators cannot open the page about federation, so they block instances here.
@@ -100,7 +125,8 @@ extension SpamPages {
         var page = await pages.form(
             heading, viewer, action: "\(SpamPage.find.rawValue)/\(action)", button: heading,
             hidden: search.fields + chosen + [("confirmed", "yes")])
-        (page.paragraphs, page.frame.path) = (paragraphs, search.address)
+        page.paragraphs = paragraphs
+        page.frame.path = search.address
         page.links = [.init(text: say("Cancel"), url: search.address)]
         return ResponseInstead(pages.show(page))
     }

@@ -11,10 +11,10 @@ struct SpamSearch: Sendable {
     var selectsAll: Bool
 
     init(_ sent: Parameters) {
-        (query.text, query.instance) = (
-            String((sent["q"] ?? "").prefix(200)), String((sent["instance"] ?? "").prefix(255))
-        )
-        (query.accountDays, query.postDays) = (sent["age"].flatMap { Int($0) }, sent["days"].flatMap { Int($0) } ?? 1)
+        query.text = String((sent["q"] ?? "").prefix(200))
+        query.instance = String((sent["instance"] ?? "").prefix(255))
+        query.accountDays = sent["age"].flatMap { Int($0) }
+        query.postDays = sent["days"].flatMap { Int($0) } ?? 1
         query.state = sent["state"].flatMap(SpamWave.State.init) ?? .active
         selectsAll = sent["all"] != nil
     }
@@ -73,11 +73,19 @@ struct SpamWaveView: FramedView {
     init(frame: Frame, head: SpamHead, _ search: SpamSearch, _ wave: SpamWave, _ clock: ClusterClock, _ viewer: Viewer)
     {
         let (say, query) = (viewer.say, search.query)
-        (self.frame, self.head, token) = (frame, head, viewer.formToken)
-        (action, sought, instance) = (search.page.rawValue, query.text, query.instance)
-        (allURL, noneURL) = (search.address + "&all=yes#found", search.address + "#found")
-        (isHeld, isSuspended, selectsAll) = (query.state == .held, query.state == .suspended, search.selectsAll)
-        (isPartial, hasAuthors) = (wave.isPartial, !wave.authors.isEmpty)
+        self.frame = frame
+        self.head = head
+        token = viewer.formToken
+        action = search.page.rawValue
+        sought = query.text
+        instance = query.instance
+        allURL = search.address + "&all=yes#found"
+        noneURL = search.address + "#found"
+        isHeld = query.state == .held
+        isSuspended = query.state == .suspended
+        selectsAll = search.selectsAll
+        isPartial = wave.isPartial
+        hasAuthors = !wave.authors.isEmpty
         isNarrowed =
             !query.instance.isEmpty || query.accountDays != nil || query.postDays != 1 || query.state == .suspended
         total = say("Accounts found: \(wave.authors.count)")
@@ -104,7 +112,8 @@ struct SpamWaveView: FramedView {
 extension SpamWaveView.Author {
     fileprivate init(_ author: SpamWave.Author, _ clock: ClusterClock, _ say: Language) {
         let account = author.account
-        (key, handle) = (account.name.text, String(account.handle.text.prefix(400)))
+        key = account.name.text
+        handle = String(account.handle.text.prefix(400))
         url = "\(AdminPage.people.rawValue)/\(PercentCoding.encode(account.name.text))"
         details = [
             account.displayName, author.created.map { say("since") + " " + say.date($0) },

@@ -39,8 +39,8 @@ struct PostGroups {
             groups.append(group.reversed())
         }
         changes = groups.indices.map { $0 + 1 }
-        for place in groups.indices.dropLast().reversed() where author(of: place) == author(of: place + 1) {
-            changes[place] = changes[place + 1]
+        for index in groups.indices.dropLast().reversed() where author(of: index) == author(of: index + 1) {
+            changes[index] = changes[index + 1]
         }
     }
 
@@ -70,11 +70,11 @@ extension WebPages {
         let groups = PostGroups(statuses)
         let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in
-            group.enumerated().map { place, entry in
+            group.enumerated().map { index, entry in
                 var view = PostView(entry.status, microblog.clock, back: back, viewer: viewer, in: filters)
                 view.boosters = entry.boosters.map(PostView.link)
                 view.next = groups.next(after: number, notBy: entry.status.original.account.name)
-                if place > 0 {
+                if index > 0 {
                     view.parent = nil
                 } else if let parent = entry.status.original.post.parent?.post {
                     view.showExcerpt(of: parents[parent])
@@ -89,7 +89,7 @@ extension WebPages {
         PostContent]
     {
         guard !ids.isEmpty else { return [:] }
-        let parents = try await microblog.timelines.statuses(Array(Set(ids)), for: viewer.user?.name)
+        let parents = try await microblog.timelines.statuses(Array(Set(ids)), for: viewer.user?.reader)
         let quoted = parents.filter { isQuoted($0, to: viewer, in: filters) }
         return Dictionary(quoted.map { ($0.id, $0.original.post) }) { first, _ in first }
     }

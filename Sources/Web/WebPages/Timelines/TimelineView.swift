@@ -35,12 +35,19 @@ struct TimelineView: FramedView {
     var newcomer: NewcomerView?
     /// The button that follows a topic.
     var follow: RelationButton?
+    /// The address of this page's posts, which stays right when newer ones arrive.
+    var pageURL: String?
+    /// The last entry of this page, if there are older ones.
+    var oldest: UInt64?
+    /// The post at which the reader left Home, on any device.
+    var marker: String?
+    /// The way to that post, if it is not on this page.
+    var markerURL: String?
     var newerURL: String?
     var olderURL: String?
     var topics: [Entry] = []
     var users: [Entry] = []
     // Templates see stored properties only.
-    let hasPager: Bool
     var hasTopics = false
     var hasUsers = false
 
@@ -48,9 +55,20 @@ struct TimelineView: FramedView {
         frame: Frame, heading: String, emptyText: String, newestURL: String, posts: [String], newerURL: String?,
         olderURL: String?
     ) {
-        (self.frame, self.heading, self.emptyText, self.newestURL) = (frame, heading, emptyText, newestURL)
-        (self.posts, self.newerURL, self.olderURL) = (posts, newerURL, olderURL)
-        hasPager = newerURL != nil || olderURL != nil
+        self.frame = frame
+        self.heading = heading
+        self.emptyText = emptyText
+        self.newestURL = newestURL
+        self.posts = posts
+        self.newerURL = newerURL
+        self.olderURL = olderURL
+    }
+}
+
+extension TimelineView {
+    /// The address of the page that begins with an entry.
+    static func address(_ path: String, from newest: UInt64?) -> String? {
+        newest.map { $0 < .max ? "\(path)?before=\($0 + 1)" : path }
     }
 }
 

@@ -12,7 +12,7 @@ extension WebPages {
         onPage(&routes, Self.path, needs: .user) { context, viewer, user in
             let (path, say) = (Self.path, viewer.say)
             let found = try await TimelinePage(
-                .some(PostConditions(from: .any)), try Self.page(context), microblog, user.name)
+                .some(PostConditions(from: .any)), try Self.page(context), microblog, user.reader)
             var view = TimelineView(
                 frame: await frame(say("All instances"), at: path, viewer, place: .everyone), heading: say("Everyone"),
                 emptyText: say("Nobody has said anything yet. You could be the first."), newestURL: path,

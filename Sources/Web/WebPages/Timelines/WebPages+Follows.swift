@@ -26,7 +26,7 @@ extension WebPages {
     private func follows(_ kind: Follows, _ context: RequestContext) async throws -> Response {
         let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
         let viewer = try await viewer(context)
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         guard let account = microblog.accounts.account(named: AccountName(context.parameter("user"))),
             let person = PagePath.person(account.name)
         else { throw APIError(.notFound, "not-found", "there is nobody of that name") }
@@ -38,8 +38,8 @@ extension WebPages {
             kind == .following
             ? microblog.timelines.accounts(followedBy: account.name, wanted, for: reader)
             : microblog.timelines.accounts(following: account.name, wanted, for: reader)
-        let isHidden = reader != account.name && microblog.accounts.preferences(of: account.name).hidesFollows
-        let name = account.displayName ?? account.handle.text
+        let isHidden = reader?.name != account.name && microblog.accounts.preferences(of: account.name).hidesFollows
+        let name = account.plainName
         var frame = await frame("\(name) · \(kind.label(say))", at: path, viewer)
         frame.isUnlisted = !microblog.accounts.preferences(of: account.name).isIndexable
         let view = FollowsView(
@@ -66,7 +66,7 @@ extension WebPages {
     }
 
     func personInList(_ account: Account, back: String, _ viewer: Viewer) -> FollowsView.Person {
-        let (say, name) = (viewer.say, account.displayName ?? account.handle.text)
+        let (say, name) = (viewer.say, account.plainName)
         var button: RelationButton?
         if let user = viewer.user, user.name != account.name {
             let known = microblog.relationships.relationship(of: user.name, to: account.name)

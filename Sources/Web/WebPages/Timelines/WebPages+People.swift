@@ -72,7 +72,10 @@ struct RelationButton: Sendable {
         _ action: String, _ labels: (set: String, unset: String), isSet: Bool, isPlain: Bool = false, back: String,
         _ viewer: Viewer
     ) {
-        (self.action, self.isSet, self.back, token) = (action, isSet, back, viewer.formToken)
+        self.action = action
+        self.isSet = isSet
+        self.back = back
+        token = viewer.formToken
         self.isPlain = isPlain || isSet
         (label, value) = isSet ? (labels.unset, "no") : (labels.set, "yes")
     }
@@ -89,7 +92,8 @@ struct RelationButton: Sendable {
 
     /// Shortens the label for a list, where it stands beside the name.
     mutating func shorten(_ say: Language, whose name: String) {
-        (label, whose) = (isSet ? say("Unfollow") : say("Follow"), name)
+        label = isSet ? say("Unfollow") : say("Follow")
+        whose = name
     }
 }
 
@@ -128,7 +132,7 @@ extension WebPages {
         let say = viewer.say
         let page = withHandle(.user(name)).path ?? PagePath.id(ofPerson: name)
         let isSuspended = account.standing == .suspended
-        let count = microblog.relationships.collections(of: name, for: viewer.user?.name).count
+        let count = microblog.relationships.collections(of: name, for: viewer.user?.reader).count
         let collections =
             count == 0 ? [] : [PersonView.Figure(text: say("\(count) collections"), url: "\(page)/collections")]
         let figures: [PersonView.Figure] =
@@ -139,6 +143,7 @@ extension WebPages {
             ] + collections
         var follow: [RelationButton] = []
         var others: [RelationButton] = []
+        var choices: [RelationButton] = []
         var request: FollowRequestView?
         if let user = viewer.user, user.name != name {
             let path = PagePath.id(ofPerson: name)
@@ -154,6 +159,21 @@ extension WebPages {
                     "\(path)/block", (say("Block"), say("Unblock")), isSet: known.isBlocking, isPlain: true, back: back,
                     viewer),
             ]
+            if !known.isMuting {
+                let spans = [(1, say("Mute for a day")), (7, say("Mute for a week"))]
+                others += spans.map { .init("\(path)/mute/\($0)", ($1, $1), isSet: false, back: back, viewer) }
+            }
+            if known.isFollowing {
+                let options = microblog.relationships.followOptions(of: user.name, about: name)
+                choices = [
+                    .init(
+                        "\(path)/notify", (say("Notify me of their posts"), say("Stop notifying me of their posts")),
+                        isSet: options.wantsNews, back: back, viewer),
+                    .init(
+                        "\(path)/hide-boosts", (say("Hide their boosts"), say("Show their boosts")),
+                        isSet: options.hidesBoosts, back: back, viewer),
+                ]
+            }
             if let host = name.host {
                 others.append(Self.blockButton(host: String(host), known.isBlockingHost, back: back, viewer))
             }
@@ -167,7 +187,7 @@ extension WebPages {
             nameHTML: HTMLRenderer.html(of: account.displayName ?? account.handle.text, with: emoji),
             user: shownName(of: account, to: viewer),
             face: Avatar.url(of: account, isLarge: true), header: profile.header.map { "/media/\($0)" },
-            role: isSuspended ? say("suspended") : account.role == .user ? nil : ActivityWords.role(account.role, say),
+            role: isSuspended ? say("suspended") : account.role == .user ? nil : ActivityText.role(account.role, say),
             noteHTML: profile.note.isEmpty ? nil : html(account.bio),
             fields: account.formattedFields.map {
                 .init(
@@ -178,7 +198,7 @@ extension WebPages {
             figures: isSuspended ? [] : figures,
             tabs: tabs(of: name, on: tab).map {
                 .init(url: page + $0.rawValue, label: $0.label(say), isCurrent: $0 == tab)
-            }, relations: follow + others.filter(\.isSet), more: others.filter { !$0.isSet },
+            }, relations: follow + others.filter(\.isSet), more: choices + others.filter { !$0.isSet },
             hasMore: !others.isEmpty,
             messageURL: others.isEmpty || isSuspended
                 ? nil : "/messages/new?to=\(PercentCoding.encode(account.handle.text))")
@@ -193,7 +213,8 @@ extension WebPages {
                     .init(name: say("Moderate this account"), url: ModerationPages.moderationPath(of: name)))
             }
         }
-        (person.moved, person.request) = (successor(of: account, for: viewer), request)
+        person.moved = successor(of: account, for: viewer)
+        person.request = request
         if person.moved == nil { person.followHint = Self.followHint(for: account, viewer) }
         person.show(remote: account, to: viewer)
         return person
@@ -208,7 +229,7 @@ extension WebPages {
 
     func follow(topic: String, back: String, _ viewer: Viewer) -> RelationButton? {
         guard let user = viewer.user, PagePath.topic(topic) != nil else { return nil }
-        let isFollowed = microblog.timelines.topic(topic, for: user.name, now: microblog.clock.now).isFollowed
+        let isFollowed = microblog.timelines.topic(topic, for: user.reader, now: microblog.clock.now).isFollowed
         return RelationButton(
             "\(PagePath.id(ofTopic: topic))/follow", (viewer.say("Follow this topic"), viewer.say("Unfollow")),
             isSet: isFollowed, back: back,

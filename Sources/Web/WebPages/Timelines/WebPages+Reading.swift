@@ -10,7 +10,19 @@ import WebBasics
 /// The home page, bookmarks and likes.
 extension WebPages {
     func addReading(to routes: inout Routes) {
-        onPage(&routes, "/home", needs: .user) { context, viewer, _ in try await home(context, viewer) }
+        routes.on(.get, "/home") { context in
+            // The installed page opens here.
+            let hasUsers = try await microblog.accounts.hasAccounts() || sessions.isDemo
+            guard hasUsers else { return .redirect("/") }
+            let (viewer, user) = try await signedIn(context)
+            return try await home(context, viewer, user)
+        }
+        routes.on(.post, "/home/marker") { context in
+            let (form, _, user) = try await submitted(context)
+            guard let post = try form.id("post") else { throw APIError.malformed("'post' is a post's id") }
+            _ = try await microblog.notifications.setMarker(.home, to: post, as: user)
+            return Response(status: .noContent)
+        }
         onPage(&routes, "/bookmarks", needs: .user) { context, viewer, _ in try await bookmarks(context, viewer) }
         onPage(&routes, "/favourites", needs: .user) { context, viewer, _ in try await likes(context, viewer) }
     }
@@ -29,14 +41,22 @@ extension WebPages {
         return StatusPage(limit: GatewayLimits.postsPerPage, maxID: try id("before"), minID: try id("after"))
     }
 
-    private func home(_ context: RequestContext, _ viewer: Viewer) async throws -> Response {
+    private func home(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
         let say = viewer.say
         var view = try await list(.home, say("Home"), at: "/home", .home, context, viewer)
-        view.emptyText = say("Nothing yet. Follow people and topics to see their posts here.")
+        view.emptyText =
+            view.olderURL == nil
+            ? say("Nothing yet. Follow people and topics to see their posts here.")
+            : say("Nothing yet. Look at older posts.")
+        let marker = microblog.notifications.markers(of: user)[.home]?.lastRead
+        view.marker = String(marker ?? 0)
         if view.newerURL == nil {
+            if let marker, let oldest = view.oldest, marker < oldest {
+                view.markerURL = TimelineView.address("/home", from: marker)
+            }
             view.form = PostFormView(back: "/home", viewer: viewer)
-            view.newcomer = newcomer(viewer)
-            addActivity(to: &view, nil, viewer.user?.name)
+            view.newcomer = await newcomer(viewer)
+            addActivity(to: &view, nil, viewer.user?.reader)
         }
         return page(view, template: "timeline")
     }
@@ -60,20 +80,24 @@ extension WebPages {
         _ context: RequestContext, _ viewer: Viewer
     ) async throws -> TimelineView {
         var wanted = try Self.page(context)
-        var found = try await microblog.timelines.statuses(selection, wanted, for: viewer.user?.name)
+        var found = try await microblog.timelines.statuses(selection, wanted, for: viewer.user?.reader)
         if wanted.minID != nil, !found.hasMore {
             // There are no newer posts, so show the first page.
             wanted = StatusPage(limit: wanted.limit)
-            found = try await microblog.timelines.statuses(selection, wanted, for: viewer.user?.name)
+            found = try await microblog.timelines.statuses(selection, wanted, for: viewer.user?.reader)
         }
         let isNewest = wanted.maxID == nil && wanted.minID == nil
+        var statuses = found.statuses
+        if case .home = selection { statuses.removeAll { !viewer.preferences.showsOnHome($0, to: viewer.user?.name) } }
         var view = TimelineView(
             frame: await frame(heading, at: path, viewer, place: place), heading: heading, emptyText: "",
             newestURL: path,
             posts: try await list(
-                found.statuses, back: Self.address(context), viewer, in: selection.place),
+                statuses, back: Self.address(context), viewer, in: selection.place),
             newerURL: isNewest ? nil : found.newest.map { "\(path)?after=\($0)" } ?? path,
             olderURL: found.hasMore || wanted.minID != nil ? found.oldest.map { "\(path)?before=\($0)" } : nil)
+        view.pageURL = TimelineView.address(path, from: found.newest)
+        view.oldest = found.hasMore ? found.oldest : nil
         if isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
         return view
     }

@@ -27,7 +27,7 @@ extension WebPages {
         let text = String((fields["q"] ?? "").prefix(Self.searchLength))
         if let whole = Self.adding(fields, to: text) { return .redirect(Self.address(ofSearch: whole)) }
         let (viewer, back) = (try await viewer(context), Self.address(context))
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         let query = PostQuery(text, microblog.clock, localName: context.origin.localName)
         let title = query.parts.isEmpty ? say("Search") : say("Search for “\(text.prefix(64))”")
         var view = SearchView(
@@ -39,7 +39,7 @@ extension WebPages {
             return page(view, template: "search")
         }
         if viewer.hasAccounts, viewer.user?.role != .admin {
-            try limits.count(.search, of: reader?.text ?? context.origin.network)
+            try limits.count(.search, of: reader?.name.text ?? context.origin.network)
         }
         let isFirstPage = fields["before"] == nil && fields["only"] == nil
         switch isFirstPage ? try await find(address: text, context, viewer) : nil {
@@ -108,7 +108,7 @@ extension WebPages {
     }
 
     /// Lists the conditions, each with a link that removes it, and says which of them cannot be met.
-    private func describe(_ query: PostQuery, in view: inout SearchView, for reader: AccountName?, _ say: Language) {
+    private func describe(_ query: PostQuery, in view: inout SearchView, for reader: Reader?, _ say: Language) {
         for (place, part) in query.parts.enumerated() {
             if !part.isWords || part.isExcluded {
                 let rest = Self.address(ofSearch: query.text(replacing: place))
@@ -127,7 +127,7 @@ extension WebPages {
     private func findNames(
         _ text: String, only: String?, in view: inout SearchView, _ context: RequestContext, _ viewer: Viewer
     ) {
-        let (reader, back) = (viewer.user?.name, Self.address(context))
+        let (reader, back) = (viewer.user?.reader, Self.address(context))
         // One more tells whether there are more.
         func limit(_ kind: String) -> Int { only == nil ? Self.fewResults + 1 : only == kind ? Self.manyResults : 0 }
         func shown(_ count: Int) -> Int { only == nil ? min(count, Self.fewResults) : count }
@@ -186,6 +186,8 @@ struct SearchView: FramedView {
     var suggestions: Suggestions?
 
     init(frame: Frame, text: String, additions: [Choice]) {
-        (self.frame, self.text, self.additions) = (frame, text, additions)
+        self.frame = frame
+        self.text = text
+        self.additions = additions
     }
 }

@@ -33,10 +33,10 @@ extension WebPages {
         let wanted = try Self.page(context)
         let status = await cluster.snapshot()
         let viewer = try await viewer(context)
-        let (reader, say) = (viewer.user?.name, viewer.say)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
         if let original = remotePage(of: timeline, viewer) { return original }
         if let search = await refresh(timeline, for: viewer) { return search }
-        if let path = withHandle(microblog.timelines.timeline(timeline, for: reader)).path,
+        if let path = withHandle(microblog.timelines.timeline(timeline, for: reader?.name)).path,
             let moved = Self.moved(to: path + (tab?.rawValue ?? ""), context)
         {
             return moved
@@ -71,14 +71,14 @@ extension WebPages {
         _ timeline: Timeline, _ wanted: StatusPage, _ tab: PersonTab?, banner: String?, _ context: RequestContext,
         _ viewer: Viewer
     ) async throws -> (view: TimelineView, status: HTTPResponse.Status) {
-        let (reader, say) = (viewer.user?.name, viewer.say)
-        let timeline = microblog.timelines.timeline(timeline, for: reader)
+        let (reader, say) = (viewer.user?.reader, viewer.say)
+        let timeline = microblog.timelines.timeline(timeline, for: reader?.name)
         // If the person has no account, the page has no tabs and shows all posts.
         let tab = isSomebody(timeline) ? tab : nil
         let selection = tab?.selection(of: timeline) ?? timeline.selection
         let page = try await TimelinePage(selection, wanted, microblog, reader)
         let back = Self.address(context)
-        var words = TimelineWords(
+        var words = TimelineTexts(
             withHandle(timeline), isKnown: !page.statuses.isEmpty || isSomebody(timeline), microblog.site.current, say)
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
@@ -101,6 +101,7 @@ extension WebPages {
             posts: [], newerURL: page.hasNewer ? page.newest.map { "\(words.path)?after=\($0)" } ?? words.path : nil,
             olderURL: page.hasOlder ? page.oldest.map { "\(words.path)?before=\($0)" } : nil)
         view.subheading = words.subheading
+        view.pageURL = TimelineView.address(words.path, from: page.newest)
         view.stream = page.isNewest ? LiveList.timeline(timeline, tab).address(from: page.newest) : nil
         view.feed =
             Feed.isPresent(for: timeline) && viewer.access != .closed
@@ -121,7 +122,7 @@ extension WebPages {
             }
         case .topic(let name):
             view.follow = follow(topic: name, back: back, viewer)
-            if let rights = microblog.site.rights(of: name, for: reader) {
+            if let rights = microblog.site.rights(of: name, for: reader?.name) {
                 view.rights = TopicRightsForm.sentence(name, rights, say)
                 if let user = viewer.user, !rights.mayPost(user) { view.form = nil }
             }
@@ -171,7 +172,7 @@ extension WebPages {
     /// Adds the topics and people of the whole site. On phones they stand below the posts, so a person's page leaves them out: they would seem to
     /// belong to that person. So would the people on the page of a topic.
     /// - Parameter timeline: nil for the home page.
-    func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: AccountName?) {
+    func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: Reader?) {
         if case .user = timeline { return }
         let activity = microblog.timelines.activity(inNewest: GatewayLimits.recentPosts, for: reader)
         func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {
@@ -212,11 +213,13 @@ struct TimelinePage {
     var oldest: UInt64?
 
     init(
-        _ selection: PostSelection, _ wanted: StatusPage, _ microblog: Microblog, _ reader: AccountName?
+        _ selection: PostSelection, _ wanted: StatusPage, _ microblog: Microblog, _ reader: Reader?
     ) async throws {
         let list = try await microblog.timelines.statuses(selection, wanted, for: reader)
         let isBackwards = wanted.minID != nil
-        (statuses, newest, oldest) = (list.statuses, list.newest, list.oldest)
+        statuses = list.statuses
+        newest = list.newest
+        oldest = list.oldest
         isNewest = !isBackwards && wanted.maxID == nil
         // There are older posts: at least the one that the address names.
         (hasOlder, hasNewer) = isBackwards ? (true, list.hasMore) : (list.hasMore, !isNewest)
@@ -243,7 +246,7 @@ extension Timeline {
 }
 
 /// The title and texts of a timeline's page.
-private struct TimelineWords {
+private struct TimelineTexts {
     var title: String
     var heading: String
     var subheading: String?

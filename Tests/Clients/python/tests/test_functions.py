@@ -96,7 +96,7 @@ class PlainWorkTests(unittest.TestCase):
                 released.set()
 
         for caught in (Exception, BaseException):
-            self.queue.add("slow", limit=0.05)
+            self.queue.add("slow", limit=0.05, priority="high")
             quick = self.queue.add("quick")
             with self.subTest(caught), self.assertLogs("starling", "ERROR") as logs:
                 self.queue.work(functools.partial(function, caught=caught), timeout=0, attempts=1)

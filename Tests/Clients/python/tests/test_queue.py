@@ -5,11 +5,16 @@ import unittest
 from datetime import UTC, datetime
 from unittest import mock
 
-from starling import NoMatch, PermanentError, attempts, steps
+from starling import ANY, NoMatch, PermanentError, attempts, steps
 from starling.errors import StarlingError
 from starling.operations import Cancel, Complete, OpenSession, Transaction
 
 from .memory import FIRST, Memory, connect
+
+
+def known_as(id):
+    """The options by which a retried job keeps its id."""
+    return {"id": str(id), "first": str(id)}
 
 
 class QueueTests(unittest.IsolatedAsyncioTestCase):
@@ -44,6 +49,8 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
     def assert_clean(self):
         """Nothing is left of any job."""
         left = [self.memory.all(f"q {part}") for part in ("jobs", "running", "control")]
+        # The link of a retried job outlives it, because its result and its errors do.
+        left[2] = [fields for fields in left[2] if fields[0] != "retried"]
         self.assertEqual((left, self.memory.hidden), ([[], [], []], []))
 
     # Adding
@@ -202,7 +209,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
             (failed,) = await self.queue.failed()
             self.assertEqual(failed.error, "its worker died")
             again = await self.queue.retry(failed.id)
-            self.assertEqual(self.memory.all("q jobs"), [["job", job, "normal", {"attempts": 2}]])
+            self.assertEqual(self.memory.all("q jobs"), [["job", job, "normal", {"attempts": 2} | known_as(failed.id)]])
             self.assertTrue(await self.queue.delete(again))
 
     async def test_a_job_that_was_released_has_not_killed_its_worker(self):
@@ -359,7 +366,8 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         id = await self.queue.add("bad")
         await self.queue.work(mock.AsyncMock(side_effect=ValueError), timeout=0, attempts=1)
         again = await self.queue.retry(id)
-        self.assertEqual((await self.queue.failed(), self.memory.all("q jobs")), ([], [["job", "bad"]]))
+        self.assertEqual((await self.queue.failed(), self.memory.all("q jobs")), ([], [["job", "bad", "normal", known_as(id)]]))
+        self.assertEqual(again, id)
         self.assertIsNone(await self.queue.retry(id))
         await self.work()
         self.assertEqual(await self.queue.result(again), "BAD")
@@ -376,7 +384,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         id = await self.given_up(**options)
         self.assertEqual([len(fields) for fields in self.memory.all("q failed")], [3])
         again = await self.queue.retry(id)
-        self.assertEqual(self.memory.all("q jobs"), [["job", "bad", options.pop("priority"), options]])
+        self.assertEqual(self.memory.all("q jobs"), [["job", "bad", options.pop("priority"), options | known_as(id)]])
         self.assertEqual(await self.queue.add("other", unique="key"), again)
         await self.work()
         self.assertEqual(await self.queue.result(again), "BAD")
@@ -413,7 +421,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         # They give up a job without writing its options.
         await self.client.space("q failed").write("7", "old", "error")
         self.assertIsNotNone(await self.queue.retry(7))
-        self.assertEqual(self.memory.all("q jobs"), [["job", "old"]])
+        self.assertEqual(self.memory.all("q jobs"), [["job", "old", "normal", known_as(7)]])
 
     async def test_the_largest_jobs_can_be_given_up(self):
         for size, kept in ((1_047_000, 1), (1_048_500, 0)):
@@ -519,6 +527,20 @@ class CounterTests(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(sorted(sums), [*range(1, 101)])
         self.assertEqual((await visits.add(-100), await visits.value()), (0, 0))
         await client.close()
+
+    async def test_idle_limiters_are_removed_and_come_back(self):
+        memory = Memory()
+        client = connect(memory)
+        idle, used = client.limiter("idle", 3, 10), client.limiter("used", 3, 10)
+        self.assertTrue(await idle.wait(0) and await used.wait(0))
+        for day in range(2):
+            memory.advance(86_400)
+            self.assertTrue(await used.wait(0) and await client.limiter(f"day {day}", 1, 10).wait(0))
+            memory.advance(10)
+            self.assertTrue(await client.limiter(f"night {day}", 1, 10).wait(0))
+        counts = [await client.space("limits").count(kind, name, ANY, ANY) for name in ("idle", "used") for kind in ("limit", "permit")]
+        self.assertEqual(counts, [0, 0, 1, 3])
+        self.assertEqual([await idle.wait(0) for _ in range(4)], [True, True, True, False])
 
     async def test_a_limiter_allows_so_many_calls(self):
         memory = Memory()

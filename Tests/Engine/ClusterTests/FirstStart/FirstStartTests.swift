@@ -41,7 +41,7 @@ struct FirstStartTests {
         }
     }
 
-    @Test("While one server is away nobody holds anything, and the operator is told whom all wait for")
+    @Test("While one server is down, no server stores a configuration, and the status names the missing one")
     func oneAway() throws {
         var world = FirstStartWorld(try makePlans(["a", "b", "c"]))
         for index in 0..<2 { world.servers[index].boot() }
@@ -53,7 +53,7 @@ struct FirstStartTests {
         #expect(world.servers[0].machine?.waitingFor.map(\.name) == ["c"])
     }
 
-    @Test("A server wiped before the others know all ids takes part with its new one, once they have heard it")
+    @Test("A server that is wiped before the others know all ids takes part with its new id")
     func earlyWipe() throws {
         var world = FirstStartWorld(try makePlans(["a", "b", "c"]))
         for index in 0..<3 { world.servers[index].boot() }

@@ -61,7 +61,7 @@ struct ChangingTests {
         }
     }
 
-    @Test("leases, and changes by id", arguments: Place.allCases)
+    @Test("tuples can be renewed, replaced and removed by id", arguments: Place.allCases)
     func byID(_ place: Place) async throws {
         try await place.withSpace { space in
             let leased = try await space.write("here", 1, lease: .seconds(3_600))

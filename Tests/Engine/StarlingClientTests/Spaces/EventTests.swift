@@ -37,7 +37,7 @@ struct EventTests {
         }
     }
 
-    @Test("go on behind the position of the last one that was seen", arguments: Place.allCases)
+    @Test("resume after the position of the last event seen", arguments: Place.allCases)
     func resumption(_ place: Place) async throws {
         try await place.withSpace { space in
             var position = try await space.write("start").position
@@ -52,7 +52,7 @@ struct EventTests {
         }
     }
 
-    @Test("follow from the point at which all was read", arguments: Place.allCases)
+    @Test("continue from the position of a readAll", arguments: Place.allCases)
     func readAndFollow(_ place: Place) async throws {
         try await place.withSpace { space in
             try await space.write("job", 1)
@@ -86,7 +86,7 @@ struct EventTests {
         await client.close()
     }
 
-    @Test("end with the reason: a type that is not the template's, a position that is gone", arguments: Place.allCases)
+    @Test("fail with the reason if a tuple has the wrong type or the template is invalid", arguments: Place.allCases)
     func failures(_ place: Place) async throws {
         try await place.withSpace { space in
             let id = try await space.write("size", 2.5).id

@@ -34,7 +34,7 @@ struct FindingTests {
         #expect(found == 7)
     }
 
-    @Test("numbers are one kind: ints come as doubles, doubles without a fraction as ints")
+    @Test("ints can be read as doubles, and whole doubles match int literals")
     func numbers() async throws {
         let space = InMemoryTupleStore().space("s")
         try await space.write(5)
@@ -64,7 +64,7 @@ struct FindingTests {
         }
     }
 
-    @Test("a page keeps apart what has none of the template's types, so that nothing is lost by taking it")
+    @Test("a page lists tuples that do not fit the template's types separately, so that taking it loses nothing")
     func others() async throws {
         let space = InMemoryTupleStore().space("s")
         try await space.write("crop")
@@ -76,7 +76,7 @@ struct FindingTests {
         #expect(try await space.count(.any) == 0)
     }
 
-    @Test("a template that cannot be is refused with the reason", arguments: Place.allCases)
+    @Test("an invalid template is refused with the reason", arguments: Place.allCases)
     func refusals(_ place: Place) async throws {
         try await place.withSpace { space in
             let regex = await #expect(throws: Failure.self) { try await space.read(.regex("(")) }
@@ -90,7 +90,7 @@ struct FindingTests {
         }
     }
 
-    @Test("pages go on behind one another, in either order", arguments: Place.allCases)
+    @Test("each page continues after the previous one, in either order", arguments: Place.allCases)
     func pages(_ place: Place) async throws {
         try await place.withSpace { space in
             for number in 1...5 { try await space.write("job", number) }
@@ -110,7 +110,7 @@ struct FindingTests {
         }
     }
 
-    @Test("seconds are rounded to milliseconds, and never less than none")
+    @Test("a timeout in seconds is converted to milliseconds, and a negative or NaN one means no waiting")
     func seconds() {
         #expect(Timeout.seconds(1.5) == .milliseconds(1_500))
         #expect(Timeout.seconds(-1) == .none && Timeout.seconds(.nan) == .none)

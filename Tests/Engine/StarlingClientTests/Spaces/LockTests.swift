@@ -10,7 +10,7 @@ struct LockTests {
         let tokens = Mutex<[TupleID]>([])
     }
 
-    @Test("have one holder at a time, and each has a higher token", arguments: Place.allCases)
+    @Test("have one holder at a time, with ascending fencing tokens", arguments: Place.allCases)
     func exclusion(_ place: Place) async throws {
         try await place.withSpace { space in
             let holders = Holders()
@@ -33,7 +33,7 @@ struct LockTests {
         }
     }
 
-    @Test("are not waited for too long, and are lost with their tuple", arguments: Place.allCases)
+    @Test("time out while held, and are lost when their tuple is removed", arguments: Place.allCases)
     func loss(_ place: Place) async throws {
         try await place.withSpace { space in
             let (store, other) = (space.store, space.store.lock("db", holder: "other"))

@@ -12,7 +12,7 @@ struct IncomingDocumentTests {
         return try #require(Note(in: document))
     }
 
-    @Test("a note in the shape of Mastodon's")
+    @Test("a note in Mastodon's format is read with its audience, warning, times and attachments")
     func mastodon() throws {
         let note = try note(
             #"""
@@ -50,7 +50,7 @@ struct IncomingDocumentTests {
         #expect(note.attachments.map(\.mediaType) == ["image/png"] && note.people.last == "https://a.example/users/ada")
     }
 
-    @Test("articles have a title, polls options, and their summaries hide nothing")
+    @Test("an article's title and a poll's options become text, and an article's summary is no content warning")
     func otherTypes() throws {
         let article = try note(
             #"{"id":"https://b.example/1","type":"Article","name":"A <b>title</b>","summary":"In a nutshell","content":"<p>long</p>","to":["Public"]}"#
@@ -80,7 +80,7 @@ struct IncomingDocumentTests {
         #expect(Documents.parse(large) == nil && Documents.parse(Array(#"{"a":1,"a":2}"#.utf8)) == nil)
     }
 
-    @Test("pages and documents are asked for by Accept")
+    @Test("the Accept header decides whether a request is for an ActivityPub document")
     func accept() {
         let wanted = [
             "application/activity+json", "text/html;q=0.1, application/activity+json",
@@ -164,7 +164,7 @@ struct IncomingDocumentTests {
         #expect(bea?.key == "PEM" && bea?.keyID.isEmpty == true)
     }
 
-    @Test("a person fits into the limit, whatever they write")
+    @Test("an actor's long fields are truncated to the size limit, and an oversized key is refused")
     func largePeople() throws {
         let long = String(repeating: "ä", count: 2_000)
         let rows = Array(repeating: #"{"type":"PropertyValue","name":"\#(long)","value":"\#(long)"}"#, count: 20)
@@ -180,7 +180,7 @@ struct IncomingDocumentTests {
     }
 
     @Test(
-        "unusual spellings of hosts would evade rules, and addresses may be internal",
+        "URLs that could evade host rules or reach internal addresses are invalid",
         arguments: [
             "http://b.example/", "https://b.example:443/", "https://x@b.example/", "https://b.example./",
             "https://b..example/",

@@ -117,7 +117,7 @@ struct OutgoingDocumentTests {
         #expect(report["content"]?.string == "spam" && !report.text.contains("users/ada"))
     }
 
-    @Test("the id of a follow tells whose it is")
+    @Test("the id of a local follow identifies the follower and the follow")
     func follows() {
         let follow = site.follow(site.follow(by: "ada", 8))
         #expect(follow?.person == "ada" && follow?.fact == 8)

@@ -31,7 +31,7 @@ struct FollowingTests {
 
     // MARK: - Posts
 
-    @Test("new posts for everybody and for followers are wanted, and others are not")
+    @Test("a followed actor's new public and followers-only posts are accepted, and other posts are ignored")
     func posts() throws {
         let followers = #""\#(Self.bea.id)/followers""#
         #expect(try send(activity("Create", note(#""as:Public""#)), following).summary == "post")
@@ -134,7 +134,7 @@ struct FollowingTests {
     /// The ids that `OutgoingActivity` gives to follows.
     private func follow(_ fact: Int) -> String { "\(Self.ada)#follows/\(fact)" }
 
-    @Test("an Accept counts in every shape, if somebody has asked")
+    @Test("an Accept counts in each format that instances send, but only if the user asked to follow")
     func accepts() throws {
         let whole = #""type":"Follow","actor":"\#(Self.ada)","object":"\#(Self.bea.id)""#
         let shapes = [

@@ -130,7 +130,7 @@ struct InboxRequestTests {
         #expect(try status(activity("Follow", "\"\(Self.ada)\"", by: "https://a.example/users/carl")) { _ in } == 403)
     }
 
-    @Test("blocked instances and people get 403, and those who block each other nothing")
+    @Test("blocked instances and actors get 403, and activities for a user who blocks the actor have no effect")
     func blocked() throws {
         let follow = activity("Follow", "\"\(Self.ada)\"")
         for host in ["b.example", "bea@b.example"] {
@@ -141,7 +141,8 @@ struct InboxRequestTests {
         }
         var state = acquainted
         state.blocks = [["ada", "bea@b.example"]]
-        #expect(try send(follow, state).status == 202)
+        let refused = try send(follow, state)
+        guard case .refusedFollow("ada") = refused.verified?.kind else { throw Unexpected(refused) }
         #expect(try send(activity("Like", "\"https://a.example/posts/7\""), state).status == 202)
         #expect(try send(activity("Create", note(Self.reply)), state).status == 202)
         let both = Self.reply + #","cc":["https://a.example/users/carl"]"#
@@ -226,7 +227,8 @@ struct InboxRequestTests {
         state.posts[id] = KnownPost(id: 3, author: "carol@c.example", isForAll: true)
         let deletion = activity("Delete", "\"\(id)\"", by: carol.id)
         web[id] = note("", id: id, by: carol.id)
-        #expect(try send(deletion, state, web).status == 202)
+        // The origin may serve the post from a cache, so the claim is checked again.
+        #expect(try send(deletion, state, web).status == 503)
         web.pages[id] = .gone
         let result = try send(deletion, state, web)
         guard case .delete(id) = result.verified?.kind else { throw Unexpected(result) }

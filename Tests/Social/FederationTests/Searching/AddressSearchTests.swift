@@ -96,7 +96,7 @@ struct AddressSearchTests {
         #expect(try find("https://c.example/3", web) == Result("nothing", 1))
     }
 
-    @Test("circles end, and blocked instances are not asked")
+    @Test("circular links end the search, and blocked instances get no request")
     func limits() throws {
         var web = web
         for (one, other) in [("1", "2"), ("2", "1")] {

@@ -9,7 +9,7 @@ struct RemoteAddressTests {
     }
 
     @Test(
-        "names",
+        "a handle is recognized despite surrounding punctuation, and inside another instance's profile URL",
         arguments: [
             "@bea@b.example", "bea@b.example", "acct:bea@b.example", " @bea@b.example\n", "ACCT:bea@B.Example",
             "\u{2068}@bea@b.example\u{2069}", "\u{200B}@bea@b.example", "<bea@b.example>", "“@bea@b.example”,",
@@ -23,7 +23,7 @@ struct RemoteAddressTests {
     func names(_ text: String) throws { #expect(try read(text) == .name("bea@b.example")) }
 
     @Test(
-        "URLs",
+        "the URL of a profile or post is normalized",
         arguments: [
             ("https://b.example/@bea", "https://b.example/@bea"), ("b.example/@bea/", "https://b.example/@bea"),
             ("HTTPS://B.Example/@Bea?utm_source=x#top", "https://b.example/@Bea"),
@@ -48,7 +48,7 @@ struct RemoteAddressTests {
     func urls(_ text: String, _ url: String) throws { #expect(try read(text) == .url(url)) }
 
     @Test(
-        "other text is none, and neither are addresses of this site",
+        "other text and this site's own addresses are not remote addresses",
         arguments: [
             "", "@", "rain", "@bea", "#rain", "two words", "tea and cake", "and/or", "b.example", "node.js/deno", "a@b",
             "bea+news@b.example", "mailto:bea@b.example", "bea@@b.example", "bea@b.example and carl", "@bea@127.0.0.1",
@@ -64,7 +64,7 @@ struct RemoteAddressTests {
     @Test("international names are written as other instances know them")
     func international() throws { #expect(try read("@bea@Bücher.example") == .name("bea@xn--bcher-kva.example")) }
 
-    @Test("long and strange text takes no time", arguments: [")", "@", "/@", "\u{301}", "(", ".", "ü."])
+    @Test("long, repetitive text is parsed without hanging", arguments: [")", "@", "/@", "\u{301}", "(", ".", "ü."])
     func long(_ part: String) throws {
         _ = try read(String(repeating: part, count: 2_000 / part.utf8.count))
         #expect(try read(String(repeating: part, count: 1_000_000)) == nil)

@@ -55,7 +55,7 @@ struct ThreadResolverTests {
 
     // MARK: - Above
 
-    @Test("the posts above one are found up to one that is known, the oldest first")
+    @Test("a post's ancestors are fetched up to the first known one, and returned oldest first")
     func above() throws {
         var web = TestWeb()
         web[Self.url(3)] = Self.note(3, answers: Self.url(2, Self.carl))
@@ -119,7 +119,7 @@ struct ThreadResolverTests {
         #expect(try find(.below(Self.url(1)), web) == Result(["2", "3"], 3))
     }
 
-    @Test("nobody puts strange or forged posts into a thread")
+    @Test("unrelated and forged posts in a list of replies are ignored")
     func forged() throws {
         var web = TestWeb()
         let root = Self.url(1)
@@ -161,7 +161,7 @@ struct ThreadResolverTests {
         #expect(try find(.by(Self.bea), web) == Result(["1", "2"], 2))
     }
 
-    @Test("an outbox has no posts by others, and nobody has endless ones")
+    @Test("other actors' posts in an outbox are ignored, and only a limited number of posts and pages is read")
     func limits() throws {
         var (web, silent) = (TestWeb(), Self.bea)
         let outbox = "\(Self.bea.id)/outbox"

@@ -66,7 +66,7 @@ struct DeliveryResponseTests {
         #expect(begin(&scheduler) == [2])
     }
 
-    @Test("follows of different people go together, too, and what concerns the same two keeps its order")
+    @Test("follows of different actors are sent concurrently, and those of the same actor stay in order")
     func follows() {
         let entries = [entry(1, .follow, to: "x"), entry(2, .undoFollow, to: "y"), entry(3, .undoFollow, to: "x")]
         var scheduler = DeliveryScheduler(entries, [], [])

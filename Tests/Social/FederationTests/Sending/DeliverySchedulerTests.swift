@@ -109,7 +109,7 @@ struct DeliverySchedulerTests {
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
     }
 
-    @Test("if all instances have everything, one record says so")
+    @Test("one record replaces the per-instance records once all instances have received everything")
     func records() {
         let to = Everybody(["b", "c"])
         var (scheduler, space) = (DeliveryScheduler([entry(1)], [], []), Space())

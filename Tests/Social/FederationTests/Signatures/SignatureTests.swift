@@ -112,7 +112,7 @@ struct SignatureTests {
         ])
     func unreadable(_ field: String) { #expect(RequestSignature(field) == nil) }
 
-    @Test("spaces, unknown parameters and times without quotes are no obstacle")
+    @Test("extra spaces, unknown parameters and unquoted times are accepted")
     func lenient() throws {
         let field = #"keyId="x", created=12 ,expires="13" , new="a,b=c",headers="(created)", signature="AAAA""#
         let signature = try #require(RequestSignature(field))

@@ -15,7 +15,7 @@ struct ApprovalTests {
         try await site.blog.database.commit(BlogTransaction([step], federating: .nothing))
     }
 
-    @Test("an allowed reply outlasts the follow, but its seal is of no use to others")
+    @Test("an approved reply stays after the follow ends, and its seal cannot be reused for another post")
     func seal() async throws {
         try await Site.use { site in
             var draft = Draft(message: "Rain")

@@ -18,7 +18,7 @@ struct BlocklistTests {
         }
     }
 
-    @Test("of a JSON object, only the hosts count that it marks as blocked")
+    @Test("in a JSON object block only the hosts that are marked as blocked")
     func object() throws {
         let text =
             #"{"@spec":"https://l.example/","blocks":{"a.example":{"isBlocked":true,"reason":"spam"},"b.example":{"isBlocked":false}}}"#
@@ -37,25 +37,26 @@ struct BlocklistTests {
 
         """
 
-    @Test(
-        "mean the same however they were saved",
-        arguments: [
-            mastodon, "\u{feff}" + mastodon, mastodon.replacing("\n", with: "\r\n"),
-            "My list\n\n" + mastodon, "# Ours, see https://a.example\n" + mastodon,
-            mastodon.replacing("_", with: " "), mastodon.replacing("\n", with: "\n,,,,,\n"),
-            mastodon.replacing("false", with: "FALSCH"),
-            // Without the header, and with a number in each row.
-            mastodon.split(separator: "\n").dropFirst().joined(separator: "\n"),
-            mastodon.split(separator: "\n").dropFirst().map { "7,\($0)" }.joined(separator: "\n"),
-            // In another order, with semicolons, as spreadsheets save it.
-            """
-            sep=;
-            public_comment;reject_reports;severity;domain;reject_media
-            "sells pills, badly";0;Suspend;SPAM.example;0
-            ;0;SILENCE;https://loud.example/about;1
-            ;1;noop;*.x.example.;0
-            """,
-        ])
+    private static let rows: ArraySlice<Substring> = mastodon.split(separator: "\n").dropFirst()
+    private static let saved: [String] = [
+        mastodon, "\u{feff}\(mastodon)", mastodon.replacing("\n", with: "\r\n"),
+        "My list\n\n\(mastodon)", "# Ours, see https://a.example\n\(mastodon)",
+        mastodon.replacing("_", with: " "), mastodon.replacing("\n", with: "\n,,,,,\n"),
+        mastodon.replacing("false", with: "FALSCH"),
+        // Without the header, and with a number in each row.
+        rows.joined(separator: "\n"),
+        rows.map { "7,\($0)" }.joined(separator: "\n"),
+        // In another order, with semicolons, as spreadsheets save it.
+        """
+        sep=;
+        public_comment;reject_reports;severity;domain;reject_media
+        "sells pills, badly";0;Suspend;SPAM.example;0
+        ;0;SILENCE;https://loud.example/about;1
+        ;1;noop;*.x.example.;0
+        """,
+    ]
+
+    @Test("mean the same however they were saved", arguments: saved)
     func variants(_ text: String) throws { #expect(try read(text) == Self.meaning, "\(text)") }
 
     @Test("may have only an instance in each line")
@@ -76,7 +77,7 @@ struct BlocklistTests {
     }
 
     @Test(
-        "may be a list of points, one line, or JSON",
+        "may be a bulleted list, a single line, or JSON",
         arguments: [
             "* a.example\n• b.example\n- c.example", "a.example, b.example, c.example,\n",
             "a.example b.example c.example",
@@ -87,7 +88,7 @@ struct BlocklistTests {
     }
 
     @Test(
-        "do not block the instance of a reason", arguments: ["https://good.example/@admin/1", "reporter@good.example"],
+        "do not block a host named in a reason", arguments: ["https://good.example/@admin/1", "reporter@good.example"],
         [",", " "])
     func reasons(_ reason: String, _ separator: String) throws {
         #expect(try read("bad.example\(separator)\(reason)") == ["bad.example block \(reason)"])
@@ -119,7 +120,7 @@ struct BlocklistTests {
         }
     }
 
-    @Test("are exported as Mastodon reads them")
+    @Test("are exported as Mastodon reads them, without the admins’ private comments")
     func export() throws {
         var loud = HostRule(.limit, "loud.example", comment: "says \"hi\", often")
         loud.refusesPictures = true
@@ -130,11 +131,11 @@ struct BlocklistTests {
         #expect(
             text == """
                 #domain,#severity,#reject_media,#reject_reports,#public_comment,#obfuscate
-                loud.example,silence,true,false,"says ""hi"", often",false
+                loud.example,silence,true,false,,false
                 x.example,suspend,false,false,,false
 
                 """)
-        #expect(try read(text) == ["loud.example limit no-pictures says \"hi\", often", "x.example block"])
+        #expect(try read(text) == ["loud.example limit no-pictures", "x.example block"])
         #expect(Blocklist.text(rules, isForAllowed: true) == "#domain\nfriend.example\n")
     }
 }

@@ -7,7 +7,7 @@ import TupleSpace
 /// A microblog at https://blog.example that other instances know.
 struct FederatedMicroblog {
     static let address = "https://blog.example"
-    static let place = FederationPlace(address: address, cluster: "c1")
+    static let place = FederationEndpoint(address: address, cluster: "c1")
 
     let test: TestMicroblog
     let alice: SignedInUser

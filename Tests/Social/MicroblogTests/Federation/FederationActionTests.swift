@@ -20,7 +20,7 @@ struct FederationActionTests {
             #expect(try await site.takeEntries().isEmpty)
             try await site.blog.posts.delete(post, as: site.bob)
             let deletion = try #require(try await site.takeEntries().first)
-            #expect(deletion.action == .deleting && deletion.object == post.rawValue && deletion.person == "bob")
+            #expect(deletion.action == .delete && deletion.object == post.rawValue && deletion.person == "bob")
         }
     }
 
@@ -36,17 +36,14 @@ struct FederationActionTests {
         }
     }
 
-    @Test("private posts, private topics, imported posts and raw tuples are not federated")
+    @Test("direct posts, private topics, imported posts and raw tuples are not federated")
     func secrets() async throws {
         try await FederatedMicroblog.use { site in
             var rights = TopicRights()
             (rights.isPrivate, rights.readers) = (true, ["bob"])
             try await site.blog.site.setRights(rights, of: "board", by: site.alice)
             let address = try #require(SiteAddress(FederatedMicroblog.address))
-            var secrets: [TupleID] = []
-            for visibility in [Visibility.private, .direct] {
-                secrets.append(try await site.post("@alice", visibility))
-            }
+            var secrets = [try await site.post("@alice", .direct)]
             secrets.append(try await site.blog.posts.post(Draft(message: "x", topic: "board"), as: site.bob))
             for secret in secrets {
                 #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
@@ -54,7 +51,7 @@ struct FederationActionTests {
                 try await site.blog.posts.edit(secret, "@alice again", PostDetails(), as: site.bob)
             }
             // Readers of a private topic can boost its posts.
-            try await site.blog.posts.mark(secrets[2], .boost, true, as: site.bob)
+            try await site.blog.posts.mark(secrets[1], .boost, true, as: site.bob)
             for secret in secrets { try await site.blog.posts.delete(secret, as: site.bob) }
             var draft = Draft(message: "from my archive")
             draft.written = 1_700_000_000_000

@@ -20,21 +20,19 @@ struct FederationAudienceTests {
         try await site.blog.relationships.answer(requestBy: person, isAccepted: true, as: site.bob)
     }
 
-    @Test("posts for followers are not federated unless their author approves each follower")
+    @Test("posts for followers go to all of them, also if their author approves nobody")
     func open() async throws {
         try await Site.use { site in
             try await follow(site, "bea")
             let secret = try await site.post("psst", .private)
             try await site.blog.posts.edit(secret, "again", PostDetails(), as: site.bob)
-            #expect(try await site.takeEntries().filter { $0.action != .accept }.isEmpty)
-            // Not even later, when only approved people can follow.
-            try await approve(true, site, as: site.bob)
-            _ = try await site.takeEntries()
-            try await site.blog.posts.edit(secret, "once more", PostDetails(), as: site.bob)
-            #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
-            #expect(!site.federation.mayRead(secret.rawValue, "bea@bea.example"))
+            let entries = try await site.takeEntries().filter { $0.action != .accept }
+            #expect(entries.map(\.action) == [.post, .edit])
+            #expect(entries.allSatisfy { site.outbox.hosts(for: $0) == ["bea.example"] })
+            #expect(site.federation.mayRead(secret.rawValue, "bea@bea.example"))
+            #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
             try await site.blog.posts.delete(secret, as: site.bob)
-            #expect(try await site.takeEntries().isEmpty)
+            #expect(try await site.takeEntries().map(site.outbox.hosts) == [["bea.example"]])
         }
     }
 
@@ -78,13 +76,15 @@ struct FederationAudienceTests {
             let edit = try #require(try await site.takeEntries().first)
             #expect(edit.action == .edit && site.outbox.isRecipient("other.example", of: edit))
 
-            // Followers no longer get it once everybody can become one. But they must get the deletion.
+            // The post keeps its readers if everybody can become a follower.
             try await approve(false, site, as: site.bob)
-            for entry in [entry, edit] { #expect(site.outbox.hosts(for: entry) == ["named.example", "other.example"]) }
-            #expect(!site.outbox.reachesRemoteFollowers(secret))
+            for entry in [entry, edit] {
+                let hosts = site.outbox.hosts(for: entry)
+                #expect(hosts.isSuperset(of: ["bea.example", "named.example"]) && !hosts.contains("late.example"))
+            }
             _ = try await site.takeEntries()
             try await blog.posts.delete(secret, as: site.bob)
-            #expect(try await site.takeEntries().map(\.action).contains(.deleting))
+            #expect(try await site.takeEntries().map(\.action).contains(.delete))
         }
     }
 
@@ -101,9 +101,7 @@ struct FederationAudienceTests {
             let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
             _ = try await site.takeEntries()
             try await site.blog.posts.delete(secret, as: site.bob)
-            var deletion = try #require(try await site.takeEntries().first { $0.action == .deleting })
-            // The scheduler does this a minute later.
-            deletion.action = .delete
+            let deletion = try #require(try await site.takeEntries().first { $0.action == .delete })
             #expect(site.outbox.hosts(for: deletion) == ["bea.example", "named.example"])
             for name in ["bea", "named", "blocked", "waiting", "other"] {
                 let isRecipient = site.outbox.isRecipient("\(name).example", of: deletion)
@@ -217,7 +215,7 @@ struct FederationAudienceTests {
             try await site.blog.site.setRights(rights, of: "board", by: site.alice)
             _ = try await site.takeEntries()
             try await site.blog.posts.delete(post, as: site.bob)
-            #expect(try await site.takeEntries().map(\.action) == [.deleting])
+            #expect(try await site.takeEntries().map(\.action) == [.delete])
         }
     }
 
@@ -236,8 +234,8 @@ struct FederationAudienceTests {
                 draft.visibility = visibility
                 _ = try await site.blog.posts.post(draft, as: carol)
             }
-            // Carol approves nobody, and mentions no remote user.
-            #expect(try await site.takeEntries().isEmpty)
+            // Carol has no remote followers, and mentions no remote user.
+            #expect(try await site.takeEntries().allSatisfy { site.outbox.hosts(for: $0).isEmpty })
         }
     }
 
@@ -256,7 +254,7 @@ struct FederationAudienceTests {
                 let entry = try #require(try await site.takeEntries().first)
                 #expect(entry.action == .post && site.outbox.hosts(for: entry) == ["b.example"])
                 let visibility = try await site.blog.timelines.status(reply, for: "bob").original.post.visibility
-                #expect(visibility == (isApproving ? .private : .direct))
+                #expect(visibility == .private)
             }
         }
     }

@@ -29,7 +29,7 @@ struct FederationFindingTests {
         func send(_ activity: JSON, to inbox: String) async -> Bool { false }
     }
 
-    @Test("what is known is found without a request, in any spelling")
+    @Test("a known actor or post is found without a request, by any form of its address")
     func known() async throws {
         try await Site.use { site in
             let (federation, finder) = (site.federation, Finder(.nothing))

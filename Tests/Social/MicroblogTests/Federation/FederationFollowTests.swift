@@ -111,7 +111,7 @@ struct FederationFollowTests {
         }
     }
 
-    @Test("the new owner of a name gets neither the follows of the former owner nor their place")
+    @Test("the new owner of a handle neither inherits nor ends the follows of the former owner")
     func namesakes() async throws {
         try await Site.use { site in
             var ben = Site.person("ben")

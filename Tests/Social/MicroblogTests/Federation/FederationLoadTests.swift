@@ -7,7 +7,7 @@ import TupleSpace
 struct FederationLoadTests {
     private typealias Site = FederatedMicroblog
 
-    @Test("a reply is news, even if this server hears late that another one has fetched it before")
+    @Test("a delivered reply counts as delivered, even if this server learns late that another one fetched it")
     func lateOfPosts() async throws {
         try await Site.use { site in
             let store = LateStore(site.test.store, late: BlogSpaces.limited)
@@ -43,7 +43,7 @@ struct FederationLoadTests {
         }
     }
 
-    @Test("an edit that arrives as a new post changes the post that was faster")
+    @Test("an edit that arrives as a new post updates the stored post, and an older version does not undo it")
     func editAsPost() async throws {
         try await Site.use { site in
             let answered = try site.known(try await site.post("hello"))
@@ -63,7 +63,7 @@ struct FederationLoadTests {
         index.change(FederationSpaces.people, tuple, isPresent: isPresent, nil)
     }
 
-    @Test("an instance is linked while a follow links anybody there, in any order of tuples", arguments: UInt64(1)...4)
+    @Test("an instance is linked only while an actor there has a follow, in any tuple order", arguments: UInt64(1)...4)
     func links(seed: UInt64) {
         var (random, index) = (SeededGenerator(state: seed), FederationIndex())
         let people = (0..<6).map { Site.person("p\($0)", at: "\($0 % 2).example") }

@@ -122,7 +122,7 @@ struct FederationMovingTests {
             }
             let entries = try await site.takeEntries()
             #expect(entries.map(\.action) == [.profile, .move, .follow] && entries[1].object > 0)
-            #expect(site.outbox.hosts(for: entries[1]) == ["b.example"])
+            #expect(site.outbox.hosts(for: entries[1]) == ["b.example", "new.example"])
             try await site.federation.cancelMove(as: site.bob)
             #expect(site.federation.moving(of: "bob") == MovingState())
             #expect(try await site.takeEntries().map(\.action) == [.profile])

@@ -64,9 +64,13 @@ struct FederationReachTests {
             #expect(await site.inbox.apply(activity) == .done)
             let boost = try #require(try await site.home(of: "alice").first)
             for reader: AccountName? in [nil, "bob", "carol"] {
-                #expect(try await site.blog.timelines.statuses([boost], for: reader).isEmpty)
-                #expect(site.blog.timelines.accounts(who: .boost, post, StatusPage(), for: reader).accounts.isEmpty)
-                #expect(try await site.blog.timelines.status(post, for: reader).original.post.boosts == 0)
+                #expect(try await site.blog.timelines.statuses([boost], for: reader.map(Reader.member)).isEmpty)
+                #expect(
+                    site.blog.timelines.accounts(who: .boost, post, StatusPage(), for: reader.map(Reader.member))
+                        .accounts.isEmpty)
+                #expect(
+                    try await site.blog.timelines.status(post, for: reader.map(Reader.member)).original.post.boosts == 0
+                )
             }
             #expect(try await site.notifications(of: site.bob).isEmpty)
         }

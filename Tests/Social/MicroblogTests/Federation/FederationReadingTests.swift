@@ -54,10 +54,10 @@ struct FederationReadingTests {
             let post = try await site.deliver(try Site.note("a secret", to: readers))
             func check() async throws {
                 for name in ["alice", "bob"] as [AccountName] {
-                    #expect(try await site.blog.timelines.statuses([post], for: name).count == 1, "\(name)")
+                    #expect(try await site.blog.timelines.statuses([post], for: .member(name)).count == 1, "\(name)")
                 }
                 for name in ["carol", nil] as [AccountName?] {
-                    #expect(try await site.blog.timelines.statuses([post], for: name).isEmpty)
+                    #expect(try await site.blog.timelines.statuses([post], for: name.map(Reader.member)).isEmpty)
                 }
             }
             try await check()
@@ -259,6 +259,6 @@ extension FederatedMicroblog {
     }
 
     func home(of name: AccountName) async throws -> [TupleID] {
-        try await blog.timelines.statuses(.home, StatusPage(), for: name).statuses.map(\.id)
+        try await blog.timelines.statuses(.home, StatusPage(), for: .member(name)).statuses.map(\.id)
     }
 }

@@ -120,7 +120,8 @@ struct FederationReceivingTests {
             _ = try await site.test.raw("mallory").write(Tuple(follow.fields), to: follow.space, key: nil)
             for reader in ["bob", "carol", "mallory", nil] as [AccountName?] {
                 #expect(
-                    try await site.blog.timelines.statuses([reply], for: reader).isEmpty, "\(reader?.text ?? "nobody")")
+                    try await site.blog.timelines.statuses([reply], for: reader.map(Reader.member)).isEmpty,
+                    "\(reader?.text ?? "nobody")")
             }
             #expect(try await site.blog.timelines.statuses([reply], for: "alice").count == 1)
             #expect(try await site.notifications(of: site.alice).map(\.notification.kind) == [.mention])
@@ -136,7 +137,7 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("a public reply does not stay public if its author closes it, though the new version is for no local user")
+    @Test("a public reply is removed if its author edits it to an audience without local users")
     func closedLater() async throws {
         try await Site.use { site in
             let answered = try site.known(try await site.post("hello"))
@@ -164,7 +165,7 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("a block ends the follow, and nothing passes any more")
+    @Test("a block in either direction ends the follow, and a blocked actor gets no more posts")
     func blocks() async throws {
         try await Site.use { site in
             await site.receive(.follow("bob"), id: "https://b.example/f/1")

@@ -21,10 +21,10 @@ struct FederationReportTests {
     func received() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))
-            // Bob does not approve his followers, so this goes only to the instance that it names.
+            // This goes only to the instance that it names.
             await site.receive(.follow("bob"))
             let secret = KnownPost(
-                id: try await site.post("for us, @cy@c.example", .private).rawValue, author: "bob", isForAll: false)
+                id: try await site.post("for us, @cy@c.example", .direct).rawValue, author: "bob", isForAll: false)
             await site.receive(report(["bob", "nobody"], [post, secret]))
             let first = try #require(try await reports(site).first)
             #expect(first.server == "b.example" && first.name == "bob" && first.comment == "rude")
@@ -56,7 +56,7 @@ struct FederationReportTests {
         }
     }
 
-    @Test("one about a remote user is sent without the reporter's name, if the reporter wants that")
+    @Test("a report about a remote user is forwarded on request, without the reporter's name")
     func forwarded() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))

@@ -39,7 +39,8 @@ struct FederationRuleTests {
             await site.receive(.post(try Site.note("hi @bob"), answers: post))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
             func isShown(to name: AccountName?) -> Bool {
-                !blog.index.read { $0.answers(to: post.id, before: nil, upTo: 9, for: name).ids }.isEmpty
+                !blog.index.read { $0.answers(to: post.id, before: nil, upTo: 9, for: name.map(Reader.member)).ids }
+                    .isEmpty
             }
             #expect(isShown(to: "bob") && isShown(to: nil))
             #expect(try await site.notifications(of: site.bob).count == 1)
@@ -148,7 +149,7 @@ struct FederationRuleTests {
         }
     }
 
-    @Test("to look at the state writes nothing")
+    @Test("repeatedly reading the federation overview causes no further writes")
     func overview() async throws {
         let store = CountingStore()
         let blog = Microblog(store: store, settings: Microblog.Settings())

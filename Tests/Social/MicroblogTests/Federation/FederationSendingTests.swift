@@ -32,15 +32,13 @@ struct FederationSendingTests {
             #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)
             #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
-            #expect(
-                site.outbox.hosts(for: try #require(try await site.takeEntries().first)).isEmpty,
-                "it is not for remote followers")
+            #expect(site.outbox.hosts(for: try #require(try await site.takeEntries().first)) == ["b.example"])
             try await federation.remember(Site.person("eve", at: "e.example"), resending: entries[1])
             let more = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: more) == ["e.example"] && more.object == entries[1].object)
             #expect(site.outbox.unknownPeople(in: post).isEmpty)
 
-            try await site.blog.posts.delete(post, as: site.bob)
+            try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
             var deletion = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: deletion).isEmpty, "the minute is not over")
             deletion.action = .delete
@@ -60,7 +58,7 @@ struct FederationSendingTests {
             let post = try await site.post("after")
             try await site.blog.posts.delete(known, canUndo: true, as: site.bob)
             try await site.blog.posts.restore(known, as: site.bob)
-            var heard: [OutgoingNews] = []
+            var heard: [OutgoingChange] = []
             for await one in news {
                 heard.append(one)
                 if heard.count == 3 { break }
@@ -191,7 +189,7 @@ struct FederationSendingTests {
         }
     }
 
-    @Test("somebody who follows stays known, and others do not")
+    @Test("a remote follower stays cached, and other actors expire after a month")
     func leases() async throws {
         try await Site.use { site in
             let (bea, ben) = (Site.person("bea"), Site.person("ben"))

@@ -17,13 +17,13 @@ struct FederationTurningOnTests {
             try await test.microblog.federationAdmin.turnOn(by: alice)
             #expect(try await plain.federationAdmin.overview().problems == [.builtWithoutTLS])
             try await test.following(plain) {
-                let place = FederationPlace(address: "https://blog.example", cluster: "1")
+                let place = FederationEndpoint(address: "https://blog.example", cluster: "1")
                 try await eventually("it is paused") { plain.federation.state(in: place) == .paused(.builtWithoutTLS) }
             }
         }
     }
 
-    @Test("admins learn what is missing, one after the other")
+    @Test("the overview reports each problem that prevents turning federation on")
     func problems() async throws {
         let empty = TestMicroblog()
         #expect(try await empty.microblog.federationAdmin.overview().problems == [.noAccounts, .noAddress])
@@ -40,7 +40,7 @@ struct FederationTurningOnTests {
             #expect(try await blog.site.remember(address: "https://other.example", of: "b"))
             let different = FederationProblem.otherAddress("https://blog.example", expected: "https://other.example")
             #expect(try await problems() == [different])
-            // The server b is no member any more.
+            // The server b is not a member any more.
             #expect(try await blog.federationAdmin.overview(among: ["a"]).problems.isEmpty)
             _ = try await test.raw("bob").write(Tuple([.string("mine")]), to: FederationSpaces.marks, key: nil)
             await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(by: alice, among: ["a"]) }
@@ -52,7 +52,7 @@ struct FederationTurningOnTests {
             // The address can never change.
             #expect(try await blog.site.remember(address: "https://new.example", of: "a"))
             await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(by: alice, among: ["a"]) }
-            let moved = FederationPlace(address: "https://new.example", cluster: "c1")
+            let moved = FederationEndpoint(address: "https://new.example", cluster: "c1")
             let problem = FederationProblem.otherAddress("https://new.example", expected: "https://blog.example")
             #expect(blog.federation.state(in: moved) == .paused(problem))
         }
@@ -90,7 +90,7 @@ struct FederationTurningOnTests {
             #endif
             let site = try #require(SiteAddress(FederatedMicroblog.address))
             #expect(federation.state(in: FederatedMicroblog.place) == .on(site))
-            let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
+            let copy = FederationEndpoint(address: FederatedMicroblog.address, cluster: "c2")
             #expect(federation.state(in: copy) == .paused(.copy))
             #expect(await federation.interruption() == nil, "asking about another place changes nothing")
             place.current.withLock { $0 = copy }
@@ -112,7 +112,7 @@ struct FederationTurningOnTests {
             try await site.federationAdmin.turnOff(by: site.alice)
             let address = try #require(SiteAddress(FederatedMicroblog.address))
             #expect(site.federation.state(in: FederatedMicroblog.place) == .ending(address))
-            let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
+            let copy = FederationEndpoint(address: FederatedMicroblog.address, cluster: "c2")
             #expect(site.federation.state(in: copy) == .off)
             _ = try await site.post("for us alone")
             try? await site.federationMaintenance.runMaintenance()

@@ -158,7 +158,6 @@ final class InboxSimulation {
     ) async throws -> JSON? {
         if let former, let id = former["id"] {
             try await send("Undo", pick([former, id]), by: remote)
-            if remote.isRefused { return former }
         } else {
             let activity = try await send(type, object, by: remote)
             if !remote.isRefused, !remote.blockedBy.contains(name) { return activity }
@@ -316,7 +315,7 @@ final class InboxSimulation {
                 let readable = try checkNotes(of: remote, for: user.name, at: server)
                 if remote.followedBy.contains(user.name), !remote.mutedBy.contains(user.name) { wanted += readable }
             }
-            let home = try await server.timelines.statuses(.home, StatusPage(limit: 80), for: user.name).statuses
+            let home = try await server.timelines.statuses(.home, StatusPage(limit: 80), for: user.reader).statuses
             let found = home.map(\.id.rawValue).filter { $0 != liked }
             try expect(found.sorted(), wanted.sorted(), "the home timeline of \(user.name)")
         }
@@ -338,7 +337,7 @@ final class InboxSimulation {
             let stored = server.federation.post(uri: note.id)
             try expect(stored != nil, note.isStored, "\(note.id) is stored")
             guard let id = stored?.id else { continue }
-            let canRead: Bool = server.index.read { $0.canRead(id, name) }
+            let canRead: Bool = server.index.read { $0.canRead(id, .member(name)) }
             try expect(canRead, !remote.isHidden && !remote.blockedBy.contains(name), "\(name) reads \(note.id)")
             if canRead { readable.append(id) }
         }

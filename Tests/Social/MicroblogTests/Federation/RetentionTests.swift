@@ -71,7 +71,7 @@ struct RetentionTests {
             for (quota, notices) in [(1 << 20, 0), (0, 1), (0, 1)] {
                 try await site.federationMaintenance.sweepPosts(.init(quota: quota, count: 9, bytes: .max), at: now)
                 let found = try await site.notifications(of: site.bob).compactMap {
-                    site.blog.notifications.federationNotice($0.notification)
+                    site.blog.notifications.accountNotice($0.notification)
                 }
                 #expect(found.count == notices)
             }

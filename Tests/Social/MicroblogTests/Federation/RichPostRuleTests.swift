@@ -41,6 +41,45 @@ struct RichPostRuleTests {
         }
     }
 
+    @Test("a private topic that is opened lists its remote posts again, as after a restart")
+    func reopenedTopic() async throws {
+        try await FederatedMicroblog.use { site in
+            let tag: JSON = ["type": "Hashtag", "name": "#News"]
+            let post = try await site.deliver(try FederatedMicroblog.note("hi", tags: [tag]))
+            for isPrivate in [true, false] {
+                var rights = TopicRights()
+                rights.isPrivate = isPrivate
+                try await site.blog.site.setRights(rights, of: "news", by: site.alice)
+            }
+            let listed = try await site.blog.timelines.statuses(.topic("news"), StatusPage(), for: "bob")
+            #expect(listed.statuses.map(\.id) == [post])
+        }
+    }
+
+    @Test("the final totals of a poll that ended an hour ago are sent once, also by servers that start later")
+    func finalTotals() async throws {
+        try await FederatedMicroblog.use { site in
+            let post = try await site.post("Tea?")
+            _ = try await site.takeEntries()
+            var details = PostDetails()
+            details.poll = try Poll(options: ["yes", "no"], lasting: 300, from: site.blog.clock.now - 3_900_000)
+            let fact = Fact.details(by: "bob", post: post.rawValue, details)
+            _ = try await site.test.raw("bob").write(Tuple(fact.fields), to: fact.space, key: nil)
+            try await eventually("the totals are in the outbox") { try await site.takeEntries().count == 1 }
+
+            let next = Microblog(store: site.test.store)
+            try await site.test.following(next) {
+                next.index.endPolls(upTo: next.clock.now)
+                var state = next.index.read { $0 }
+                let ended = state.polls.takeEnded()
+                #expect(ended.count == 1)
+                next.federation.sendTotalsSoon(of: ended)
+                try await next.federation.sendRefreshes()
+            }
+            #expect(try await site.takeEntries().isEmpty)
+        }
+    }
+
     @Test("a post with too many tags ends with a link to the original", arguments: [50, 51])
     func manyTags(_ count: Int) async throws {
         try await FederatedMicroblog.use { site in

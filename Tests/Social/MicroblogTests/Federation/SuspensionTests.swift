@@ -31,7 +31,7 @@ struct SuspensionTests {
                 site.federation.person("bea@b.example")?.blockedSince != nil
             }
             let notices = try await site.notifications(of: site.bob).map {
-                site.blog.notifications.federationNotice($0.notification)
+                site.blog.notifications.accountNotice($0.notification)
             }
             let rule = try #require(try await site.federationAdmin.rule(for: target)).id.rawValue
             #expect(notices == [.severed(target: target, rule: rule, followers: 1, followed: 1)])

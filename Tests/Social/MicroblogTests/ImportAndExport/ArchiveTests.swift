@@ -91,7 +91,7 @@ struct ArchiveTests {
     }
 
     @Test(
-        "Mastodon's are taken whole, however they were packed, and once",
+        "a Mastodon archive is imported from zip or tar, and a second import adds nothing",
         arguments: [
             (zip, ""), (zip, "archive-2026/"), (tar("w:gz", "USTAR"), ""), (tar("w:gz", "GNU"), "./"),
             (tar("w:gz", "PAX"), String(repeating: "long", count: 40) + "/"), (tar("w", "PAX"), ""),
@@ -113,7 +113,42 @@ struct ArchiveTests {
         }
     }
 
-    @Test("one whose pictures do not fit is refused before anything of it is there")
+    @Test("only the file with the posts can fail an archive, and formatting, filters and lists arrive and leave again")
+    func otherFiles() async throws {
+        let more = """
+            post['object']['content'] = '<p><b>bold</b> <code>#define @x</code></p>'
+            files['outbox.json'] = json.dumps({'@context': 'x', 'orderedItems': [post]}).encode()
+            files['actor.json'] = b'{"name": '
+            files['lists.csv'] = b'"Crew, A",bob\\n'
+            files['custom_filters.json'] = json.dumps({'custom_filters': [
+                {'title': 'T', 'context': ['home'], 'keywords_attributes': [{'keyword': 'end', 'whole_word': True}]}]}).encode()
+
+            """
+        let bytes = try made(by: Self.mastodon + more + Self.zip)
+        try await TestMicroblog.use { test in
+            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
+            let result = try await bring(bytes, to: blog, as: carol)
+            #expect(result.leftOut.reasons.contains { $0.text.hasPrefix("actor.json: ") }, "\(result)")
+            // The options arrive although the list has made the follow already.
+            var follows = AccountExport()
+            follows.following = ["bob"]
+            follows.followOptions["bob", default: FollowOptions()].hidesBoosts = true
+            _ = try await blog.importData(follows, as: carol)
+            let export = try await blog.export(of: carol)
+            #expect(
+                export.posts.map(\.message) == ["**bold** `#define @x`"]
+                    && export.posts.allSatisfy(\.details.isMarkdown))
+            #expect(export.personal.preferences.approvesFollowers && export.personal.filters.map(\.title) == ["T"])
+            let lists = [AccountListFile.Kind.following, .lists].map {
+                AccountListFile.text($0, of: export, handle: { "\($0)@a.example" }, address: \.id)
+            }
+            #expect(
+                lists[0] == "Account address,Show boosts,Notify on new posts,Languages\nbob@a.example,false,false,\n")
+            #expect(lists[1] == "\"Crew, A\",bob@a.example\n")
+        }
+    }
+
+    @Test("an archive whose pictures do not fit is refused before anything is imported")
     func noRoom() async throws {
         let bytes = try made(by: Self.mastodon + Self.zip)
         let capacity = BlogLimits.pictureBytesForStaff + UInt64(picture.count)
@@ -129,7 +164,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("Twitter's have their pictures under the numbers of the tweets")
+    @Test("a Twitter archive is imported with its profile and the pictures of its tweets")
     func twitter() async throws {
         let script = """
             tweet = {'tweet': {'id_str': '12', 'created_at': 'Wed Oct 10 20:19:24 +0000 2018', 'full_text': 'tea https://t.co/p',
@@ -156,7 +191,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("Twitter's have the ends of long posts in another file, which may be damaged, and may come later")
+    @Test("long tweets get their full text from a separate file, even a damaged one, and are not imported twice")
     func longTweets() async throws {
         let script = """
             words = ' '.join('word%d' % number for number in range(90))
@@ -179,7 +214,7 @@ struct ArchiveTests {
             let first = try await bring(whole, to: blog, as: carol)
             let messages = MessageSplitter().split(words) + ["b \(words.prefix(300))"]
             #expect(try await blog.export(of: carol).posts.map(\.message) == messages)
-            #expect(first.leftOut.reasons.map(\.examples) == [["data/note-tweet-part1.js"]], "\(first)")
+            #expect(first.leftOut.reasons.map { $0.text.hasPrefix("data/note-tweet-part1.js: ") } == [true], "\(first)")
             let less = try await bring(former, to: blog, as: carol)
             #expect(less.posts == 0 && less.knownPosts == 2 && less.leftOut.isEmpty, "\(less)")
             #expect(try await bring(former, to: blog, as: bob).leftOut.reasons.map(\.count) == [2])
@@ -189,7 +224,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("of a picture that cannot be read a post says what it shows, or the result does if the post is full")
+    @Test("an unreadable picture's description goes into the post, or into the import report if the post is full")
     func unreadablePictures() async throws {
         let script = """
             def post(id, content, *names): return {'type': 'Create', 'object': {'id': str(id), 'content': content,
@@ -222,7 +257,7 @@ struct ArchiveTests {
         person: { "https://here.example/users/\($0)" }, post: { "https://here.example/posts/\($0)" },
         topic: { "https://here.example/tags/\($0)" }, html: { "<p>\($0.visibleText)</p>" })
 
-    @Test("our own opens where a Mastodon archive opens, with everything at its place")
+    @Test("a Starling archive has the files and layout of a Mastodon archive")
     func forMastodonReaders() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -270,7 +305,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("videos come from Twitter's archive, are converted, and go round in our own")
+    @Test("videos from a Twitter archive are converted, and survive an export and import")
     func videos() async throws {
         let clip = try SampleVideo.bytes(SampleVideo.clip + " -c:v mpeg4")
         let script = """
@@ -295,7 +330,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("our own goes round with its pictures")
+    @Test("a Starling archive is imported again with its pictures")
     func starling() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -318,7 +353,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("scheduled posts have their pictures again, unless a single file is brought")
+    @Test("scheduled posts keep their pictures in an archive, and only the descriptions in a single file")
     func later() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -342,7 +377,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("of more than 4 GiB are read where they say that things are")
+    @Test("zip entries at offsets beyond 4 GiB are read")
     func large() throws {
         // The file has a hole, which takes neither time nor disk space.
         let file = try file(
@@ -361,7 +396,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("can be written with a file of more than 4 GiB, as a large site's backup is")
+    @Test("a zip entry of more than 4 GiB can be written, as a large site's backup needs")
     func largeFile() throws {
         var zip = ZipWriter()
         let size = 5 << 30
@@ -374,11 +409,11 @@ struct ArchiveTests {
         let backup = try #require(archive.entries["backup"])
         #expect(backup.size == size && backup.packedSize == size)
         // The first header must say how long it is itself.
-        #expect(try Archive.zipContent(at: backup.place, in: file) == head.count)
+        #expect(try Archive.zipContent(at: backup.offset, in: file) == head.count)
         try archive.read(try #require(archive.entries["last"])) { _ in }
     }
 
-    @Test("who brought a single file before has no post twice, and who was interrupted goes on")
+    @Test("an archive adds no duplicates after an import of its outbox, and completes an interrupted import")
     func again() async throws {
         let bytes = try made(by: Self.mastodon + Self.zip)
         let outbox = try made(by: Self.mastodon + "output.write(files['outbox.json'])\n")
@@ -399,7 +434,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("lists that somebody packed together are all taken")
+    @Test("all CSV lists in an archive are imported")
     func lists() async throws {
         let files =
             "{'a/blocked_accounts.csv': b'mallory@starling.example', 'a/lists.csv': b'Choir,bob@starling.example'}"
@@ -413,7 +448,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("what is cut short, says nothing, or is too much unpacked is refused")
+    @Test("truncated archives, archives without known files and decompression bombs are refused")
     func refusals() async throws {
         let whole = try made(by: Self.mastodon + Self.zip)
         let packed = try made(by: Self.mastodon + Self.tar("w:gz", "PAX"))
@@ -440,7 +475,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("only one archive of a person comes in at a time")
+    @Test("a user can upload only one archive at a time")
     func oneAtATime() async throws {
         let bytes = try made(by: Self.mastodon + Self.zip)
         try await TestMicroblog.use { test in

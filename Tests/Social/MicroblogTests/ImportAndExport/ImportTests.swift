@@ -4,7 +4,7 @@ import Testing
 import TupleJSON
 import TupleSpace
 
-@Suite("Moving in and out")
+@Suite("Importing and exporting an account")
 struct ImportTests {
     private static let longAgo: UInt64 = 1_600_000_000_000
 
@@ -23,7 +23,7 @@ struct ImportTests {
         return export
     }
 
-    @Test("old posts stand where they belong by their time, and nobody is notified of them")
+    @Test("imported posts are sorted by their original time, and notify nobody")
     func oldPosts() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -37,7 +37,7 @@ struct ImportTests {
         }
     }
 
-    @Test("the same file again adds nothing, and one that was interrupted goes on")
+    @Test("importing the same file again adds nothing, and completes an interrupted import")
     func again() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -58,7 +58,7 @@ struct ImportTests {
         }
     }
 
-    @Test("threads stay together, whichever post comes first in the file, and long posts become some")
+    @Test("threads stay together in any order of posts in the file, and long posts are split")
     func threads() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -84,7 +84,7 @@ struct ImportTests {
         }
     }
 
-    @Test("warnings, and whom a post is for, come along: what was hidden stays so")
+    @Test("content warnings and visibility survive an export and import")
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -112,7 +112,7 @@ struct ImportTests {
         }
     }
 
-    @Test("a private post is for nobody who only has a name that it says")
+    @Test("an imported direct post is not shown to a local user who has the name of its recipient")
     func namesakes() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -124,7 +124,7 @@ struct ImportTests {
         }
     }
 
-    @Test("follows, bookmarks and the profile come along; what cannot is counted, with its reason")
+    @Test("follows, bookmarks and the profile are imported, and skipped items are counted with a reason")
     func rest() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -154,7 +154,7 @@ struct ImportTests {
         }
     }
 
-    @Test("new follows and mutes get the settings of the file, and those that were here keep their own")
+    @Test("follows and mutes get the settings of the file, also a follow that was here")
     func followSettings() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -171,17 +171,17 @@ struct ImportTests {
             func relationship(_ name: AccountName) -> Relationship {
                 blog.relationships.relationship(of: "bob", to: name)
             }
-            #expect(relationship("alice").isFollowing && relationship("alice").followOptions == FollowOptions())
+            #expect(relationship("alice").isFollowing && relationship("alice").followOptions.hidesBoosts)
             #expect(relationship("carol").isFollowing && relationship("carol").isMuting)
             #expect(relationship("carol").followOptions == options)
             #expect(relationship("mallory").isBlocking && !relationship("mallory").isFollowing)
             let own = try await blog.export(of: bob)
             #expect(
-                own.followOptions == ["carol": options] && own.personal.lists.map(\.people) == [["alice", "carol"]])
+                own.followOptions["carol"] == options && own.personal.lists.map(\.people) == [["alice", "carol"]])
         }
     }
 
-    @Test("lists, filters, notes, pins and preferences go out and come back, once")
+    @Test("lists, filters, notes, pins and preferences survive an export and import, without duplicates")
     func personal() async throws {
         var personal = PersonalExport()
         personal.lists = [.init(title: "Friends", replies: .nobody, isExclusive: true, people: ["carol"])]

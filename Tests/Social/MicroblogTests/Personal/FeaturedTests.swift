@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("Profiles")
 struct FeaturedTests {
-    @Test("begin with posts that their owner pinned: their own, and five at most")
+    @Test("show up to five pinned posts, all by their owner")
     func pins() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -19,7 +19,7 @@ struct FeaturedTests {
             for post in posts.dropLast() { for _ in 0..<2 { try await blog.accounts.pin(post, true, as: bob) } }
             await expectProblem(.tooMany) { try await blog.accounts.pin(posts[5], true, as: bob) }
             func pinned(_ reader: AccountName?) async throws -> [TupleID] {
-                try await blog.accounts.pinned(by: "bob", for: reader).map(\.id)
+                try await blog.accounts.pinned(by: "bob", for: reader.map(Reader.member)).map(\.id)
             }
             #expect(try await pinned(nil) == posts.dropLast().reversed())
             #expect(try await blog.timelines.status(posts[0], for: "bob").original.post.isPinned)
@@ -32,7 +32,7 @@ struct FeaturedTests {
         }
     }
 
-    @Test("nobody pins others' posts by a program of their own, nor more than count")
+    @Test("raw tuples cannot pin other people's posts or exceed the maximum number of pins")
     func rawPins() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -55,7 +55,7 @@ struct FeaturedTests {
         }
     }
 
-    @Test("have hashtags and people, as long as those are followed")
+    @Test("feature up to ten hashtags, and feature people only while the owner follows them")
     func featured() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -91,7 +91,7 @@ struct FeaturedTests {
         }
     }
 
-    @Test("say how others come upon somebody")
+    @Test("can opt out of search, the directory and popular posts, and can hide their followers")
     func preferences() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -116,7 +116,7 @@ struct FeaturedTests {
             }
             #expect(try await blog.timelines.popular(limit: 5, offset: 0, for: nil).isEmpty)
             func followers(_ reader: AccountName?) -> Int {
-                blog.timelines.accounts(following: "bob", StatusPage(), for: reader).accounts.count
+                blog.timelines.accounts(following: "bob", StatusPage(), for: reader.map(Reader.member)).accounts.count
             }
             #expect(followers("carol") == 0 && followers(nil) == 0 && followers("bob") == 1)
 
@@ -129,7 +129,7 @@ struct FeaturedTests {
         }
     }
 
-    @Test("people are suggested whom one's friends follow, then who wrote last, and none twice or turned down")
+    @Test("suggestions list friends' follows and recent authors once each, except those who were dismissed")
     func suggestions() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -3,9 +3,9 @@ import TupleSpace
 
 @testable import Microblog
 
-@Suite("What people want of others")
+@Suite("Options for followed and muted people")
 struct FollowOptionsTests {
-    @Test("is kept of whom they follow, counts on the home timeline, and ends with that")
+    @Test("follow options filter the home timeline, and are removed by unfollowing")
     func following() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -39,7 +39,7 @@ struct FollowOptionsTests {
         }
     }
 
-    @Test("can be changed by who follows as many as one can")
+    @Test("an existing follow can be repeated at the maximum number of follows, but a new one is refused")
     func atTheLimit() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -60,7 +60,7 @@ struct FollowOptionsTests {
         }
     }
 
-    @Test("and of whom they mute: for a while, and perhaps with notifications")
+    @Test("a mute can have a duration, and can let notifications through")
     func muting() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -92,7 +92,7 @@ struct FollowOptionsTests {
         }
     }
 
-    @Test("nobody is notified of a conversation that they mute, wherever in it they did")
+    @Test("muting any post of a conversation silences the notifications of the whole conversation")
     func conversations() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -110,7 +110,7 @@ struct FollowOptionsTests {
         }
     }
 
-    @Test("notes are for whoever wrote them, and followers can be sent away")
+    @Test("a note about a person is private to its author, and a follower can be removed")
     func notes() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -6,7 +6,7 @@ import TupleSpace
 @Suite("Collections of people")
 struct PeopleCollectionTests {
     private func names(_ id: TupleID, for reader: AccountName?, _ blog: Microblog) throws -> [AccountName] {
-        try blog.relationships.collection(id, for: reader).people.map(\.account.name)
+        try blog.relationships.collection(id, for: reader.map(Reader.member)).people.map(\.account.name)
     }
 
     @Test("show nobody whom the owner blocks, who blocks the owner, or who does not want to be found any more")
@@ -31,7 +31,7 @@ struct PeopleCollectionTests {
         }
     }
 
-    @Test("are made with all people or not at all, hold as many as they show, and name everybody once")
+    @Test("are created with all their people or not at all, limit only visible entries, and ignore duplicates")
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

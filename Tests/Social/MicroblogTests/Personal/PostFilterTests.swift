@@ -13,7 +13,7 @@ struct PostFilterTests {
     }
 
     @Test(
-        "find a word as search does, and a whole one only by itself",
+        "match keywords as search does, and respect the whole-word option",
         arguments: [
             ("tea", "Tea for two", true, true), ("tea", "a teapot", false, true), ("tea", "a teapot", true, false),
             ("tea", "a team of tea", true, true), ("pot", "a teapot", true, false), ("cafe", "Ein CAFÉ", true, true),
@@ -28,7 +28,7 @@ struct PostFilterTests {
     }
 
     @Test(
-        "do not take a word for a part of another one",
+        "do not match a whole word inside another word, a link or a mention",
         arguments: [
             ("j'ai faim", false), ("J’ai faim", false), ("Ai-je raison ?", false), ("J'AI FAIM", false),
             ("AI is everywhere", true), ("is it “AI”?", true), ("the AI's errors", true), ("AI-made pictures", true),
@@ -46,7 +46,7 @@ struct PostFilterTests {
     }
 
     @Test(
-        "know other short words, and other languages",
+        "respect the word boundaries, case and accents of many languages",
         arguments: [
             ("IT", "it's late", false), ("IT", "IT's fault", true), ("Don", "don't", false), ("Don", "Don's car", true),
             ("haven", "we haven't", false), ("war", "war-torn", true), ("Ukraine", "l'Ukraine", true),
@@ -63,7 +63,7 @@ struct PostFilterTests {
         SoughtWords(words.map { .init(word: SoughtWord($0), isWhole: isWhole) }).found(in: text)
     }
 
-    @Test("find all words that stand anywhere in a text, also within each other")
+    @Test("find every keyword in a text, even if keywords overlap")
     func search() {
         var state: UInt64 = 7
         func text(_ length: Int) -> String {
@@ -98,7 +98,7 @@ struct PostFilterTests {
         return now() - start
     }
 
-    @Test("take hardly longer for hundreds of words than for a few, even if the words nearly stand everywhere")
+    @Test("take far less than 100 times as long for 500 keywords as for 5, even if all nearly match everywhere")
     func manyWords() {
         let text = FilterText([String(repeating: "e", count: 100_000)])
         func words(_ count: Int) -> SoughtWords {
@@ -112,7 +112,7 @@ struct PostFilterTests {
         #expect(costs[1] < costs[0] * 20, "\(costs)")
     }
 
-    @Test("pass over the topic of a post that has none, and keep nobody from what is newer")
+    @Test("ignore the default topic, and paging reaches newer posts past hidden ones")
     func newer() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -133,7 +133,7 @@ struct PostFilterTests {
         }
     }
 
-    @Test("are the same after they were kept, and what a program wrote without sense counts for nothing")
+    @Test("are read back unchanged from their records, and malformed fields are ignored")
     func records() throws {
         var filter = PostFilter(title: "Tea", places: [.home, .thread])
         (filter.action, filter.end) = (.hide, 5)
@@ -151,7 +151,7 @@ struct PostFilterTests {
         #expect(read.words.isEmpty && read.places.isEmpty)
     }
 
-    @Test("say what fits, mark it everywhere, and hide it where they are to")
+    @Test("report their matches on a post, and hide it only in the chosen contexts")
     func hiding() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -159,7 +159,7 @@ struct PostFilterTests {
             let coffee = try await blog.posts.post(.init(message: "an espresso"), as: carol)
             let own = try await blog.posts.post(.init(message: "my tea"), as: bob)
             func shown(_ selection: PostSelection, to name: AccountName) async throws -> [TupleID] {
-                try await blog.timelines.statuses(selection, StatusPage(), for: name).statuses.map(\.id)
+                try await blog.timelines.statuses(selection, StatusPage(), for: .member(name)).statuses.map(\.id)
             }
             var filter = PostFilter(title: "No tea", places: [.public])
             (filter.action, filter.words) = (.hide, [.init("tea", isWhole: true)])
@@ -194,7 +194,7 @@ struct PostFilterTests {
         }
     }
 
-    @Test("keep notifications away, and replies within a conversation")
+    @Test("hide notifications and replies in a thread, if they apply to those contexts")
     func otherPlaces() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -225,7 +225,7 @@ struct PostFilterTests {
         }
     }
 
-    @Test("are gone when they are deleted, also if another app changes them at this very moment")
+    @Test("are deleted even if another app changes them concurrently")
     func changedMeanwhile() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -239,7 +239,7 @@ struct PostFilterTests {
         }
     }
 
-    @Test("are bounded, and need a title and a place")
+    @Test("are limited in number and size, and need a title and a context")
     func bounds() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

@@ -22,7 +22,7 @@ struct UserListTests {
         try await blog.timelines.statuses(selection, StatusPage(), for: "bob").statuses.map(\.id)
     }
 
-    @Test("show what their people write and boost, and replies as their owner wants them")
+    @Test("show their members' posts and boosts, and replies according to the list's setting")
     func timeline() async throws {
         try await use { blog, bob, list, test in
             let (carol, mallory) = (try await test.signIn("carol"), try await test.signIn("mallory"))
@@ -44,7 +44,7 @@ struct UserListTests {
         }
     }
 
-    @Test("keep their people from the home timeline if they are exclusive")
+    @Test("hide their members from the home timeline if they are exclusive")
     func exclusive() async throws {
         try await use { blog, bob, list, test in
             let post = try await blog.posts.post(.init(message: "by carol"), as: try await test.signIn("carol"))
@@ -56,7 +56,7 @@ struct UserListTests {
         }
     }
 
-    @Test("have whom their owner follows, each once, and are for nobody else")
+    @Test("contain only people whom their owner follows, each once, and only the owner can change them")
     func people() async throws {
         try await use { blog, bob, list, test in
             let carol = try await test.signIn("carol")
@@ -85,7 +85,7 @@ struct UserListTests {
         }
     }
 
-    @Test("have a title, and are so many at most")
+    @Test("need a title, and are limited in number")
     func bounds() async throws {
         try await use { blog, bob, _, _ in
             await expectProblem(.invalid) { _ = try await blog.relationships.add(UserList(title: " "), as: bob) }

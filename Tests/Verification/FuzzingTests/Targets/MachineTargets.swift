@@ -15,7 +15,7 @@ extension FuzzTarget {
                 "TupleSpace.EventRing.restore(_:)", "TupleSpace.StateBuild.add(_:_:)",
                 "TupleSpace.StateBuild.readPolicy(_:)", "TupleSpace.StateBuild.readToken(_:)",
                 "TupleSpace.StateBuild.readReservation(_:)", "TupleSpace.StateBuild.readFailureTuples(_:)",
-                "TupleSpace.StateBuild.requireAscending(_:behind:upTo:at:)", "TupleSpace.StateBuild.finish(_:)",
+                "TupleSpace.StateBuild.requireAscending(_:after:upTo:at:)", "TupleSpace.StateBuild.finish(_:)",
                 "TupleSpace.SnapshotTuples.consume(_:_:)",
             ],
             // A snapshot says how many tuples will come, and room for so many is made at once, at most for 4,194,304.

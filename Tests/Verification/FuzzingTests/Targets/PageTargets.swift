@@ -10,7 +10,7 @@ extension FuzzTarget {
             "page-head",
             decoders: [
                 "LinkPreviews.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()",
-                "LinkPreviews.PageEncoding.text(_:)",
+                "LinkPreviews.PageEncoding.converted(_:header:declared:)",
             ],
             factor: 1_024, base: 1 << 20, seeds: pageSeeds, check: checkPage)
     ]

@@ -11,6 +11,7 @@ extension FuzzTarget {
             decoders: [
                 "Replica.PeerMessage.init(decoding:)", "Replica.PeerMessage.commands(ofForward:_:)",
                 "Replica.PeerStatus.init(from:)", "Replica.PeerClock.init(from:)", "Replica.SnapshotChunk.init(from:)",
+                "Replica.PeerStrain.init(from:)", "Replica.LinkTestMessage.init(from:)",
                 "Replica.ClusterQuestion.init(from:)", "Raft.ClusterRequest.init(from:)",
                 "Raft.ClusterOutcome.init(from:)", "Raft.MemberChange.init(from:)",
             ],
@@ -70,6 +71,11 @@ extension FuzzTarget {
             .clusterAnswer(id: 5, .changed(LogIndex(8))), .clusterAnswer(id: 6, .transferred(to: NodeID(2), Term(5))),
             .clusterAnswer(id: 7, .refused(code: "not-ready", sentence: "Not now.")),
             .clusterAnswer(id: 8, .unknown("Who knows.")),
+            .strain(PeerStrain(syncTime: 200_000_000, isDiskBusy: true, isStalled: false, forwardingRate: 9_000)),
+            .linkTest(LinkTestMessage(test: 1, content: .request(bytesPerSecond: 1 << 20))),
+            .linkTest(LinkTestMessage(test: 1, content: .padding(round: 1, remaining: 2, count: 16))),
+            .linkTest(LinkTestMessage(test: 1, content: .received(round: 1))),
+            .linkTest(LinkTestMessage(test: 1, content: .passed)),
         ]
 
     /// As a server forwards it.

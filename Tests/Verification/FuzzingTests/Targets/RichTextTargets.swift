@@ -8,7 +8,7 @@ extension FuzzTarget {
             return FormattedText(html: String(decoding: bytes, as: UTF8.self), mentions: [bea], hashtags: ["tea"])
         },
         rendering("markdown", "FormattedText.init(markdown:)", seed: markdownParts.joined()) { bytes in
-            FormattedText(markdown: FormattedText(plain: String(decoding: bytes, as: UTF8.self)))
+            FormattedText(markdownSource: String(decoding: bytes, as: UTF8.self))
         },
         rendering("spans", "HTMLRenderer.html(of:)", seed: "any four bytes are a span") { textWithSpans($0) },
     ]

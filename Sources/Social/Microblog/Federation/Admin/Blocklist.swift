@@ -58,7 +58,10 @@ package struct Blocklist: Sendable {
                 rest = rest[line.endIndex...].dropFirst()
                 for sign in [",", ";", "\t"].map({ UInt8(ascii: $0) }) {
                     let found = Self.columns(line, sign)
-                    if found.count > columns.count { (columns, separator) = (found, sign) }
+                    if found.count > columns.count {
+                        columns = found
+                        separator = sign
+                    }
                 }
             }
             guard !columns.isEmpty else { return nil }
@@ -82,8 +85,8 @@ package struct Blocklist: Sendable {
             guard let fields = try? SeparatedText.rows(line, separator: separator).first?.fields,
                 !fields.contains(where: { (try? InstanceName.read($0)) != nil })
             else { return [:] }
-            let found = fields.enumerated().compactMap { place, text in
-                headers[word(text)].map { ($0, place) }
+            let found = fields.enumerated().compactMap { index, text in
+                headers[word(text)].map { ($0, index) }
             }
             let columns = Dictionary(found) { first, _ in first }
             return columns[.host] == nil ? [:] : columns
@@ -92,10 +95,10 @@ package struct Blocklist: Sendable {
 
     private mutating func add(_ row: SeparatedText.Row, by columns: [Column: Int], usual kind: HostRule.Kind) {
         func text(_ column: Column) -> String? {
-            guard let place = columns[column], row.fields.indices.contains(place), !row.fields[place].isEmpty else {
+            guard let index = columns[column], row.fields.indices.contains(index), !row.fields[index].isEmpty else {
                 return nil
             }
-            return row.fields[place]
+            return row.fields[index]
         }
         // A comment between the rows is in the first column.
         guard let host = text(.host), !row.fields[0].hasPrefix("#") else { return }
@@ -169,24 +172,24 @@ package struct Blocklist: Sendable {
             return
         }
         // There may be a number before the instance.
-        let place = fields.firstIndex { field in
+        let index = fields.firstIndex { field in
             do throws(InstanceName.Problem) { _ = try InstanceName.read(field) } catch { return error == .hidden }
             return true
         }
-        let rest = fields[((place ?? 0) + 1)...]
+        let rest = fields[((index ?? 0) + 1)...]
         guard let word = rest.first, Self.kind(word) != nil else {
             let comment = rest.joined(separator: separator == UInt8(ascii: " ") ? " " : ", ").drop {
                 "#-– ".contains($0)
             }
             let change = RuleChange(comment: comment.isEmpty ? nil : String(comment))
-            return add(fields[place ?? 0], nil, change, usual: kind)
+            return add(fields[index ?? 0], nil, change, usual: kind)
         }
         // These are the rows of Mastodon's file without its first line.
         func text(_ number: Int) -> String? { rest.dropFirst(number).first.flatMap { $0.isEmpty ? nil : $0 } }
         var change = RuleChange(comment: text(3))
         change.refusesPictures = text(1).flatMap { SeparatedText.flag($0) }
         change.refusesReports = text(2).flatMap { SeparatedText.flag($0) }
-        add(fields[place ?? 0], word, change, usual: kind)
+        add(fields[index ?? 0], word, change, usual: kind)
     }
 
     // MARK: - Rules
@@ -227,15 +230,15 @@ package struct Blocklist: Sendable {
         var places: [String: Int] = [:]
         var all: [Row] = []
         for row in rows {
-            guard let place = places[row.host] else {
+            guard let index = places[row.host] else {
                 places[row.host] = all.count
                 all.append(row)
                 continue
             }
-            let (known, new) = (all[place].change, row.change)
+            let (known, new) = (all[index].change, row.change)
             if !known.applied(to: nil, for: row.host).covers(new.applied(to: nil, for: row.host)) {
-                all[place].change = new
-                if new.comment == nil { all[place].change.comment = known.comment }
+                all[index].change = new
+                if new.comment == nil { all[index].change.comment = known.comment }
             }
         }
         rows = all
@@ -243,7 +246,8 @@ package struct Blocklist: Sendable {
 
     // MARK: - Export
 
-    /// The rules for instances as Mastodon exports and imports them. It knows no rules for single people.
+    /// The rules for instances as Mastodon exports and imports them. It knows no rules for single people. Comments are left
+    /// out, because they are for admins, and Mastodon would publish them.
     /// - Parameter isForAllowed: whether to write the list of allowed instances, which is a file of its own.
     package static func text(_ rules: [HostRule], isForAllowed: Bool = false) -> String {
         let rules = rules.filter { !$0.host.contains("@") && ($0.kind == .allow) == isForAllowed }
@@ -258,13 +262,9 @@ package struct Blocklist: Sendable {
                 case .accept, .allow: "noop"
                 }
             return
-                "\(rule.host),\(severity),\(rule.refusesPictures),\(rule.refusesReports),\(quoted(rule.comment)),false"
+                "\(rule.host),\(severity),\(rule.refusesPictures),\(rule.refusesReports),,false"
         }
         return ([head] + lines).joined(separator: "\n") + "\n"
     }
 
-    private static func quoted(_ text: String) -> String {
-        guard text.utf8.contains(where: { ",;\"\n\t".utf8.contains($0) }) else { return text }
-        return "\"\(text.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\""))\""
-    }
 }

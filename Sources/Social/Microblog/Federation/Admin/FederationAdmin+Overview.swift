@@ -27,9 +27,9 @@ extension FederationAdmin {
             }
         }
         guard overview.setting != nil else { return overview }
-        let follows = Template([.any, .any, .any, .literal(.string("follow"))])
+        let follows = RemoteFollow.layout.template()
         overview.followers = try await database.readAll(follows, from: FederationSpaces.people)
-            .count { !(($0.tuple.fields[1].name)?.isRemote ?? true) }
+            .count { RemoteFollow.layout.row($0)?[.followed].name?.isRemote == false }
         let hosts = try await outbox.hostRecords()
         overview.silent = hosts.filter { $0.silentSince > 0 }.sorted {
             ($0.silentSince, $0.host) < ($1.silentSince, $1.host)
@@ -44,7 +44,7 @@ extension FederationAdmin {
         return overview
     }
 
-    private static let missingRedirect: [Value] = [.string("no redirect")]
+    private static let missingRedirect = MissingRedirect.layout.fields()
 
     private func lacksRedirect() async throws -> Bool {
         try await !database.readAll(Template(exactly: Self.missingRedirect), from: FederationSpaces.hosts).isEmpty

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Subscriptions to relays.
 extension FederationAdmin {
-    package var relays: [Relay] { index.read { $0.federation.relays.values.sorted { $0.host < $1.host } } }
+    package var relays: [Relay] { index.read { $0.federation.relays.values.sorted { $0.inbox < $1.inbox } } }
 
     /// - Parameter address: the relay's inbox, or its actor.
     package func subscribe(toRelay address: String, by user: SignedInUser) async throws {
@@ -27,12 +27,12 @@ extension FederationAdmin {
             throw BlogError(
                 .invalid, "Enter the address of a relay that is not blocked, such as https://relay.example/inbox.")
         }
-        guard relays.count(where: { $0.host != relay.host }) < FederationLimits.relays else {
+        guard relays.count(where: { $0.inbox != relay.inbox }) < FederationLimits.relays else {
             throw BlogError(.tooMany, "A site can subscribe to at most \(FederationLimits.relays) relays.")
         }
         // The relay may accept before it responds, so the subscription is stored first.
-        let former = federation.relay(at: relay.host)
-        try await replace(relay, with: relay, by: user)
+        let former = relays.first { $0.inbox == relay.inbox }
+        try await replace(former ?? relay, with: relay, by: user)
         guard await finder.send(relay.subscription(at: site), to: relay.inbox) else {
             try await replace(relay, with: former, by: user)
             throw BlogError(.invalid, "\(relay.host) did not take the request. Check the address, and try again.")
@@ -40,8 +40,11 @@ extension FederationAdmin {
     }
 
     /// If the relay does not hear of it, this site ignores its activities.
-    package func unsubscribe(fromRelayAt host: String, by user: SignedInUser) async throws {
-        guard let relay = federation.relay(at: host) else { throw BlogError.noRecord }
+    /// - Parameter address: the relay's inbox, or its host.
+    package func unsubscribe(fromRelayAt address: String, by user: SignedInUser) async throws {
+        guard let relay = relays.first(where: { [$0.inbox, $0.host].contains(address) }) else {
+            throw BlogError.noRecord
+        }
         try await replace(relay, with: nil, by: user)
         if case .on(let site) = await federation.state() {
             _ = await federation.memory.finder?.send(relay.cancellation(at: site), to: relay.inbox)
@@ -59,11 +62,14 @@ extension FederationAdmin {
 extension InboxService {
     /// - Returns: false if nothing must be stored.
     func record(_ event: RelayEvent, of actor: RemotePerson, _ transaction: inout BlogTransaction) -> Bool {
-        guard case .responded(let isAccepted) = event, let old = federation.relay(at: actor.host) else {
+        guard case .responded(let follow, let isAccepted) = event,
+            let old = federation.relay(at: actor.host, signer: actor.id, follow: follow)
+        else {
             return federation.person(id: actor.id) == nil
         }
         var relay = old
-        (relay.state, relay.actor) = (isAccepted ? .accepted : .rejected, actor.id)
+        relay.state = isAccepted ? .accepted : .rejected
+        relay.actor = actor.id
         transaction.replace(Template(exactly: old.fields), in: BlogSpaces.settings, with: relay.fields)
         return true
     }

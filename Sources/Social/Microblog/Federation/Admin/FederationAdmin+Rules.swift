@@ -3,23 +3,6 @@ import Localization
 import Synchronization
 import TupleSpace
 
-/// Somebody who looks after the site: an admin or moderator who is signed in, or an operator with the cluster's file.
-package enum Administrator: Sendable {
-    case user(SignedInUser)
-    case `operator`(AccountName)
-
-    var name: AccountName {
-        switch self {
-        case .user(let user): user.name
-        case .operator(let name): name
-        }
-    }
-
-    func require(_ role: Account.Role) throws(BlogError) {
-        if case .user(let user) = self, user.role < role { throw BlogError.needs(role) }
-    }
-}
-
 /// Rules for other instances, and for single remote actors.
 extension FederationAdmin {
     /// Adds or replaces the rule for an instance. If it blocks, that instance's actors are hidden, with everything
@@ -28,12 +11,21 @@ extension FederationAdmin {
     /// Moderators may make rules for single people, and may block and limit instances.
     package func set(_ rule: HostRule, by user: SignedInUser) async throws {
         var change = RuleChange(rule.kind, comment: rule.comment)
-        (change.refusesPictures, change.refusesReports) = (rule.refusesPictures, rule.refusesReports)
+        change.refusesPictures = rule.refusesPictures
+        change.refusesReports = rule.refusesReports
         try await self.change(rule.host, change, by: .user(user))
     }
 
     package func set(_ rule: HostRule, byOperator name: AccountName) async throws {
         try await change(rule.host, RuleChange(rule.kind, comment: rule.comment), by: .operator(name))
+    }
+
+    /// The present rule that a new one for this instance would replace or weaken; nil if there is none.
+    package func rule(inTheWayOf change: RuleChange, for host: String) async throws -> StoredRule? {
+        let host = try await checked(host)
+        if let own = try await rule(for: host) { return own }
+        let new = change.applied(to: nil, for: host)
+        return try await currentRules().all.values.first { $0.rule.holds(for: host) && !new.covers($0.rule) }
     }
 
     /// Changes the given parts of an instance's rule, and keeps the rest.
@@ -47,6 +39,13 @@ extension FederationAdmin {
         var change = change
         change.comment = try change.comment.map { (text) throws(BlogError) in
             try RuleChange.plain(comment: text, isCut: false)
+        }
+        change.publicComment = try change.publicComment.map { (text) throws(BlogError) in
+            try RuleChange.plain(comment: text, isCut: false)
+        }
+        // Servers of 0.2.0 could not change such a rule, and would publish its whole name.
+        if change.isObfuscated == true || change.publicComment?.isEmpty == false {
+            try database.requireFeatureLevel10()
         }
         let rule = try await write(change, for: host, by: administrator)
         if rule.rule.kind == .block, case .user = administrator {
@@ -140,7 +139,7 @@ extension FederationAdmin {
         }
     }
 
-    static func template(for host: String) -> Template { .strings(host, nil, nil) }
+    static func template(for host: String) -> Template { HostRule.layout.template([.target: .string(host)]) }
 
     /// The rule for exactly this instance or person, as the cluster has it.
     package func rule(for host: String) async throws -> StoredRule? {
@@ -176,7 +175,7 @@ extension FederationAdmin {
             .tooMany, "There can be \(FederationLimits.rules) rules. There are \(count), and this would add \(new).")
     }
 
-    static let anyRule = Template.strings(nil, nil, nil)
+    static let anyRule = HostRule.layout.template()
 
 }
 
@@ -235,7 +234,9 @@ extension FederationAdmin {
         guard federation.setting?.publishesRules ?? false else { return nil }
         return sortedRules().compactMap { stored in
             guard !stored.rule.host.contains("@"), [.block, .limit].contains(stored.rule.kind) else { return nil }
-            return HostRule(stored.rule.kind, stored.rule.host)
+            var rule = HostRule(stored.rule.kind, stored.rule.host)
+            (rule.publicComment, rule.isObfuscated) = (stored.rule.publicComment, stored.rule.isObfuscated)
+            return rule
         }
     }
 }

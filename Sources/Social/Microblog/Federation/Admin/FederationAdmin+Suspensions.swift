@@ -45,7 +45,7 @@ extension FederationAdmin {
     func purgeSuspended(at now: UInt64) async throws {
         // A restore may have brought back a block that was lifted, so it starts the 30 days again.
         guard await federation.isRealSite() else { return }
-        let restored = index.read { $0.settings.origin?.origin.restored } ?? 0
+        let restored = index.read { $0.settings.origin.value?.restored } ?? 0
         for name in index.read(\.federation.suspensions.hidden).sorted() {
             let isDue = index.read { state in
                 guard let person = state.federation.people[name]?.account.remote, let since = person.blockedSince else {
@@ -109,7 +109,8 @@ extension BlogDatabase {
         for (name, follower, follow) in follows {
             let fact = Fact.follow(by: follower, name)
             var entry = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
-            (entry.to, entry.uri) = ([follower.text], follow.id)
+            entry.to = [follower.text]
+            entry.uri = follow.id
             transaction.add(
                 .take(space: FederationSpaces.people, .init(RemoteFollow.template(of: name.text, by: follower.text))))
             transaction.add(contentsOf: [.takeIfAny(space: fact.space, .init(fact.template)), entry.step()])

@@ -15,6 +15,7 @@ extension FederationAdmin {
     ) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed, accountDomain)
+        if index.isCurrent { try await database.announceFollowersOnly() }
         try await refusedByOldServers { try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps)) }
     }
 
@@ -60,7 +61,9 @@ extension FederationAdmin {
             }
             var setting = former
             body(&setting)
-            (setting.state, setting.address, setting.cluster) = (former.state, former.address, former.cluster)
+            setting.state = former.state
+            setting.address = former.address
+            setting.cluster = former.cluster
             guard setting != former else { return }
             var transaction = try BlogTransaction(by: administrator, atLeast: .admin)
             transaction.replace(Template(exactly: former.fields), in: BlogSpaces.settings, with: setting.fields)
@@ -102,7 +105,9 @@ extension FederationAdmin {
             throw BlogError(.invalid, Self.sentence(for: .spaceInUse(space)))
         }
         var setting = former ?? FederationSetting(.on, at: known)
-        (setting.state, setting.address, setting.cluster) = (.on, known, nil)
+        setting.state = .on
+        setting.address = known
+        setting.cluster = nil
         setting.isOnlyForAllowed = isOnlyForAllowed ?? setting.isOnlyForAllowed
         if former == nil, domain != setting.site?.host { setting.accountDomain = domain }
         return [whileOpen] + Self.steps(to: setting, by: name) + Self.padding
@@ -172,7 +177,7 @@ extension FederationAdmin {
     /// A space that programs use already. Federation needs it for itself.
     private func spaceInUse() async throws -> String? {
         for space in FederationSpaces.all {
-            for arity in 1...Self.usualFields {
+            for arity in 1...Self.defaultFields {
                 let any = Template(Array(repeating: .any, count: arity))
                 if try await server.count(any, in: space).count > 0 { return space }
             }
@@ -181,12 +186,13 @@ extension FederationAdmin {
     }
 
     /// The largest number of fields that tuples of these spaces have. Longer ones do no harm.
-    private static let usualFields = 6
+    private static let defaultFields = 6
 
     /// Steps that change nothing. A transaction with so many steps fails while a server of an earlier version is a
     /// member, and such a server would accept posts without federating them.
     static let padding = Array(
-        repeating: Transaction.Step.absent(space: BlogSpaces.settings, .init(Template.strings("federation padding"))),
+        repeating: Transaction.Step.absent(
+            space: BlogSpaces.settings, .init(Template(exactly: [.string("federation padding")]))),
         count: Limits.fewSteps)
 
     /// Remembers that there is none, because each question takes an entry in the cluster's log.

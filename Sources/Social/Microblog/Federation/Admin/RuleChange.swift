@@ -5,10 +5,15 @@ import Localization
 package struct RuleChange: Hashable, Sendable {
     package var kind: HostRule.Kind?
     package var comment: String?
+    package var publicComment: String?
+    package var isObfuscated: Bool?
     package var refusesPictures: Bool?
     package var refusesReports: Bool?
 
-    package init(_ kind: HostRule.Kind? = nil, comment: String? = nil) { (self.kind, self.comment) = (kind, comment) }
+    package init(_ kind: HostRule.Kind? = nil, comment: String? = nil) {
+        self.kind = kind
+        self.comment = comment
+    }
 
     static let commentLength = 500
     /// Emoji can have any length. Many rules must fit into one transaction.
@@ -20,9 +25,12 @@ package struct RuleChange: Hashable, Sendable {
     func applied(to former: HostRule?, for host: String) -> HostRule {
         var rule = former ?? HostRule(.accept, host)
         // A rule from a shared blocklist becomes the site's own when somebody changes it.
-        (rule.host, rule.isListed) = (host, false)
+        rule.host = host
+        rule.isListed = false
         rule.kind = kind ?? rule.kind
         rule.comment = comment ?? rule.comment
+        rule.publicComment = publicComment ?? rule.publicComment
+        rule.isObfuscated = isObfuscated ?? rule.isObfuscated
         rule.refusesPictures = refusesPictures ?? rule.refusesPictures
         rule.refusesReports = refusesReports ?? rule.refusesReports
         return rule

@@ -33,18 +33,23 @@ package struct RuleImport: Sendable {
 
     // MARK: - Tuples
 
-    private static let kind = "import"
+    enum PartColumn: CaseIterable { case id, number, count, rules }
+    static let partLayout = RecordLayout<PartColumn>(
+        "import", in: FederationSpaces.rules, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+    enum ConfirmedColumn: CaseIterable { case id }
+    static let confirmedLayout = RecordLayout<ConfirmedColumn>(
+        "import", in: FederationSpaces.rules, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     static func template(ofPartsOf id: String) -> Template {
-        Template([.literal(.string(kind)), .literal(.string(id)), .any, .any, .any])
+        partLayout.template([.id: .string(id)])
     }
 
-    static func confirmed(_ id: String) -> [Value] { [.string(kind), .string(id)] }
+    static func confirmed(_ id: String) -> [Value] { confirmedLayout.fields(.string(id)) }
 
     static func template(ofConfirmed id: String) -> Template { Template(exactly: confirmed(id)) }
 
     static func id(ofConfirmed fields: [Value]) -> String? {
-        fields.count == 2 && fields[0].text == kind ? fields[1].text : nil
+        confirmedLayout.row(fields)?[.id].text
     }
 
     /// The rules in tuples that are small enough for transactions.
@@ -57,14 +62,15 @@ package struct RuleImport: Sendable {
             }
             if part.count == rulesPerPart || bytes + size > bytesPerPart {
                 parts.append(part)
-                (part, bytes) = ([], 0)
+                part = []
+                bytes = 0
             }
             part.append(.list(rule.fields))
             bytes += size
         }
         if !part.isEmpty { parts.append(part) }
         return parts.enumerated().map { number, part in
-            [.string(kind), .string(id), .id(UInt64(number)), .id(UInt64(parts.count)), .list(part)]
+            partLayout.fields(.string(id), .id(UInt64(number)), .id(UInt64(parts.count)), .list(part))
         }
     }
 
@@ -150,7 +156,7 @@ extension FederationAdmin {
     func follows(endedBy after: HostRules, insteadOf before: HostRules) async throws -> [(
         name: AccountName, follows: Int
     )] {
-        let follows = Template([.any, .any, .any, .literal(.string("follow"))])
+        let follows = RemoteFollow.layout.template()
         var counts: [AccountName: Int] = [:]
         for stored in try await database.readAll(follows, from: FederationSpaces.people) {
             guard let follow = RemoteFollow(stored.tuple.fields) else { continue }
@@ -171,7 +177,7 @@ extension FederationAdmin {
     /// Puts a list of rules into force that `prepareImport` has read.
     package func applyImport(_ id: String, by administrator: Administrator) async throws {
         let parts = try await server.readAllPages(RuleImport.template(ofPartsOf: id), from: FederationSpaces.rules)
-        guard let first = parts.first, first.tuple.fields[3].id == UInt64(parts.count) else { throw Self.isTooLate }
+        guard RuleImport.partLayout.row(parts.first)?[.count].id == UInt64(parts.count) else { throw Self.isTooLate }
         for part in parts {
             // The list must be complete until it is in force.
             let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)

@@ -16,7 +16,7 @@ extension BlocklistService {
     /// - Parameter now: milliseconds since 1970.
     package func refresh(at now: UInt64, _ download: (String) async -> Download) async throws {
         let (known, claim) = (
-            try await read(.local), Claim([.string("blocklist refresh")], in: FederationSpaces.hosts, of: database)
+            try await read(.local), Claim(.blocklistRefresh, of: database)
         )
         guard !known.isSettled || known.all.contains(where: { $0.isDue(at: now) }),
             try await claim.state() == .free, try await claim.take(for: Self.lease)
@@ -36,20 +36,22 @@ extension BlocklistService {
 
     private func apply(_ download: Download, to address: String) async throws {
         var lists = try await read()
-        guard let place = lists.all.firstIndex(where: { $0.address == address }) else { return }
-        var (list, transaction) = (lists.all[place], BlogTransaction())
-        (list.checked, list.problem, list.detail) = (clock.now, nil, "")
+        guard let position = lists.all.firstIndex(where: { $0.address == address }) else { return }
+        var (list, transaction) = (lists.all[position], BlogTransaction())
+        list.checked = clock.now
+        list.problem = nil
+        list.detail = ""
         switch download {
         case .failure(let detail): (list.problem, list.detail) = (.unreachable, String(detail.prefix(200)))
         case .file(let bytes):
             do { try await update(&list, from: bytes, among: lists) } catch let problem as BlocklistSubscription.Problem
             { list.problem = problem }
         }
-        if list.applied != lists.all[place].applied {
+        if list.applied != lists.all[position].applied {
             lists.isSettled = false
             transaction.add(.auditEntry("update blocklist", AccountName(BlogSpaces.server), list.host))
         }
-        lists.all[place] = list
+        lists.all[position] = list
         try await save(lists, transaction)
         try await settle()
     }
@@ -111,9 +113,8 @@ extension BlocklistService {
     private func store(_ rules: [HostRule]) async throws -> BlocklistSubscription.Version {
         let version = BlocklistSubscription.Version(id: Secret(prefix: "").text, count: rules.count)
         for part in rules.batches(of: 500) {
-            let fields: [Value] = [
-                .string(BlocklistSubscription.Version.kind), .string(version.id), .list(part.map { .list($0.fields) }),
-            ]
+            let fields = BlocklistSubscription.Version.layout.fields(
+                .string(version.id), .list(part.map { .list($0.fields) }))
             try await database.submit(BlogTransaction([.write(fields, to: FederationSpaces.hosts)]))
         }
         return version
@@ -123,8 +124,10 @@ extension BlocklistService {
     private func deleteUnusedParts() async throws {
         let needed = Set(try await read().all.flatMap(\.versions).map(\.id))
         for part in try await database.readAll(
-            .strings(BlocklistSubscription.Version.kind, nil, nil), from: FederationSpaces.hosts)
-        where !needed.contains(part.tuple.fields[1].text ?? "") && clock.time(of: part.id) + 3_600_000 < clock.now {
+            BlocklistSubscription.Version.layout.template(), from: FederationSpaces.hosts)
+        where !needed.contains(BlocklistSubscription.Version.layout.row(part)?[.id].text ?? "")
+            && clock.time(of: part.id) + 3_600_000 < clock.now
+        {
             _ = try await server.take(part.id, from: FederationSpaces.hosts)
         }
     }

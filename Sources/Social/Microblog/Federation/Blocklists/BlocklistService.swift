@@ -58,7 +58,9 @@ package struct BlocklistService: BlogService {
         guard list.pending?.id == version, let plan = try await preview(list) else { throw BlogError.justChanged }
         try await federationAdmin.checkRoom(
             for: plan.changes.count { $0.old == nil } - plan.changes.count { $0.new == nil })
-        (lists.all[place].applied, lists.all[place].pending, lists.isSettled) = (list.pending, nil, false)
+        lists.all[place].applied = list.pending
+        lists.all[place].pending = nil
+        lists.isSettled = false
         try await save(
             lists,
             BlogTransaction(

@@ -9,8 +9,11 @@ package struct BlocklistSubscription: Equatable, Sendable {
         package var id: String
         package var count: Int
 
-        static let kind = "blocklist part"
-        var template: Template { .strings(Self.kind, id, nil) }
+        enum Column: CaseIterable { case id, rules }
+        static let layout = RecordLayout<Column>(
+            "blocklist part", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+
+        var template: Template { Self.layout.template([.id: .string(id)]) }
     }
 
     /// The reason why a download changed nothing.
@@ -85,12 +88,16 @@ struct BlocklistSubscriptions: Sendable {
     /// The tuple as it was read; nil if there was none.
     let stored: [Value]?
 
-    static let template = Template.strings("blocklists", nil, nil)
+    enum Column: CaseIterable { case list, isSettled }
+    static let layout = RecordLayout<Column>(
+        "blocklists", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+    static let template = layout.template()
 
     init(_ stored: [Value]?) {
         self.stored = stored
         guard let stored, case .list(let values) = stored[1] else { return }
-        (all, isSettled) = (values.compactMap { BlocklistSubscription($0) }, stored[2] == .bool(true))
+        all = values.compactMap { BlocklistSubscription($0) }
+        isSettled = stored[2] == .bool(true)
     }
 
     /// The steps that store the changes. They fail if the tuple has changed since it was read.
@@ -98,7 +105,7 @@ struct BlocklistSubscriptions: Sendable {
         let space = FederationSpaces.hosts
         return [
             stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Self.template)),
-            .write([.string("blocklists"), .list(all.map(\.value)), .bool(isSettled)], to: space),
+            .write(Self.layout.fields(.list(all.map(\.value)), .bool(isSettled)), to: space),
         ]
     }
 

@@ -29,7 +29,9 @@ extension InboxService {
         let actions: [OutboxEntry.Action] =
             interaction == .quote ? [.acceptQuote, .rejectQuote] : [.acceptReply, .rejectReply]
         var entry = OutboxEntry(actions[isAllowed ? 0 : 1], by: post.author, isByServer: true, object: post.id)
-        (entry.to, entry.uri, entry.subject) = ([name.text], request, uri)
+        entry.to = [name.text]
+        entry.uri = request
+        entry.subject = uri
         if isAllowed {
             transaction.add(
                 contentsOf: GrantedApproval.steps(true, interaction, uri, about: post.id, by: AccountName(post.author)))

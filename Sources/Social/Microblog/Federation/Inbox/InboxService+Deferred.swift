@@ -27,7 +27,8 @@ extension InboxService {
     /// - Returns: false if another server was first.
     package func beginRetry(of activity: DeferredActivity) async throws -> Bool {
         var next = activity
-        (next.retries, next.tried) = (activity.retries + 1, clock.now)
+        next.retries = activity.retries + 1
+        next.tried = clock.now
         let transaction = BlogTransaction(
             if: .take(space: FederationSpaces.hosts, .init(exactly: activity.fields)), [Self.write(next)])
         return try await database.commitIfMatched(transaction) != nil

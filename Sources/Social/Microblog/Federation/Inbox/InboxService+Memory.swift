@@ -41,7 +41,7 @@ extension VerifiedActivity.Kind {
         switch self {
         case .delete, .deleteAccount, .undo, .undoByID, .accept, .reject, .response: true
         case .follow, .post, .edit, .like, .boost, .boostNote, .block, .changeProfile, .move, .report, .vote, .request,
-            .pin, .relay:
+            .pin, .relay, .refusedFollow:
             false
         }
     }

@@ -79,12 +79,12 @@ extension InboxService {
 extension BlogIndex.State {
     /// A remote reply has the topic of its parent, unless only some people may post there.
     fileprivate func topic(ofAnswerTo post: UInt64?) -> String {
-        guard let post, let place = posts[post] else { return Post.noTopic }
+        guard let post, let header = posts[post] else { return Post.noTopic }
         // The reply may have other readers.
         if limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
-        if place.topic != PostTable.noTopic {
-            let key = topics.key(of: place.topic)
-            return topicRights[key]?.isRestricted ?? false ? Post.noTopic : topics.name(of: place.topic)
+        if header.topic != PostTable.noTopic {
+            let key = topics.key(of: header.topic)
+            return topicRights[key]?.isRestricted ?? false ? Post.noTopic : topics.name(of: header.topic)
         }
         return limited[post].map { topics[$0.topic]?.name ?? $0.topic } ?? Post.noTopic
     }

@@ -12,7 +12,7 @@ extension InboxService {
         case .stored(let id):
             if try await deliver(id, by: AccountName(activity.person.name), &transaction) { return true }
             // This may be an edit that arrived together with the post.
-            return note.updated == nil ? false : try await edit(note, activity, &transaction)
+            return note.updated == nil ? false : try await edit(note, by: activity.person, &transaction)
         // Instances may send a post again after its deletion.
         case .gone: return false
         case .unknown:
@@ -49,9 +49,10 @@ extension InboxService {
         return try await boost(post, activity, &transaction)
     }
 
+    /// Compares a copy with the stored post, however it came here. The later edit wins.
     /// - Returns: false if the post is not known here, or has not changed.
-    func edit(_ note: Note, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
-        let name = AccountName(activity.person.name)
+    func edit(_ note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction) async throws -> Bool {
+        let name = AccountName(author.name)
         let known = index.read { state -> (id: UInt64, tuple: UInt64, parent: KnownPost?)? in
             guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
                 let tuple = state.limited[id]?.tuple
@@ -65,14 +66,15 @@ extension InboxService {
             return note.updated ?? updated == updated && refresh((old, fields), from: note, &transaction)
         }
         guard
-            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: activity.person)
+            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: author)
         else {
             // No local user may read the new version. So the old text must not stay public.
             guard !limited.visibility.isClosed else { return false }
             try await delete(note.id, by: name, &transaction)
             return true
         }
-        (new.id, new.topic) = (old.id, old.topic)
+        new.id = old.id
+        new.topic = old.topic
         new.limited?.tuple = limited.tuple
         new.limited?.isBackfilled = limited.isBackfilled
         new.limited?.remote?.written = limited.remote?.written
@@ -93,7 +95,7 @@ extension InboxService {
         new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
         unlinkQuote(of: old, unlessIn: note, &transaction)
         // One former version is enough: the other instance may send any number.
-        let edits = Template([.literal(.string("edit")), .literal(.name(name)), .literal(.id(known.id)), .any, .any])
+        let edits = FactKind.edit.template(by: name, about: .id(known.id))
         let edit = old.formerVersion
         // Earlier releases stored polls as text.
         if note.updated != nil || note.poll == nil || limited.details.poll != nil {
@@ -159,7 +161,8 @@ extension Post {
         if Value.list(fields).encodedByteCount > 8 << 10 {
             var content = RemoteContent()
             content.tags.mentions = details.remote?.tags.mentions.filter { !$0.name.contains("@") } ?? []
-            (details.images, details.poll) = ([], nil)
+            details.images = []
+            details.poll = nil
             details.remote = content
         }
         return .edit(

@@ -30,7 +30,9 @@ extension InboxService {
         for _ in 0..<Self.tries {
             let author = federation.identify(fetched.author)
             switch try await presence(of: note.id) {
-            case .stored(let id): return TupleID(id)
+            case .stored(let id):
+                if note.updated != nil { try await refresh(fetched) }
+                return TupleID(id)
             case .gone: return nil
             case .unknown: break
             }
@@ -60,14 +62,18 @@ extension InboxService {
         return index.read { $0.federation.post(uri: note.id) }.map { TupleID($0) }
     }
 
-    /// Updates the numbers and rules of a stored post from a copy that was just fetched.
+    /// Updates a stored post from a copy that was just fetched.
     package func refresh(_ fetched: FetchedNote) async throws {
         guard let post = federation.post(uri: fetched.note.id), post.author == federation.identify(fetched.author).name,
             let tuple = index.read({ $0.limited[post.id]?.tuple }),
             let stored = try await database.remotePost(in: tuple)
         else { return }
         var transaction = BlogTransaction(federating: .nothing)
-        if refresh(stored, from: fetched.note, &transaction) { try await database.commitUnlessChanged(transaction) }
+        let (note, author) = (fetched.note, federation.identify(fetched.author))
+        let isChanged =
+            note.updated == nil
+            ? refresh(stored, from: note, &transaction) : try await edit(note, by: author, &transaction)
+        if isChanged { try await database.commitUnlessChanged(transaction) }
     }
 
     /// Stores an actor whom a remote post mentions, if there is room.
@@ -86,7 +92,7 @@ extension InboxService {
 
     func presence(of uri: String) async throws(Failure) -> Presence {
         if let id = index.read({ $0.federation.post(uri: uri) }) { return .stored(id) }
-        let mark = Template([.literal(.bytes(Self.mark(of: uri)))])
+        let mark = FederationMark.template(Self.mark(of: uri))
         let found = try await server.read(mark, from: FederationSpaces.marks, timeout: .none, consistency: .local)
         guard found.tuple != nil else { return .unknown }
         // Another server may have stored the post a moment ago.
@@ -115,7 +121,7 @@ extension InboxService {
 
     private static func digest(ofAwaited uri: String) -> [UInt8] { SHA256.hash("awaited \(uri)") }
     private static func announcement(of uri: String) -> Template {
-        Template([.literal(.bytes(digest(ofAwaited: uri))), .any])
+        AwaitedParent.layout.template([.digest: .bytes(digest(ofAwaited: uri))])
     }
 
     // MARK: - The transaction
@@ -164,17 +170,17 @@ extension InboxService {
             transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
         }
         let written = transaction.add(.write(post.fields, to: BlogSpaces.limited))
-        let place = id.map { Transaction.Field.value(.id($0)) } ?? written.id
+        let idField = id.map { Transaction.Field.value(.id($0)) } ?? written.id
         if let parent {
             let author = AccountName(parent.author)
-            transaction.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author))
+            transaction.add(Self.link(idField, by: post.user, to: .value(.id(parent.id)), of: author))
         } else if let uri {
-            announce(answer: place, to: uri, &transaction)
+            announce(answer: idField, to: uri, &transaction)
         }
-        transaction.add(contentsOf: steps(toLinkQuoteIn: note, place, by: post.user))
+        transaction.add(contentsOf: steps(toLinkQuoteIn: note, idField, by: post.user))
         // False dates could make a cycle of replies. Each reply must have a higher id than its parent.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
-            transaction.add(Self.link(.value(.id(answer.id)), by: answer.author, to: place, of: post.user))
+            transaction.add(Self.link(.value(.id(answer.id)), by: answer.author, to: idField, of: post.user))
         }
         transaction.add(contentsOf: SeenActivity.steps(for: Self.mark(of: note.id)))
         return true

@@ -4,13 +4,12 @@ import TupleSpace
 
 /// Undoes remote follows, likes, boosts and blocks.
 ///
-/// An `Undo` may name only an id. A follow has its id in `RemoteFollow`. For the others, `(SHA-256, "fact", fields)` in
-/// `FederationSpaces.marks` leads from the id to the fact.
+/// An `Undo` may name only an id. A follow has its id in `RemoteFollow`. The others have an `UndoRecord`.
 extension InboxService {
-    static let undoRecords = Template([.type(.bytes), .literal(.string("fact")), .any])
+    static let undoRecords = Template([.type(.bytes), .literal(UndoRecord.layout.tag), .any])
 
     private static func undoKey(of id: String, by person: RemotePerson) -> [Value] {
-        [.bytes(SHA256.hash("activity \(person.id) \(id)")), .string("fact")]
+        [.bytes(SHA256.hash("activity \(person.id) \(id)")), UndoRecord.layout.tag]
     }
 
     private static func undoRecord(of id: String, by person: RemotePerson) -> Template {
@@ -26,13 +25,14 @@ extension InboxService {
 
     func undo(_ id: String, _ activity: VerifiedActivity) async throws -> Transaction {
         let name = activity.person.name
-        let (record, follow) = (Self.undoRecord(of: id, by: activity.person), Template.strings(name, nil, id, "follow"))
+        let record = Self.undoRecord(of: id, by: activity.person)
+        let follow = RemoteFollow.layout.template([.follower: .string(name), .id: .string(id)])
         let stored = try await server.read(record, from: FederationSpaces.marks, timeout: .none, consistency: .local)
-        if case .list(let fields)? = stored.tuple?.tuple.fields.last, let fact = Fact(fields) {
+        if case .list(let fields)? = UndoRecord.layout.row(stored.tuple)?[.fields], let fact = Fact(fields) {
             return undo(fact, id: id, activity)
         }
         let link = try await server.read(follow, from: FederationSpaces.people, timeout: .none, consistency: .local)
-        if let followed = link.tuple?.tuple.fields[1].name {
+        if let followed = RemoteFollow.layout.row(link.tuple)?[.followed].name {
             return undo(.follow(by: AccountName(name), followed), id: id, activity)
         }
         // The activity has not arrived yet. These steps fail if another server has just applied it.

@@ -51,7 +51,7 @@ package struct InboxService: BlogService {
     }
 
     private func isKnown(_ digest: [UInt8]) async throws(Failure) -> Bool {
-        let mark = Template([.literal(.bytes(digest))])
+        let mark = FederationMark.template(digest)
         return try await server.read(
             mark, from: FederationSpaces.marks, timeout: .none, consistency: .linearizable
         ).tuple != nil
@@ -65,9 +65,11 @@ package struct InboxService: BlogService {
         case .follow(let followed):
             if let refusal = try await refusal(ofCopy: activity, to: AccountName(followed)) { return refusal }
             try await follow(AccountName(followed), activity, &transaction)
+        case .refusedFollow(let followed):
+            transaction.add(Self.rejection(of: activity, by: AccountName(followed)))
         case .post(let note, let answered):
             guard try await post(note, answered, activity, &transaction) else { return nil }
-        case .edit(let note): guard try await edit(note, activity, &transaction) else { return nil }
+        case .edit(let note): guard try await edit(note, by: activity.person, &transaction) else { return nil }
         case .delete(let uri):
             try await delete(uri, by: name, &transaction)
             try await revoke(approval: uri, by: name, &transaction)
@@ -84,7 +86,7 @@ package struct InboxService: BlogService {
         case .undoByID(let id): return try await undo(id, activity)
         case .boostNote(let note): guard try await boost(note, activity, &transaction) else { return nil }
         case .accept(let follower):
-            guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
+            guard try await accept(AccountName(follower), by: activity.person, &transaction) else { return nil }
         case .reject(let follower): transaction.endFollow(of: name, by: AccountName(follower))
         case .vote(let option, let poll):
             guard try await vote(for: option, in: poll.id, by: name, &transaction) else { return nil }
@@ -111,6 +113,7 @@ package struct InboxService: BlogService {
             try await federation.steps(toRemember: activity.person, in: &transaction)
         }
         try holdIfNew(activity, &transaction)
+        transaction.add(contentsOf: steps(toForward: activity))
         // Mastodon sends the same bytes each time that a post is pinned.
         if case .pin = activity.kind {
             return transaction.steps.isEmpty ? nil : Transaction([.init(.always, transaction.steps)])
@@ -139,7 +142,7 @@ package struct InboxService: BlogService {
     {
         let follower = AccountName(activity.person.name)
         func isMarked(_ digest: [UInt8]) async throws(Failure) -> Bool {
-            let mark = Template([.literal(.bytes(digest))])
+            let mark = FederationMark.template(digest)
             return try await server.read(
                 mark, from: FederationSpaces.marks, timeout: .none, consistency: .local
             ).tuple != nil
@@ -151,9 +154,15 @@ package struct InboxService: BlogService {
         let fact = Fact.follow(by: follower, followed)
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
         guard found.tuple == nil else { return nil }
+        let isEnded = Transaction.Step.absent(space: fact.space, .init(fact.template))
+        return Transaction([.init(.always, [isEnded, Self.rejection(of: activity, by: followed)])])
+    }
+
+    private static func rejection(of follow: VerifiedActivity, by followed: AccountName) -> Transaction.Step {
         var reject = OutboxEntry(.reject, by: followed.text, isByServer: true)
-        (reject.to, reject.uri) = ([follower.text], activity.id)
-        return Transaction([.init(.always, [.absent(space: fact.space, .init(fact.template)), reject.step()])])
+        reject.to = [follow.person.name]
+        reject.uri = follow.id
+        return reject.step()
     }
 
     private func follow(_ followed: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction)
@@ -171,7 +180,7 @@ package struct InboxService: BlogService {
         if found.tuple == nil {
             // Some instances send the very same activity when somebody follows again. Its `SeenActivity` is from the
             // follow that has ended.
-            let mark = Template([.literal(.bytes(activity.digest))])
+            let mark = FederationMark.template(activity.digest)
             transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(mark)))
             transaction.add(.absent(space: fact.space, .init(fact.template)))
             follow = transaction.add(.write(fact.fields, to: fact.space))
@@ -185,7 +194,8 @@ package struct InboxService: BlogService {
         }
         guard !isWaiting else { return }
         var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
-        (accept.to, accept.uri) = ([follower.text], activity.id)
+        accept.to = [follower.text]
+        accept.uri = activity.id
         transaction.add(accept.step(object: follow.id))
     }
 
@@ -231,22 +241,22 @@ package struct InboxService: BlogService {
 
     /// A remote actor accepts a local user's follow.
     /// - Returns: false if there is no such follow, or it was accepted before.
-    private func accept(
-        _ follower: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
+    func accept(
+        _ follower: AccountName, by person: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
-        let fact = Fact.follow(by: follower, AccountName(activity.person.name))
+        let fact = Fact.follow(by: follower, AccountName(person.name))
         // The `Accept` may arrive before this server has learned of the follow from the server that wrote it.
         let follow = try await server.read(
             fact.template, from: fact.space, timeout: .none, consistency: .linearizable
         ).tuple
         guard let follow else { return false }
-        let known = RemoteFollow.template(of: activity.person.name, by: follower.text)
+        let known = RemoteFollow.template(of: person.name, by: follower.text)
         let former = try await server.read(
             known, from: FederationSpaces.people, timeout: .none, consistency: .local
         ).tuple
         if let former, former.id > follow.id { return false }
         let site = index.read { $0.federation.site?.person(follower.text) } ?? ""
-        let record = RemoteFollow(of: activity.person.name, by: follower.text, id: "\(site)#follows/\(follow.id)")
+        let record = RemoteFollow(of: person.name, by: follower.text, id: "\(site)#follows/\(follow.id)")
         transaction.add(.read(space: fact.space, .init(fact.template)))
         transaction.add(.takeIfAny(space: FederationSpaces.people, .init(known)))
         transaction.add(.write(record.fields, to: FederationSpaces.people))

@@ -10,7 +10,10 @@ extension Post {
         details.images = Array(files.prefix(FederationLimits.attachments))
         let body = Self.body(of: note, tags)
         var content = RemoteContent()
-        (content.tags, content.quote, content.quoteApproval) = (tags, note.quote, note.quoteApproval)
+        content.tags = tags
+        content.tags.hashtags = Self.hashtags(tags.hashtags, asWritten: body.hashtags)
+        content.quote = note.quote
+        content.quoteApproval = note.quoteApproval
         content.link = note.content.link ?? (note.quote == nil ? Self.firstLink(in: body) : nil)
         let isPartial =
             note.hasMoreTags || files.count > details.images.count || details.poll == nil && note.poll != nil
@@ -18,11 +21,12 @@ extension Post {
         for bytes in [60_000, 45_000, 30_000, 15_000, 5_000, 2_000, 500, 200] {
             var shown = body.shortened(toBytes: bytes)
             if isPartial || shown != body { shown.append(paragraph: FormattedText(note.url ?? note.id, as: .link)) }
-            for place in details.images.indices where bytes < 15_000 {
-                details.images[place].description = RemoteText.cut(details.images[place].description, toBytes: bytes)
+            for index in details.images.indices where bytes < 15_000 {
+                details.images[index].description = RemoteText.cut(details.images[index].description, toBytes: bytes)
             }
             if bytes <= 500 {
-                (content.tags.emoji, content.tags.mentions) = ([], tags.mentions.filter { !$0.name.contains("@") })
+                content.tags.emoji = []
+                content.tags.mentions = tags.mentions.filter { !$0.name.contains("@") }
             }
             content.spans = bytes > 200 ? shown.spans : shown.spans.suffix(1)
             message =
@@ -32,6 +36,18 @@ extension Post {
             limited?.details = details
             if Value.list(fields).encodedByteCount <= FederationLimits.postBytes { return }
         }
+    }
+
+    /// Puts the words of the text in place of listed names that were folded, such as München for munchen.
+    private static func hashtags(_ listed: [String], asWritten written: [String]) -> [String] {
+        var keys = Set(listed.map(Spelling.key))
+        let unlisted = written.filter { keys.insert(Spelling.key($0)).inserted }
+        guard !unlisted.isEmpty else { return listed }
+        let shown = Set(written.map(Spelling.key))
+        let others = listed.filter { !shown.contains(Spelling.key($0)) }
+        // If more names are left than words, some of them are hashtags that the text does not show.
+        let kept = others.count > unlisted.count ? listed : listed.filter { !others.contains($0) }
+        return Array((kept + unlisted).prefix(FederationLimits.tags))
     }
 
     /// Some services leave addresses, mentions and hashtags without a link.
@@ -83,7 +99,8 @@ extension PostDetails {
 
     /// Takes over a note's rule for quotes. The rule for replies stays, because a stricter one would hide replies.
     mutating func updateRules(from old: PostDetails, by note: Note, now: UInt64) {
-        (replyRule, quoteRule) = (old.replyRule, note.quoteRule)
+        replyRule = old.replyRule
+        quoteRule = note.quoteRule
         quoteRuleSince = old.quoteRule == nil && quoteRule != nil ? now : old.quoteRuleSince
     }
 }
@@ -91,7 +108,9 @@ extension PostDetails {
 extension RemoteOrigin {
     /// Takes over the numbers in a note.
     mutating func count(_ note: Note, at now: UInt64) {
-        (likes, boosts) = (note.likes ?? likes, note.boosts ?? boosts)
+        let reactions = (note.likes ?? likes, note.boosts ?? boosts)
+        if reactions != (likes, boosts) { reacted = now }
+        (likes, boosts) = reactions
         let new = note.poll.map { [$0.voters] + $0.votes.prefix(FederationLimits.pollOptions) } ?? []
         if new != totals { (totals, counted) = (new, new.isEmpty ? nil : now) }
     }
@@ -102,8 +121,8 @@ extension NoteTags {
     func localized(at site: SiteAddress?, addressing people: [AccountName]) -> NoteTags {
         guard let site else { return self }
         var tags = self
-        for (place, mention) in mentions.enumerated() {
-            if case .person(let name)? = site.target(of: mention.id) { tags.mentions[place].name = name }
+        for (index, mention) in mentions.enumerated() {
+            if case .person(let name)? = site.target(of: mention.id) { tags.mentions[index].name = name }
         }
         for name in people.prefix(FederationLimits.tags) where !tags.mentions.contains(where: { $0.name == name.text })
         {

@@ -11,7 +11,7 @@ extension FederationMaintenance {
         for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
             guard record.values.count == 1, let start = record.values[0].id else { continue }
             let known = Transaction.TemplateExpression(record.template)
-            let template = Template.strings("follow", nil, record.by.text)
+            let template = FactKind.follow.template(about: .name(record.by))
             // Later follows were accepted at once.
             let page = Page(limit: Self.acceptedAtOnce, after: TupleID(start), before: TupleID(id))
             let (follows, next, _) = try await server.readAll(
@@ -22,7 +22,7 @@ extension FederationMaintenance {
                 steps.append(.replace(.guard, with: rest.fields))
             }
             for follow in follows {
-                guard let follower = follow.tuple.fields[1].name, follower.isRemote,
+                guard let follower = OwnedLayout.owner(of: follow), follower.isRemote,
                     // A limited actor still waits.
                     !index.read({ $0.hasAsked(follower, toFollow: record.by) })
                 else { continue }
@@ -30,7 +30,8 @@ extension FederationMaintenance {
                 let stored = try await server.read(
                     link, from: FederationSpaces.people, timeout: .none, consistency: .local)
                 var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
-                (accept.to, accept.uri) = ([follower.text], stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id)
+                accept.to = [follower.text]
+                accept.uri = stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id
                 steps.append(accept.step())
             }
             // If another server was first, the guard finds nothing.

@@ -5,8 +5,7 @@ import TupleSpace
 extension FederationMaintenance {
     /// The feature level from which no server writes such leases.
     private static let levelWithoutLeases: UInt32 = 9
-    /// Says in `FederationSpaces.hosts` that no such lease is left.
-    private static let leasesRemoved: [Value] = [.string("leases removed")]
+    private static let leasesRemoved = LeasesRemoved.layout.fields()
 
     /// While a server of an earlier release could write new leases, this is repeated once a day. An interrupted pass
     /// begins again.

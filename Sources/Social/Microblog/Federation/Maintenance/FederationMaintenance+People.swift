@@ -19,21 +19,21 @@ extension FederationMaintenance {
         }
         // Actors who only liked or boosted something stay, unless there are too many.
         loose.sort { ($0.hasReacted ? 1 : 0, $0.seen) < ($1.hasReacted ? 1 : 0, $1.seen) }
-        for (place, (known, hasReacted, seen)) in loose.enumerated() {
+        for (position, (known, hasReacted, seen)) in loose.enumerated() {
             guard
-                loose.count - place > FederationLimits.people
+                loose.count - position > FederationLimits.people
                     || !hasReacted && seen + FederationLimits.personMilliseconds <= now
             else { break }
-            let name = known.account.name.text
-            if hasReacted { try await database.takeAll(.strings(nil, name, nil, nil), BlogSpaces.relations) }
+            let name = known.account.name
+            if hasReacted { try await database.takeAll(OwnedLayout.reactions(by: name), BlogSpaces.relations) }
             // The checks fail if the actor has just become needed.
             let steps: [Transaction.Step] = [
-                .absent(space: BlogSpaces.limited, .init(.strings(name, nil, nil, nil, nil))),
-                .absent(space: BlogSpaces.relations, .init(.strings("follow", name, nil))),
-                .absent(space: BlogSpaces.relations, .init(.strings("follow", nil, name))),
-                .absent(space: BlogSpaces.own, .init(.strings("block", nil, name))),
-                .absent(space: BlogSpaces.own, .init(.strings("mute", nil, name))),
-                .take(space: FederationSpaces.people, .init(RemotePerson.template(name: name))),
+                .absent(space: BlogSpaces.limited, .init(LimitedPost.layout.template([.author: .name(name)]))),
+                .absent(space: BlogSpaces.relations, .init(FactKind.follow.template(by: name))),
+                .absent(space: BlogSpaces.relations, .init(FactKind.follow.template(about: .name(name)))),
+                .absent(space: BlogSpaces.own, .init(FactKind.block.template(about: .name(name)))),
+                .absent(space: BlogSpaces.own, .init(FactKind.mute.template(about: .name(name)))),
+                .take(space: FederationSpaces.people, .init(RemotePerson.template(name: name.text))),
             ]
             try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
         }

@@ -35,8 +35,8 @@ extension FederationMaintenance {
             }
             await Task.yield()
         }
-        let (space, record) = (FederationSpaces.hosts, Template.strings("swept", nil))
-        let swept = try await database.readAll(record, from: space).last?.tuple.fields[1].id ?? 0
+        let (space, record) = (FederationSpaces.hosts, LastSweep.layout.template())
+        let swept = LastSweep.layout.row(try await database.readAll(record, from: space).last)?[.time].id ?? 0
         let plan = RetentionPlan(posts, limits, swept: swept, now: now)
         federation.memory.keptPosts.withLock { $0 = plan.kept }
         let largest = plan.held.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(10)
@@ -56,7 +56,9 @@ extension FederationMaintenance {
         }
         guard plan.keepsMore else { return }
         try await database.commit(
-            BlogTransaction([.takeIfAny(space: space, .init(record)), .write([.string("swept"), .id(now)], to: space)]))
+            BlogTransaction([
+                .takeIfAny(space: space, .init(record)), .write(LastSweep.layout.fields(.id(now)), to: space),
+            ]))
     }
 
     private func bookmarksOfRemotePosts() async -> [UInt64: [AccountName]] {
@@ -75,7 +77,7 @@ extension FederationMaintenance {
     private func delete(_ post: RetentionPlan.Post) async throws {
         let facts = try await database.facts(about: post.id)
         try await database.catchUp(.linearizable)
-        let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap { $0.stored.tuple.fields[1].name }
+        let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap { OwnedLayout.owner(of: $0.stored) }
         guard index.read({ $0.retention(of: post.id, bookmarkedBy: readers) }) == post else { return }
         var transaction = BlogTransaction(federating: .nothing)
         try await database.addSteps(toDeleteRemotePostIn: post.tuple, with: facts, &transaction)

@@ -75,6 +75,7 @@ struct FederationMaintenance: BlogService {
         try await federationAdmin.settleSuspensions()
         try await releaseFollowed()
         if isRealSite, federation.setting?.state == .on {
+            try await database.announceFollowersOnly()
             try await acceptWaitingFollowers()
             try await moveFollows()
             try await federation.sendRefreshes()
@@ -98,17 +99,17 @@ struct FederationMaintenance: BlogService {
     }
 
     private func makeKey() async throws {
-        guard index.read({ $0.federation.key == nil }) else { return }
+        guard index.read({ $0.federation.sealedKey.id == nil }) else { return }
         // Nothing federates without the key, and a thread of low priority takes minutes on a busy machine.
         let thread = BackgroundThread(named: "federation key", limit: 1, niceness: 0)
         guard let key = try await thread.run({ SigningKey.make() }) else { return }
-        let sealed = key.sealed(try await database.clusterSecret())
+        let sealed = key.sealed(try await database.currentSecret())
         do {
             try await database.commit(
                 BlogTransaction(
                     [
                         .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
-                        .write([.string("federation key"), .bytes(sealed)], to: BlogSpaces.settings),
+                        .write(FederationKey.layout.fields(.bytes(sealed)), to: BlogSpaces.settings),
                     ]))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server was first.
@@ -141,7 +142,7 @@ struct FederationMaintenance: BlogService {
         try await sweepPeople(at: now)
         try await pruneReviews()
         try await federationAdmin.outbox.noteDelayedMessages(at: now)
-        for marks in [Template([.type(.bytes)]), InboxService.undoRecords] { try await limit(marks) }
+        for marks in [FederationMark.layout.template(last: .bytes), InboxService.undoRecords] { try await limit(marks) }
         try await pruneOutbox(at: now)
     }
 

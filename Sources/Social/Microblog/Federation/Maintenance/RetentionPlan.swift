@@ -78,7 +78,8 @@ struct RetentionPlan: Sendable {
     ///   - swept: the time of an earlier sweep. The posts that it kept beyond their time stay, even if the quota has shrunk.
     ///   - now: milliseconds since 1970.
     init(_ posts: [Post], _ limits: Limits, swept: UInt64 = 0, now: UInt64) {
-        (self.swept, self.now) = (min(swept, now), now)
+        self.swept = min(swept, now)
+        self.now = now
         var others: [Post] = []
         for post in keep(Self.withThreads(posts).sorted { $0.tuple < $1.tuple }, within: limits.quota) {
             if post.end <= now {
@@ -96,12 +97,13 @@ struct RetentionPlan: Sendable {
         var times: [UInt64: UInt64] = [:]
         var chosen: [UInt64: (by: [AccountName], distance: Int)] = [:]
         // A reply has a higher id than its parent.
-        for place in posts.indices.reversed() {
-            let post = posts[place]
+        for index in posts.indices.reversed() {
+            let post = posts[index]
             let choice = post.choosers.isEmpty ? chosen[post.id] : (by: post.choosers, distance: 0)
-            (posts[place].active, posts[place].choosers) = (max(post.active, times[post.id] ?? 0), choice?.by ?? [])
+            posts[index].active = max(post.active, times[post.id] ?? 0)
+            posts[index].choosers = choice?.by ?? []
             guard let parent = post.parent else { continue }
-            times[parent] = max(times[parent] ?? 0, posts[place].active)
+            times[parent] = max(times[parent] ?? 0, posts[index].active)
             if let choice, choice.distance < chosen[parent]?.distance ?? ancestors {
                 chosen[parent] = (choice.by, choice.distance + 1)
             }

@@ -32,10 +32,8 @@ extension BlogIndex.State {
         }
     }
 
-    /// Whether a followers-only post goes to remote followers. It no longer does once anybody can follow without approval.
-    func reachesRemoteFollowers(_ post: UInt64) -> Bool {
-        sharedPosts.contains(post) && author(ofPost: post).map(requests.approves) == true
-    }
+    /// Whether a followers-only post goes to remote followers. That is decided when it is written.
+    func reachesRemoteFollowers(_ post: UInt64) -> Bool { sharedPosts.contains(post) }
 
     /// Whether a reply goes only to the remote author of its parent, who has not approved it.
     func isHeld(_ post: UInt64) -> Bool {
@@ -48,9 +46,9 @@ extension BlogIndex.State {
     }
 
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
-    /// become private since, and its author may no longer approve followers.
+    /// become private since.
     func mayBeFederated(_ post: UInt64) -> Bool {
-        guard federation.posts[post] == nil, let place = posts[post], isLocal(people[Int(place.author)].name) else {
+        guard federation.posts[post] == nil, let header = posts[post], isLocal(people[Int(header.author)].name) else {
             return false
         }
         let limited = limited[post]
@@ -60,7 +58,7 @@ extension BlogIndex.State {
         case .private where sharedPosts.contains(post): break
         case .private, .direct: guard limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
-        let topic = limited?.topic ?? topics.key(of: place.topic)
+        let topic = limited?.topic ?? topics.key(of: header.topic)
         guard isPrivate(topic: topic) else { return true }
         // An imported post has an old id, but its tuple is from the time of the import.
         let written = limited.map { $0.isBackfilled ? $0.tuple : post } ?? post
@@ -85,9 +83,9 @@ extension BlogIndex.State {
         case .changeProfile(let name, let account): return [profile(of: name).step(object: account?.id)]
         case .deleteAccount(let name, let account):
             return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
-        case .delete(let id, let author):
+        case .delete(let id, let author, let canUndo):
             guard mayBeFederated(id.rawValue) else { return [] }
-            var entry = makeEntry(.deleting, by: author, on: id)
+            var entry = makeEntry(canUndo ? .deleting : .delete, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
                 // Somebody who reacted to the post has a copy, even after unfollowing.
@@ -107,7 +105,8 @@ extension BlogIndex.State {
         case .vote(let post, let options):
             return (federation.posts[post.rawValue] == nil ? [] : options).map { option in
                 var entry = makeEntry(.vote)
-                (entry.post, entry.subject) = (post.rawValue, option)
+                entry.post = post.rawValue
+                entry.subject = option
                 return entry.step()
             }
         case .pin(let post, let isSet):
@@ -118,7 +117,8 @@ extension BlogIndex.State {
         case .acceptFollower(let name, let follow):
             guard name.isRemote, let person else { return [] }
             var entry = makeEntry(.accept)
-            (entry.to, entry.uri) = ([name.text], federation.followers[person]?[name]?.id)
+            entry.to = [name.text]
+            entry.uri = federation.followers[person]?[name]?.id
             return [entry.step(object: follow.id)]
         case .move(let record):
             guard let person else { return [] }
@@ -144,7 +144,8 @@ extension BlogIndex.State {
         switch fact {
         case .favourite(_, let post, _), .boost(_, let post, _): entry.post = post
         case .follow(let follower, let name) where follower.isRemote:
-            (entry.to, entry.uri) = ([follower.text], federation.followers[name]?[follower]?.id)
+            entry.to = [follower.text]
+            entry.uri = federation.followers[name]?[follower]?.id
             let record = RemoteFollow.template(of: name.text, by: follower.text)
             more.append(.takeIfAny(space: FederationSpaces.people, .init(record)))
         case .block(_, let other), .follow(_, let other): entry.to = [other.text]
@@ -158,7 +159,7 @@ extension BlogIndex.State {
         guard let post, !post.isBackfilled, !post.isMembersOnly, isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
-        case .private where post.limited?.isShared == true && requests.approves(post.user): break
+        case .private where post.limited?.isShared == true: break
         case .private, .direct: guard post.limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
         return topicRights.isEmpty || !isPrivate(topic: TopicTable.key(post.topic))

@@ -48,7 +48,7 @@ extension OutboxService {
         guard let author else { return nil }
         // A post that is not public is read as its author, the only reader who is sure to see it.
         let isClosed = isSent && index.read { $0.limited.visibility(of: id.rawValue)?.isClosed ?? false }
-        guard let status = try await timelines.statuses([id], for: isClosed ? author : nil).first,
+        guard let status = try await timelines.statuses([id], for: isClosed ? .member(author) : nil).first,
             case .post(let post) = status.content,
             isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic)
         else { return nil }
@@ -59,7 +59,8 @@ extension OutboxService {
     private func isPrivate(topic: String) async throws(Failure) -> Bool {
         for spelling in Spelling.all(ofTopic: topic) {
             let found = try await server.read(
-                .strings(TopicRight.isPrivate, spelling), from: BlogSpaces.topics, timeout: .none, consistency: .local)
+                TopicRight.limits(TopicRight.isPrivate, of: spelling), from: BlogSpaces.topics, timeout: .none,
+                consistency: .local)
             if found.tuple != nil { return true }
         }
         return false

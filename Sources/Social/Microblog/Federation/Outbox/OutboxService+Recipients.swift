@@ -17,6 +17,14 @@ extension OutboxService: Recipients {
         index.read { !$0.recipients(of: entry, $0.resolvedAudience(of: entry), at: host, limit: 1).isEmpty }
     }
 
+    package func prerequisites(of entry: OutboxEntry) -> [UInt64] {
+        switch entry.action {
+        case .post: index.read { $0.parent(of: entry.object).map { [$0.post] } } ?? []
+        case .edit, .refresh, .delete, .pin, .unpin: [entry.object]
+        default: []
+        }
+    }
+
     /// The inboxes on other hosts that get one activity for an instance. Without a limit, its actors could aim any number
     /// of requests at a victim.
     private static let foreignInboxes = 20
@@ -82,7 +90,8 @@ extension BlogIndex.State {
                 AccountName($0.name)
             }
             return Audience(
-                hasFollowers: true,
+                // Any instance may have fetched a copy. The totals of a poll change too often to tell them all.
+                hasFollowers: true, isEverybody: entry.action == .edit,
                 names: mentioned + others + relayActors + (entry.action == .post ? [] : holders(of: post)))
         case .boost, .undoBoost:
             return Audience(hasFollowers: true, names: [author(ofPost: entry.post)].compactMap { $0 })
@@ -94,10 +103,10 @@ extension BlogIndex.State {
             return Audience()
         case .like, .undoLike, .vote, .requestQuote:
             return Audience(names: [author(ofPost: entry.post)].compactMap { $0 })
-        case .profile, .move, .pin, .unpin: return Audience(hasFollowers: true)
+        case .pin, .unpin, .forward: return Audience(hasFollowers: true)
         case .delete where entry.isForFollowers:
             return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
-        case .delete, .deleteAccount, .revokeQuote: return Audience(isEverybody: true)
+        case .delete, .deleteAccount, .revokeQuote, .profile, .move: return Audience(isEverybody: true)
         case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report, .acceptQuote, .rejectQuote,
             .acceptReply, .rejectReply:
             return Audience()
@@ -129,7 +138,9 @@ extension BlogIndex.State {
     private func holders(of post: UInt64) -> [AccountName] {
         var names = Set(reactors(to: post))
         edits(of: post).forEach(newestFirst: false) { edit in
-            if case .edit(_, _, let message, _)? = facts[edit] { names.formUnion(references(in: message, nil).handles) }
+            if case .edit(_, _, let message, let details)? = facts[edit] {
+                names.formUnion(references(in: message, details).handles)
+            }
             return true
         }
         return names.sorted()
@@ -187,7 +198,10 @@ extension BlogIndex.State {
 
     /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
     private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
-        beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < entry.id } ?? false
+        // The edit of a followers-only post goes to those who got the post.
+        let time =
+            [.edit, .refresh].contains(entry.action) && sharedPosts.contains(entry.object) ? entry.object : entry.id
+        return beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < time } ?? false
     }
 
     fileprivate func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
@@ -205,6 +219,11 @@ extension BlogIndex.State {
         -> [RemotePerson]
     {
         guard !federation.isBlocked(host) else { return [] }
+        if entry.action == .forward,
+            entry.to.contains(where: { federation.people[AccountName($0)]?.account.remote?.host == host })
+        {
+            return []
+        }
         var found = (audience.named[host] ?? []).filter { isReached($0, by: entry) }
         for group in audience.inboxes.groups(at: host) {
             guard found.count < limit else { break }
@@ -230,6 +249,8 @@ extension BlogIndex.State {
             [.block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply].contains(
                 entry.action)
             || entry.action == .delete && !entry.isForFollowers || entry.action == .move && !entry.to.isEmpty
+            // Those who were spammed have often blocked the spammer before the suspension.
+            || entry.action == .profile && isSuspended(AccountName(entry.person))
         return !federation.isBlocked(other)
             && (isDespiteBlock || !blocks(AccountName(entry.person), AccountName(other.name)))
     }
@@ -237,8 +258,8 @@ extension BlogIndex.State {
     /// Whether one of two people blocks the other. This has no exception for moderators.
     func blocks(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
-            guard let place = numbers[name].map(Int.init) else { return false }
-            return people[place].blocked[other] != nil || people[place].blockedHosts.contain(other, federation)
+            guard let number = numbers[name].map(Int.init) else { return false }
+            return people[number].blocked[other] != nil || people[number].blockedHosts.contain(other, federation)
         }
         return isBlocked(other, by: name) || isBlocked(name, by: other)
     }

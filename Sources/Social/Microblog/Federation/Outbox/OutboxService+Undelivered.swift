@@ -12,7 +12,7 @@ extension OutboxService {
     /// Withdraws the notice after a late delivery.
     package func noteDelivered(_ entry: OutboxEntry, to host: String) async {
         guard index.read({ $0.isMessage(entry, to: host) }) else { return }
-        let record = FederationNotice.undelivered(target: host, post: entry.object).record(
+        let record = AccountNotice.undelivered(target: host, post: entry.object).record(
             for: AccountName(entry.person))
         await log.attempt(to: "withdraw the notice of an undelivered post") {
             try await database.take(
@@ -35,7 +35,8 @@ extension OutboxService {
         }
         guard !silent.isEmpty || !late.isEmpty else { return }
         let posts = try await database.readAll(
-            .strings(nil, OutboxEntry.Action.post.rawValue, nil, nil, nil), from: FederationSpaces.out)
+            OutboxEntry.layout.template([.action: .string(OutboxEntry.Action.post.rawValue)]),
+            from: FederationSpaces.out)
         for stored in posts where clock.time(of: stored.id) + FederationLimits.undeliveredMilliseconds <= now {
             guard let entry = OutboxEntry(stored), index.read({ $0.isMessage(entry) }) else { continue }
             let hosts =

@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// A change that a `DeliveryScheduler` must learn of.
-package enum OutgoingNews: Sendable {
+package enum OutgoingChange: Sendable {
     case written(OutboxEntry)
     /// The activity's lease has ended, or its tuple was taken.
     case removed(UInt64)
@@ -18,7 +18,7 @@ package struct OutboxService: BlogService {
     let timelines: TimelineService
 
     /// The work of sending for the whole cluster. Its lease is `FederationLimits.senderMilliseconds`.
-    package var claimToSend: Claim { Claim([.string("sender")], in: FederationSpaces.hosts, of: database) }
+    package var claimToSend: Claim { Claim(.sender, of: database) }
 
     /// The changes that a scheduler may leave unread. A user who posts a lot writes a few hundred activities an hour.
     private static let unreadNews = 10_000
@@ -26,7 +26,7 @@ package struct OutboxService: BlogService {
     /// The state from which a `DeliveryScheduler` begins, and a stream of all later changes. The stream ends if this
     /// server is too busy to read it. Then begin again with a new scheduler.
     package func outgoing() async throws -> (
-        entries: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
+        entries: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingChange>
     ) {
         // An index that is being built anew does not know the people whom new posts mention.
         guard index.isCurrent else { throw BlogError.reading }
@@ -38,7 +38,7 @@ package struct OutboxService: BlogService {
         }
         guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
         let (news, continuation) = AsyncStream.makeStream(
-            of: OutgoingNews.self, bufferingPolicy: .bufferingOldest(Self.unreadNews))
+            of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadNews))
         let newest = stored.last?.id ?? TupleID(0)
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
@@ -70,7 +70,7 @@ package struct OutboxService: BlogService {
 
     /// - Parameter newest: the last activity that the scheduler knows already.
     private func forward(
-        entriesAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
+        entriesAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingChange>.Continuation
     ) async throws {
         let events = try await server.events(
             matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
@@ -91,7 +91,7 @@ package struct OutboxService: BlogService {
     }
 
     private func forward(
-        hostsHeardFrom start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
+        hostsHeardFrom start: Position, _ news: AsyncStream<OutgoingChange>.Continuation
     ) async throws {
         for heard in try await database.readAll(HeardRecord.template, from: FederationSpaces.hosts) {
             if let heard = HeardRecord(heard.tuple.fields) { _ = news.yield(.heard(heard.host)) }
@@ -106,7 +106,7 @@ package struct OutboxService: BlogService {
         }
     }
 
-    private static func isHeard(_ result: AsyncStream<OutgoingNews>.Continuation.YieldResult) -> Bool {
+    private static func isHeard(_ result: AsyncStream<OutgoingChange>.Continuation.YieldResult) -> Bool {
         if case .enqueued = result { true } else { false }
     }
 

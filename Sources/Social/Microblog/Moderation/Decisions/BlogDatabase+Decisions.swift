@@ -19,12 +19,21 @@ extension BlogDatabase {
 
     /// Whom people can ask about a decision: the site's contact, or else its first admins.
     package var moderationContact: String {
-        index.read { state in
-            let contact = state.settings.site.site.contact
-            guard contact.isEmpty else { return contact }
-            return state.accounts.values.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
-                .prefix(3).map { "@\($0.name)" }.joined(separator: ", ")
-        }
+        index.read { Self.moderationContact($0.settings.site, $0.accounts.values) }
+    }
+
+    /// The same from the tuplespace, for a program without an index.
+    func storedModerationContact() async throws -> String {
+        let site = try await readAll(Site.template, from: BlogSpaces.settings).first.flatMap { Site($0.tuple.fields) }
+        let admins = try await readAll(
+            Account.layout.template([.role: .string(Account.Role.admin.rawValue)]), from: BlogSpaces.accounts)
+        return Self.moderationContact(site ?? Site(), admins.compactMap(Account.init))
+    }
+
+    private static func moderationContact(_ site: Site, _ accounts: some Collection<Account>) -> String {
+        guard site.contact.isEmpty else { return site.contact }
+        return accounts.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
+            .prefix(3).map { "@\($0.name)" }.joined(separator: ", ")
     }
 
     /// The explanation for a suspended person who has proved who they are.
@@ -47,8 +56,8 @@ extension BlogDatabase {
     }
 
     /// Joins sentences, and adds whom to ask.
-    func withContact(_ sentences: [Phrase]) -> Phrase {
-        let contact = moderationContact
+    func withContact(_ sentences: [Phrase], _ contact: String? = nil) -> Phrase {
+        let contact = contact ?? moderationContact
         let all = sentences + (contact.isEmpty ? [] : [Phrase("If you have questions, ask: \(contact)")])
         return all.dropFirst().reduce(all[0]) { (text: Phrase, next: Phrase) -> Phrase in "\(text) \(next)" }
     }

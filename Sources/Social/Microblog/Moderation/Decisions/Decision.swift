@@ -32,6 +32,8 @@ package struct Decision: Equatable, Sendable, Identifiable {
     /// The deleted post, and the beginning of its text. A notice about many posts has neither.
     package var post: TupleID?
     package var excerpt = ""
+    /// The posts of the report that led to the decision.
+    package var reportedPosts: [TupleID] = []
     /// The id of the first limit that this one continues.
     var since: UInt64?
     /// A change finds its tuple by the fields, so two decisions with the same moderator and text must still differ.
@@ -40,7 +42,9 @@ package struct Decision: Equatable, Sendable, Identifiable {
     private(set) var stored: [Value] = []
 
     init(_ kind: Kind, about name: AccountName, by moderator: AccountName) {
-        (self.kind, self.name, self.moderator) = (kind, name, moderator)
+        self.kind = kind
+        self.name = name
+        self.moderator = moderator
         nonce = UInt64.random(in: 0...UInt64(Int64.max))
     }
 
@@ -70,22 +74,30 @@ package struct Decision: Equatable, Sendable, Identifiable {
 
     // MARK: - The tuple
 
-    private static let tag = "decision"
+    enum Column: CaseIterable { case user, map }
+    static let layout = RecordLayout<Column>(
+        "decision", in: BlogSpaces.reports, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .fromLatestState)
 
-    static func template(about name: AccountName?) -> Template { .strings(tag, name?.text, nil) }
+    static func template(about name: AccountName?) -> Template { layout.template([.user: name.map { .name($0) }]) }
 
     init?(_ tuple: StoredTuple) {
         let fields = tuple.tuple.fields
-        guard fields.count == 3, fields[0].text == Self.tag, let name = fields[1].name, let entries = fields[2].entries,
+        guard Self.layout.matches(fields), let name = fields[1].name, let entries = fields[2].entries,
             let kind = entries["kind"]?.text.flatMap(Kind.init)
         else { return nil }
         self.init(kind, about: name, by: entries["by"]?.name ?? "")
-        (id, stored) = (entries["id"]?.id.map(TupleID.init) ?? tuple.id, fields)
-        (text, excerpt) = (entries["text"]?.text ?? "", entries["excerpt"]?.text ?? "")
-        (until, ended, since) = (entries["until"]?.id, entries["ended"]?.id, entries["since"]?.id)
+        id = entries["id"]?.id.map(TupleID.init) ?? tuple.id
+        stored = fields
+        text = entries["text"]?.text ?? ""
+        excerpt = entries["excerpt"]?.text ?? ""
+        until = entries["until"]?.id
+        ended = entries["ended"]?.id
+        since = entries["since"]?.id
         post = entries["post"]?.id.map(TupleID.init)
         nonce = entries["nonce"]?.id
         appeal = entries["appeal"].flatMap(Appeal.init)
+        if case .list(let list)? = entries["posts"] { reportedPosts = list.compactMap { $0.id.map(TupleID.init) } }
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
     }
 
@@ -96,8 +108,9 @@ package struct Decision: Equatable, Sendable, Identifiable {
             "text": .string(text), "rules": .list(rules.map(\.value)), "until": number(until), "ended": number(ended),
             "since": number(since), "post": number(post?.rawValue), "excerpt": post == nil ? nil : .string(excerpt),
             "appeal": appeal?.value, "nonce": number(nonce),
+            "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0.rawValue) }),
         ])
-        return [.string(Self.tag), .name(name), map]
+        return [Self.layout.tag, .name(name), map]
     }
 
     var written: Transaction.Step { .write(fields, to: BlogSpaces.reports) }

@@ -35,9 +35,9 @@ extension DecisionService {
             // The notices of a bulk deletion must not push the account's warnings and suspensions out of its history.
             let newest = decisions.sorted { $0.id > $1.id }
             let ranked = newest.filter { $0.kind != .deletedPost } + newest.filter { $0.kind == .deletedPost }
-            for (place, decision) in ranked.enumerated() {
+            for (position, decision) in ranked.enumerated() {
                 let expiry = (decision.ended ?? clock.time(of: decision.id)) + Limits.leaseMilliseconds
-                guard place >= BlogLimits.decisionsPerAccount || expiry <= now else { continue }
+                guard position >= BlogLimits.decisionsPerAccount || expiry <= now else { continue }
                 try await database.commitUnlessChanged(BlogTransaction([decision.removal]))
             }
         }

@@ -10,9 +10,13 @@ package struct Measure: Sendable {
     package var rules: [Int]
     /// Nil: until a moderator lifts it.
     package var days: Int?
+    package var reportedPosts: [TupleID] = []
 
     package init(_ kind: Decision.Kind, text: String = "", rules: [Int] = [], days: Int? = nil) {
-        (self.kind, self.text, self.rules, self.days) = (kind, text, rules, days)
+        self.kind = kind
+        self.text = text
+        self.rules = rules
+        self.days = days
     }
 }
 
@@ -68,7 +72,10 @@ package struct DecisionService: BlogService {
         let former = try await decision(id, about: account.name)
         guard former.kind.lasts, former.until ?? .max > clock.now else { throw BlogError.justChanged }
         var decision = Decision(former.kind, about: account.name, by: staff.name)
-        (decision.text, decision.rules, decision.until) = (former.text, former.rules, former.until)
+        decision.text = former.text
+        decision.rules = former.rules
+        decision.reportedPosts = former.reportedPosts
+        decision.until = former.until
         _ = try await impose(decision, on: account, by: staff)
     }
 
@@ -88,6 +95,7 @@ package struct DecisionService: BlogService {
         if !isKnownToOlderServers { try await requireUpgrade(for: staff) }
         var decision = Decision(measure.kind, about: account.name, by: staff.name)
         decision.rules = try await database.cite(rules: measure.rules)
+        decision.reportedPosts = measure.reportedPosts
         decision.text = try ModerationText.checked(
             measure.text, upTo: BlogLimits.suspensionReasonLength,
             isRequired: !measure.kind.lasts && measure.rules.isEmpty)
@@ -132,9 +140,10 @@ package struct DecisionService: BlogService {
         let isLockedOut = decision.kind == .suspension && (decision.isInForce || isReplaced)
         var sentences = [decision.phrase] + (decision.ended == nil ? decision.terms : [])
         if isReplaced { sentences.append(Decision.replacementNotice) }
+        let contact = await log.attempt(to: "read the site's contact") { try await database.storedModerationContact() }
         await database.mail(
             to: decision.name, subject: Phrase("A message from the moderators"),
-            [database.withContact(sentences)],
+            [database.withContact(sentences, contact ?? "")],
             quoting: decision.appeal?.answer ?? decision.text, path: isLockedOut ? "/login" : "/account/moderation")
     }
 

@@ -1,5 +1,5 @@
-import { all, learnTexts, memory, tabMemory } from "./texts.js";
-import { gist, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
+import { all, learnTexts, make, memory, say, tabMemory } from "./texts.js";
+import { forget, gist, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
 import { write } from "./compose.js";
 import { ownServers } from "./elsewhere.js";
 import { showLimit } from "./counter.js";
@@ -59,6 +59,19 @@ const watchFields = (form) => {
   });
 };
 
+// A form with a draft has a button that deletes it.
+const offerDiscarding = (form) => {
+  const button = make("button", { type: "button", className: "link", hidden: true }, say("Discard"));
+  form.querySelector(".chips").append(button);
+  form.addEventListener("input", () => { button.hidden = !form.elements.message.value.trim(); });
+  button.addEventListener("click", async () => {
+    if (!confirm(say("Discard this draft?"))) return;
+    form.reset();
+    await forget(form);
+    location.reload();
+  });
+};
+
 const prepared = new WeakSet();
 export const prepare = async (form) => {
   if (prepared.has(form)) return;
@@ -69,6 +82,7 @@ export const prepare = async (form) => {
   prepareTools(form);
   prepareEmoji(form);
   watchFields(form);
+  if (!whole) offerDiscarding(form);
   if (form.contains(document.activeElement) || message.value !== message.defaultValue) form.classList.add("open");
   if (message.value === message.defaultValue) message.selectionStart = message.value.length;
   // On a site without accounts, fill in the name that was last used in this browser.

@@ -1,6 +1,7 @@
 import { all, make, memory, say } from "./texts.js";
 import { write } from "./compose.js";
 import { goTo } from "./renew.js";
+import { extend } from "./paging.js";
 
 // The focused post, or else the post that the page is about.
 const current = () => document.activeElement.closest("article.post") || document.querySelector("article.post.main");
@@ -8,7 +9,10 @@ const step = (way) => {
   // Skip posts in a folded part of a thread.
   const posts = all("article.post").filter((post) => !post.parentElement.closest("details:not([open])"));
   const place = posts.indexOf(current());
-  goTo(posts[place < 0 ? 0 : Math.min(posts.length - 1, Math.max(0, place + way))]);
+  const more = place >= 0 && !posts[place + way] && document.querySelector(`.timeline:has(> [data-page]) > .pager [rel=${way > 0 ? "next" : "prev"}]`);
+  if (more) return extend(more).then(() => current() === posts[place] && step(way), () => more.focus());
+  const inView = Math.max(0, posts.findIndex((post) => post.getBoundingClientRect().bottom > 80));
+  goTo(posts[place < 0 ? inView : Math.min(posts.length - 1, Math.max(0, place + way))]);
 };
 const press = (selector) => {
   const button = current() && current().querySelector(selector);

@@ -2,6 +2,7 @@ import { all, make, say } from "./texts.js";
 import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
 import { goTo, load, renew } from "./renew.js";
+import { offerReturn, position } from "./position.js";
 
 // Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
 // `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
@@ -120,6 +121,13 @@ const address = () => {
 };
 export const follow = listen(address, ["message"], hear);
 
+// A list that began with older posts tells of new ones once it has reached its top.
+let followed = address();
+document.addEventListener("extended", () => {
+  if (followed !== address()) follow();
+  followed = address();
+});
+
 // A page in the background polls once a minute, to update its title.
 if (bell) {
   setInterval(() => {
@@ -139,7 +147,11 @@ document.addEventListener("click", async (event) => {
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   try {
-    goTo((await open(link.href))[0]);
+    const former = position();
+    const [first] = await open(link.href);
+    offerReturn(former);
+    document.dispatchEvent(new Event("extended"));
+    goTo(first);
   } catch {
     location.assign(link.href);
   }

@@ -15,7 +15,7 @@ export const load = async (address) => {
   return page;
 };
 
-const ids = (item) => all("article", item).map((post) => post.id).join();
+export const ids = (item) => all("article", item).map((post) => post.id).join();
 
 // Updates the list from a freshly loaded page. Existing items stay as they are, and so does the form in which the user
 // writes. Returns the new posts.
@@ -24,13 +24,27 @@ export const renew = (page) => {
   document.adoptNode(there);
   const added = all("article", there).filter((post) => !document.getElementById(post.id));
   const known = new Map(all(".posts > li", here).map((item) => [ids(item), item]));
+  // The items below the last one that both lists have.
+  let last = null;
+  const former = all(".posts > li", here);
   for (const item of all(".posts > li", there)) {
     const same = ids(item) && known.get(ids(item));
     if (!same) continue;
+    last = former.slice(former.indexOf(same) + 1);
     // The number of replies may have changed.
     const [old, now] = [same, item].map((one) => all(".marks > a:first-child", one));
     old.forEach((link, place) => link.replaceChildren(...now[place].childNodes));
     item.replaceWith(same);
+  }
+  // Older posts that the reader has loaded stay, unless a gap would separate them from the new ones.
+  const list = there.querySelector(".posts[data-page]");
+  if (list) {
+    for (const item of list.children) item.dataset.page ||= list.dataset.page;
+    const older = last?.filter((item) => here.contains(item) && !all("article", item).every((post) => there.querySelector(`#${post.id}`))) ?? [];
+    if (older[0] && list.nextElementSibling) {
+      list.append(...older);
+      list.nextElementSibling.replaceWith(...all(":scope > nav.pager", here));
+    }
   }
   const form = here.querySelector(":scope > .post-form");
   const empty = there.querySelector(":scope > .post-form");
@@ -46,26 +60,3 @@ export const goTo = (post) => {
   post.focus({ preventScroll: true });
   post.scrollIntoView({ block: "nearest" });
 };
-
-// Older posts are appended to the list, so that the reader can scroll back.
-document.addEventListener("click", async (event) => {
-  const link = event.target.closest(".timeline > .pager [rel=next]");
-  const list = document.querySelector(".timeline > .posts");
-  if (!link || !list || event.ctrlKey || event.metaKey || event.shiftKey) return;
-  event.preventDefault();
-  if (link.ariaBusy) return;
-  link.ariaBusy = "true";
-  try {
-    const page = await load(link.href);
-    // The next page may repeat the parents of replies.
-    const items = all(".timeline > .posts > li", page).filter((item) => !ids(item) || all("article", item).some((post) => !document.getElementById(post.id)));
-    list.append(...items);
-    const next = page.querySelector(".timeline > .pager [rel=next]");
-    if (next) link.replaceWith(next);
-    else link.remove();
-    tellTimes();
-    goTo(items[0]?.querySelector("article, a"));
-  } catch {
-    location.assign(link.href);
-  }
-});

@@ -137,6 +137,7 @@ extension MastodonAPI {
         let id = try parameters.id("report_id").map(TupleID.init)
         if let id {
             let report = try await microblog.moderation.openReport(id, for: user)
+            if report.name == account.name { measure.reportedPosts = report.posts }
             if !parameters.has("rule_ids") { measure.rules = microblog.site.current.numbers(of: report.rules) }
         }
         if !isDismissal {
@@ -202,7 +203,7 @@ extension MastodonAPI.Call {
 
     /// The part of a complete list for which a moderator asks.
     func page<Item>(of all: [Item], _ id: (Item) -> TupleID) throws -> [Item] {
-        let (bounds, limit) = (try parameters.page(), parameters.limit(usual: 100, most: 200))
+        let (bounds, limit) = (try parameters.page(), parameters.limit(usual: 100, maximum: 200))
         let within = all.filter { bounds.contains(id($0)) }
         return Array(bounds.minID == nil ? within.prefix(limit) : within.suffix(limit))
     }

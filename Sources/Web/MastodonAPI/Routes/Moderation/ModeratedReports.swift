@@ -59,9 +59,11 @@ extension MastodonAPI {
             let resolved = try await microblog.moderation.allReports(isResolved: true, for: user)
             guard let former = resolved.first(where: { $0.id == id }) else { throw APIError.noRecord }
             try await microblog.moderation.reopen(report: id, by: user)
-            // The report is a new tuple, so it has another id now.
+            // While servers of 0.2.0 remain, the report has another id now.
             let reports = try await microblog.moderation.allReports(isResolved: false, for: user)
-            let report = reports.first { $0.name == former.name && $0.reporter == former.reporter } ?? former
+            let report =
+                reports.first { $0.id == id }
+                ?? reports.first { $0.name == former.name && $0.reporter == former.reporter } ?? former
             return try await show(report, call)
         }
     }

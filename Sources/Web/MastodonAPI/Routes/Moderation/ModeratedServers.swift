@@ -14,8 +14,9 @@ extension MastodonAPI {
     func addModeratedServers(to routes: inout Routes) {
         add("domain_blocks", to: &routes, isForAllowed: false, Self.blockedServer) { parameters, former in
             var change = RuleChange(try Self.kind(parameters["severity"]) ?? (former == nil ? .limit : nil))
-            // Comments are only for admins here, so both kinds are the same.
-            change.comment = parameters["private_comment"] ?? parameters["public_comment"]
+            change.comment = parameters["private_comment"]
+            change.publicComment = parameters["public_comment"]
+            change.isObfuscated = parameters["obfuscate"].map(Parameters.isTrue)
             change.refusesPictures = parameters["reject_media"].map(Parameters.isTrue)
             change.refusesReports = parameters["reject_reports"].map(Parameters.isTrue)
             return change
@@ -49,8 +50,17 @@ extension MastodonAPI {
         }
         onModeration(&routes, .post, path, needs: "write:\(name)") { call, user in
             let domain = try call.parameters.required("domain")
-            let new = try await microblog.federationAdmin.change(
-                domain, try change(call.parameters, nil), by: .user(user))
+            let wanted = try change(call.parameters, nil)
+            if let existing = try await microblog.federationAdmin.rule(inTheWayOf: wanted, for: domain),
+                [.block, .limit].contains(existing.rule.kind)
+            {
+                let refusal: JSON = [
+                    "error": .string("There is a rule for \(existing.rule.host) already. Change or remove that one."),
+                    "existing_domain_block": Self.blockedServer(existing, call),
+                ]
+                throw ResponseInstead(.json(refusal, status: .unprocessableContent))
+            }
+            let new = try await microblog.federationAdmin.change(domain, wanted, by: .user(user))
             return call.respond(json(new, call))
         }
         onModeration(&routes, .delete, "\(path)/:id", needs: "write:\(name)") { call, user in
@@ -92,7 +102,7 @@ extension MastodonAPI {
             "digest": .string(digest(of: rule.host)), "created_at": .string(call.entities.time(stored.id)),
             "severity": .string(severity(rule.kind)), "reject_media": .bool(rule.refusesPictures),
             "reject_reports": .bool(rule.refusesReports), "private_comment": .string(rule.comment),
-            "public_comment": "", "obfuscate": false,
+            "public_comment": .string(rule.publicComment), "obfuscate": .bool(rule.isObfuscated),
         ]
     }
 
@@ -113,8 +123,8 @@ extension MastodonAPI {
             .array(
                 rules.map { rule in
                     [
-                        "domain": .string(rule.host), "digest": .string(Self.digest(of: rule.host)),
-                        "severity": .string(Self.severity(rule.kind)), "comment": "",
+                        "domain": .string(rule.publicHost), "digest": .string(Self.digest(of: rule.host)),
+                        "severity": .string(Self.severity(rule.kind)), "comment": .string(rule.publicComment),
                     ]
                 })
         }

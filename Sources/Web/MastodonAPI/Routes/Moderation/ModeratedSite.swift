@@ -19,7 +19,7 @@ extension MastodonAPI {
             }
         }
         onModeration(&routes, .post, "v1/admin/measures", needs: "read") { call, _ in
-            call.respond(.array(call.parameters.all("keys").compactMap { measure($0, call.parameters) }))
+            call.respond(.array(try call.parameters.all("keys").compactMap { try measure($0, call.parameters) }))
         }
         onModeration(&routes, .post, "v1/admin/dimensions", needs: "read") { call, _ in
             call.respond(.array(call.parameters.all("keys").compactMap(Self.dimension)))
@@ -29,12 +29,10 @@ extension MastodonAPI {
     }
 
     /// A figure for each day from `start_at` to `end_at`. Only new accounts are counted by day.
-    private func measure(_ key: String, _ parameters: Parameters) -> JSON? {
+    private func measure(_ key: String, _ parameters: Parameters) throws -> JSON? {
         let day: UInt64 = 86_400_000
-        func time(_ name: String) -> UInt64? {
-            parameters[name].flatMap { WrittenTime.milliseconds("\($0.prefix(10))T00:00:00Z") }
-        }
-        guard key == "new_users", let start = time("start_at"), let end = time("end_at"), start <= end,
+        guard key == "new_users", let start = try parameters.time("start_at"),
+            let end = try parameters.time("end_at"), start <= end,
             (end - start) / day < 366
         else { return nil }
         var counts: [UInt64: Int] = [:]

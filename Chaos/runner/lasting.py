@@ -1,0 +1,122 @@
+"""Checks that the cluster works while a fault lasts."""
+
+import json
+import random
+import shutil
+import subprocess
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Literal
+from urllib.parse import urlsplit
+
+from recovery import SteadyLoad
+from servers import Servers
+
+# Every write that begins this many seconds after the leader's link became slow must succeed.
+HANDOVER_SECONDS = 10.0
+PASSWORD = "four candles under a piano"
+PICTURES = 12
+
+
+class LastingFaults:
+    """Causes one fault after another, and prints a line for each."""
+
+    def __init__(self, servers: Servers, say: Callable[[str], None]) -> None:
+        self.servers, self.network, self.say = servers, servers.network, say
+        self.problems: list[str] = []
+
+    def run(self) -> list[str]:
+        """Returns the problems."""
+        self.slow_leader("uplink")
+        self.slow_leader("downlink")
+        self.slow_disks(800)
+        self.slow_disks(2_000)
+        self.flood()
+        self.new_volumes()
+        return self.problems
+
+    def slow_leader(self, direction: Literal["uplink", "downlink"]) -> None:
+        leader = self.servers.leader() or self.servers.names[0]
+        with SteadyLoad(self.servers, 4_000, [name for name in self.servers.names if name != leader]) as load:
+            time.sleep(3)
+            self.network.slow_down(leader, 0.3, only=direction)
+            began = time.monotonic()
+            time.sleep(HANDOVER_SECONDS + 10)
+            last = max([0.0, *(write.begun - began for write in load.writes() if write.status != 201)])
+            title = f"the leader's {direction} has 300 kbit/s (last failure after {last:.1f} s)"
+            self.judge(title, load, began + HANDOVER_SECONDS, began + HANDOVER_SECONDS + 5)
+        self.heal()
+
+    def slow_disks(self, milliseconds: int) -> None:
+        with SteadyLoad(self.servers, 500, rate=1) as load:
+            for name in self.servers.names:
+                self.servers.set_sync_delay(name, milliseconds)
+            began = time.monotonic()
+            time.sleep(15 + 4 * milliseconds / 1_000)
+            self.judge(f"every sync takes {milliseconds} ms", load, began, began + 15)
+        self.heal()
+
+    def flood(self) -> None:
+        for name in self.servers.names:
+            self.network.slow_down(name, 10)
+        with SteadyLoad(self.servers, 200, rate=3) as load:
+            load.flood(self.servers.leader() or self.servers.names[0], 60, 30_000)
+            began = time.monotonic() + 3
+            time.sleep(20)
+            self.judge("small writes beside a flood, on 10 Mbit/s", load, began, began + 12)
+        self.heal()
+
+    def judge(self, title: str, load: SteadyLoad, begin: float, end: float) -> None:
+        statuses = [write.status for write in load.writes() if begin <= write.begun < end]
+        self.say(f"{title}: {statuses.count(201)} of {len(statuses)} writes succeed")
+        # Writes without any answer are not in the list.
+        if statuses.count(201) < max(len(statuses), 0.8 * load.rate * (end - begin)):
+            self.problems.append(f"{title}: writes fail")
+        if not any(self.servers.is_ready(name) for name in self.servers.names):
+            self.problems.append(f"{title}: no server is ready for readers")
+
+    def heal(self) -> None:
+        for name in self.servers.names:
+            self.network.speed_up(name)
+            self.servers.set_sync_delay(name, 0)
+        self.servers.wait_ready()
+
+    def new_volumes(self) -> None:
+        """Takes the picture files from each server in turn, as soon as all are ready."""
+        paths = self.upload_pictures()
+        for name in self.servers.names:
+            self.network.slow_down(name, 8)
+        for name in self.servers.names:
+            self.servers.stop(name)
+            shutil.rmtree(self.servers.data(name) / "blobs")
+            self.servers.start(name)
+            deadline = time.monotonic() + 120
+            while not all(map(self.servers.is_ready, self.servers.names)):
+                if time.monotonic() > deadline:
+                    raise RuntimeError(f"the servers are not ready two minutes after {name} lost its files")
+                time.sleep(0.1)
+        self.heal()
+        lost = sum(self.servers.get(self.servers.names[0], path, "-o", "/dev/null") is None for path in paths)
+        self.say(f"all servers lose their picture files in turn: {lost} of {len(paths)} pictures are lost")
+        if lost:
+            self.problems.append("servers were ready without their picture files")
+
+    def upload_pictures(self) -> list[str]:
+        """Returns their paths."""
+        servers, first = self.servers, self.servers.names[0]
+        files: list[str | Path] = ["--client-file", servers.client_file, "--operator-file", servers.path("plan", "operator.json")]
+        create = self.network.words("clients", [servers.program, "admin", "user", "create", "ada", "--role", "admin", *files])
+        subprocess.run(create, input=PASSWORD + "\n", text=True, capture_output=True, check=True)
+        login = ["--json", json.dumps({"name": "ada", "password": PASSWORD})]
+        token = ["-H", f"Authorization: Bearer {json.loads(servers.get(first, '/api/starling/keys', *login) or '{}')['token']}"]
+        paths = []
+        for number in range(PICTURES):
+            picture = servers.path("noise.png")
+            noise = random.Random(number).randbytes(400 * 400 * 3)
+            encode = ["ffmpeg", "-v", "error", "-f", "rawvideo", "-pixel_format", "rgb24", "-video_size", "400x400", "-i", "-", "-y"]
+            subprocess.run([*encode, picture], input=noise, check=True)
+            media = json.loads(servers.get(first, "/api/v2/media", *token, "-F", f"file=@{picture}") or "{}")
+            post = json.loads(servers.get(first, "/api/v1/statuses", *token, "-d", f"status={number}&media_ids[]={media['id']}") or "{}")
+            paths.append(urlsplit(post["media_attachments"][0]["url"]).path)
+        return paths

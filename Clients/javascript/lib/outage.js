@@ -1,0 +1,57 @@
+import { now, since } from "./clock.js";
+
+/** @typedef {import("./servers.js").Servers} Servers */
+
+/** The time in which the cluster does not answer one worker. Its requests wait for as long as that takes, and it is logged once. */
+export class Outage {
+    #log;
+    /** @type {import("./clock.js").Moment | undefined} */
+    #began;
+    #isLogged = false;
+    /** False once the worker stops. Its requests then have their usual timeout. */
+    isAwaited = true;
+
+    /** @param {(problem: string) => unknown} log */
+    constructor(log) {
+        this.#log = log;
+    }
+
+    /**
+     * Notes a failed attempt. Logs the outage when it has lasted for `seconds`.
+     * @param {string} problem
+     * @param {number} seconds
+     */
+    goesOn(problem, seconds) {
+        this.#began ??= now();
+        if (this.#isLogged || since(this.#began) < seconds) return;
+        this.#isLogged = true;
+        this.#log(problem);
+    }
+
+    /** Notes that the cluster has answered. */
+    ends() {
+        [this.#began, this.#isLogged] = [undefined, false];
+    }
+
+    /**
+     * Returns the servers as a worker uses them. Lease time stands still without a leader, so only the cluster can tell that a session of theirs has expired.
+     * @param {Servers} servers
+     * @returns {Servers}
+     */
+    through(servers) {
+        const { keeper } = servers;
+        /** @type {Record<string | symbol, unknown>} */
+        const own = {
+            outlivesOutages: true,
+            ask: (/** @type {string} */ method, /** @type {string} */ path, /** @type {object} */ request) => servers.ask(method, path, { ...request, outage: this }),
+            // The client's other sessions still need the thread when the worker ends.
+            keeper: { start: () => keeper.start(), keep: (/** @type {import("./lease.js").Lease} */ lease) => keeper.keep(lease), rest() {} },
+        };
+        return new Proxy(servers, {
+            get(target, name) {
+                const member = own[name] ?? Reflect.get(target, name);
+                return typeof member === "function" ? member.bind(target) : member;
+            },
+        });
+    }
+}

@@ -1,0 +1,134 @@
+import Blobs
+import Microblog
+import Raft
+import WriteAheadLog
+
+/// A folder or a bucket with backups. Each backup is a snapshot file. All backups in the same place share their pictures, named by their hashes.
+protocol BackupLocation: Sendable, CustomStringConvertible {
+    /// All backups, the oldest first.
+    func backups() async throws -> [SavedBackup]
+    /// Whether a backup exists. It may be damaged.
+    func has(_ name: String) async throws -> Bool
+    /// Copies a snapshot file here. The backup gets its name once it is complete, and was read back without errors.
+    func save(_ snapshot: String, as name: String) async throws
+    /// Copies a backup to a new file.
+    func fetch(_ name: String, to file: String) async throws
+    func delete(_ name: String) async throws
+    /// Reads a backup.
+    /// - Returns: the pictures that its posts and profiles show.
+    /// - Throws: if the backup is damaged.
+    func pictures(neededBy name: String) async throws -> Set<BlobID>
+    /// The first bytes of a backup, which name its cluster. Fewer if the backup is damaged.
+    func header(of name: String) async throws -> [UInt8]
+
+    /// Makes one backup wait for the other. Otherwise, one could delete the pictures of the other.
+    /// - Parameter onWait: called once if another backup is in progress.
+    /// - Returns: nil if the place does not support locks.
+    func lockPictures(onWait: () -> Void) async throws -> PosixLock?
+    /// The names of all pictures here. Some may be damaged.
+    func pictures() async throws -> Set<BlobID>
+    /// The pictures of a list that are here, and are not damaged.
+    func whole(_ pictures: Set<BlobID>) async throws -> Set<BlobID>
+    /// Nil if the picture is missing or damaged.
+    func picture(_ id: BlobID) async throws -> [UInt8]?
+    func save(_ content: [UInt8], as picture: BlobID) async throws
+    func delete(_ picture: BlobID) async throws
+
+    /// The latest state that a server of this cluster wrote here. It may be newer than all backups: see `RestoreService`.
+    ///
+    /// Each cluster has its own. After a restore from an older backup, the new cluster's state lacks what the newer backups have. So it would look as
+    /// if that had been deleted.
+    func latestState(of cluster: ClusterID) async throws -> [UInt8]?
+    func save(latestState: [UInt8], of cluster: ClusterID) async throws
+}
+
+extension BackupLocation {
+    static var latestStatePrefix: String { "latest-state-" }
+    static func latestState(of cluster: ClusterID) -> String { "\(latestStatePrefix)\(cluster)" }
+
+    func has(_ name: String) async throws -> Bool { try await backups().contains { $0.name == name } }
+
+    /// Reads a picture; nil if it does not exist.
+    typealias PictureSource = (BlobID) async throws -> [UInt8]?
+
+    /// Adds a server's backup with its pictures. Then it deletes the cluster's oldest ones, and the pictures that no backup needs.
+    /// - Parameters:
+    ///   - snapshot: the path of a snapshot file.
+    ///   - kept: the number of backups of servers that stay.
+    /// - Returns: the numbers of new pictures and of those that the source does not have, and why some backups cannot be read.
+    /// - Throws: if the backup is not complete. Then it is deleted, and all earlier ones are still here.
+    func add(
+        _ snapshot: String, as name: String, kept: Int, from source: PictureSource
+    ) async throws -> (new: Int, missing: Int, damaged: [String: String]) {
+        var lock: PosixLock?
+        defer { lock?.close() }
+        let saved: (new: Int, missing: [BlobID])
+        do {
+            try await save(snapshot, as: name)
+            lock = try await lockPictures {}
+            saved = try await save(try await pictures(neededBy: name), from: source)
+        } catch {
+            try? await delete(name)
+            throw error
+        }
+        for old in try await earlier(than: name).dropLast(kept - 1) { try await delete(old.name) }
+        return (saved.new, saved.missing.count, try await deleteUnusedPictures().damaged)
+    }
+
+    /// The other backups that servers of the same cluster made. People may have added backups of their own, and other clusters may use this place.
+    private func earlier(than name: String) async throws -> [SavedBackup] {
+        typealias Snapshot = SnapshotRestoration<PosixFileSystem>
+        let own = Snapshot.cluster(inHeader: try await header(of: name))
+        var found: [SavedBackup] = []
+        for backup in try await backups() where SavedBackup.time(ofName: backup.name) != nil && backup.name != name {
+            // A backup that this server may not read belongs to somebody else.
+            guard let header = try? await header(of: backup.name) else { continue }
+            let cluster = Snapshot.cluster(inHeader: header)
+            // Nobody can use a damaged backup, so it goes in its turn.
+            if cluster == nil || cluster == own { found.append(backup) }
+        }
+        return found
+    }
+
+    /// Saves the pictures that a backup needs and that are not here yet, and replaces damaged ones.
+    /// - Parameter show: called with the number of pictures that are done.
+    /// - Returns: the number of saved pictures, and those that the source does not have.
+    func save(
+        _ needed: Set<BlobID>, from source: PictureSource, show: (Int) -> Void = { _ in }
+    ) async throws -> (new: Int, missing: [BlobID]) {
+        let lacking = needed.subtracting(try await whole(needed)).sorted()
+        var missing: [BlobID] = []
+        for (number, id) in lacking.enumerated() {
+            if let content = try await source(id), BlobID(of: content) == id {
+                try await save(content, as: id)
+            } else {
+                missing.append(id)
+            }
+            show(needed.count - lacking.count + number + 1)
+        }
+        return (lacking.count - missing.count, missing)
+    }
+
+    /// Reads all backups, and deletes the pictures that none of them needs.
+    /// - Returns: the number of deleted pictures, and why some backups cannot be read. If there are such backups, all pictures stay, because those
+    ///   backups may need them.
+    func deleteUnusedPictures() async throws -> (deleted: Int, damaged: [String: String]) {
+        // Ask for the pictures first. Another server may be saving a backup, and its pictures come after it.
+        let all = try await pictures()
+        var (used, damaged): (Set<BlobID>, [String: String]) = ([], [:])
+        for backup in try await backups() {
+            do { used.formUnion(try await pictures(neededBy: backup.name)) } catch { damaged[backup.name] = "\(error)" }
+        }
+        guard damaged.isEmpty else { return (0, damaged) }
+        let unused = all.subtracting(used)
+        for picture in unused { try await delete(picture) }
+        return (unused.count, [:])
+    }
+}
+
+/// The place for the backups of a server, by its settings.
+struct BackupSetting: Sendable {
+    var location: any BackupLocation
+    /// False for the default folder.
+    var isNamed: Bool
+}

@@ -1,0 +1,56 @@
+import Blobs
+import Cluster
+import ClusterStatus
+import HTTPServer
+import Raft
+
+/// The health checks that follow from a server's status.
+///
+/// A check counts for readiness only if it concerns this server alone. A fault that all servers share, such as a lost majority or an overload, must
+/// not make a load balancer drop all of them while they can still serve readers.
+enum ServerChecks {
+    /// A server counts as caught up if it trails by at most this number of entries (batches of commands).
+    static let caughtUpWithin = 1_000
+    /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
+    static let hearsAllWithin = Duration.seconds(5)
+
+    static func all(_ status: ServerStatus, uptime: Duration) -> [HealthCheck] {
+        // A member that has not reconnected to this server yet cannot lead it. If somebody stopped the next server now,
+        // that could be the only member able to lead.
+        let unheard = status.cluster.members.filter { $0.silentMilliseconds == nil }.map(\.name)
+        let hasHeardAll = unheard.isEmpty || uptime > hearsAllWithin
+        let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
+        let behind = max(0, leaderCommit - status.applied)
+        let isIgnored = status.leader != nil && status.cluster.isCutOff
+        return [
+            HealthCheck(
+                "has-leader", only: .writes,
+                problem: status.leader == nil ? "no leader is known in term \(status.term)" : nil),
+            HealthCheck("commits-in-time", only: .writes, problem: status.commitProblem),
+            HealthCheck(
+                "is-heard", only: .ready,
+                problem: isIgnored ? "the leader works with the others, but does not hear this server" : nil),
+            HealthCheck(
+                "hears-all",
+                problem: hasHeardAll
+                    ? nil : "not heard yet since this server's start: \(unheard.joined(separator: ", "))"),
+            HealthCheck(
+                "disk-has-room", only: .writes,
+                problem: status.isDiskFull ? "the disk is full: writes are refused until there is room" : nil),
+            HealthCheck(
+                "may-vote",
+                problem: status.mayVote
+                    ? nil : "its log lost entries that it may have acknowledged; it is being repaired by the leader"),
+            HealthCheck(
+                "caught-up",
+                problem: behind <= caughtUpWithin ? nil : "\(behind) entries behind the leader's commit \(leaderCommit)"
+            ),
+            HealthCheck("has-files", only: .ready, problem: filesProblem(status)),
+        ]
+    }
+
+    private static func filesProblem(_ status: ServerStatus) -> String? {
+        if status.isCountingBlobs { return "this server still looks which picture files it lacks" }
+        return status.blobs.owed > 0 ? "picture files still to copy from the other servers: \(status.blobs.owed)" : nil
+    }
+}

@@ -1,0 +1,45 @@
+import Logging
+import Synchronization
+import TupleSpace
+
+/// Lets the requests of one worker wait for the cluster for as long as it takes, and logs that once for each outage.
+final class Outage: Sendable {
+    /// The requests that the current task makes have no time limit while this is set, and its worker runs.
+    @TaskLocal static var current: Outage?
+
+    private let queue: String
+    private let logger: Logger
+    private let state = Mutex((isAwaited: true, isLogged: false))
+
+    init(queue: String, logger: Logger) {
+        self.queue = queue
+        self.logger = logger
+    }
+
+    /// Call this when a request's time is over.
+    /// - Returns: whether the request goes on.
+    func goesOn() -> Bool {
+        let (isAwaited, isNew) = state.withLock { state in
+            defer { state.isLogged = state.isLogged || state.isAwaited }
+            return (state.isAwaited, state.isAwaited && !state.isLogged)
+        }
+        if isNew { logger.warning("the worker of queue '\(queue)' waits for the cluster, which does not answer") }
+        return isAwaited
+    }
+
+    /// Call this when the cluster has answered.
+    func end() { state.withLock { $0.isLogged = false } }
+
+    /// Gives requests their time limits back, because the worker stops.
+    func giveUp() { state.withLock { $0.isAwaited = false } }
+
+    /// Runs requests that wait for this outage's end, if there is one.
+    static func during<Value: Sendable>(
+        _ outage: Outage?, _ body: () async throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        let result = await $current.withValue(outage) { () async -> Result<Value, Failure> in
+            do throws(Failure) { return .success(try await body()) } catch { return .failure(error) }
+        }
+        return try result.get()
+    }
+}

@@ -1,0 +1,24 @@
+/// The secret for signatures that all servers share: see `BlogDatabase.clusterSecret`.
+enum ClusterSecret {
+    enum Column: CaseIterable { case bytes }
+    static let layout = RecordLayout<Column>(
+        "secret", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}
+
+/// Tuples in `BlogSpaces.limited` count only if they are newer than this one.
+enum LimitedSpaceMark {
+    static let layout = RecordLayout<ChoiceColumn>(
+        "limited", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}
+
+/// Expires at once, and is written only for its id.
+enum TimeProbe {
+    static let layout = RecordLayout<NoColumns>(
+        "time", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}
+
+/// Is never stored: see `BlogDatabase.confirmFeatureLevel9`.
+enum LevelProbe {
+    static let layout = RecordLayout<NoColumns>(
+        "level probe", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}

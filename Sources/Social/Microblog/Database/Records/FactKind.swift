@@ -1,0 +1,38 @@
+/// The layouts of the cases of `Fact`. Its own coding spells the tags out, because it is tuned for restarts.
+enum FactKind: String, OwnedKind {
+    case boost, favourite, follow, reply, details, edit, quote
+    case quotePolicy = "quote-policy"
+    case withdrawnQuote = "withdrawn-quote"
+    case bookmark, mute, block, topic, cleared, dismissed
+
+    var layout: OwnedLayout {
+        let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
+        return switch self {
+        case .boost, .favourite: OwnedLayout(shared, ["post", "author"], .withOwner(or: "author"), .fromBackup)
+        case .follow: OwnedLayout(shared, ["user"], .withOwner(or: "user"), .ifInLatestState)
+        case .reply: OwnedLayout(shared, ["post", "parent", "parentAuthor"], .withOwner, .fromBackup)
+        case .details: OwnedLayout(shared, ["post", "map"], .withOwner, .fromBackup)
+        case .edit: OwnedLayout(shared, ["post", "formerMessage", "map"], .withOwner, .fromBackup)
+        case .quote: OwnedLayout(shared, ["post", "quoted"], .withOwner, .fromBackup)
+        case .withdrawnQuote: OwnedLayout(shared, ["post", "quoted"], .withOwner, .addedFromLatestState)
+        case .quotePolicy: OwnedLayout(shared, ["post", "policy"], .withOwner, .replacedFromLatestState)
+        case .bookmark: OwnedLayout(own, ["post"], Self.withBookmarkedPost, .fromBackup)
+        case .mute, .block: OwnedLayout(own, ["user"], .withOwner(or: "user"), .fromLatestState)
+        case .topic: OwnedLayout(own, ["topic"], .withOwner, .fromBackup)
+        case .cleared, .dismissed: OwnedLayout(own, ["notification"], .withOwner, .fromBackup)
+        }
+    }
+
+    /// A bookmark does not name the post's author, so the index must find it.
+    private static let withBookmarkedPost = DeletionRule<String>.custom("goes with `owner`, or the post's author") {
+        name, accounts in
+        let bookmarks = accounts.index.read { state in
+            state.people.flatMap { person in
+                person.bookmarked.filter { state.author(ofPost: $0) == name }.map {
+                    Fact.bookmark(by: person.name, post: $0)
+                }
+            }
+        }
+        for bookmark in bookmarks { try await accounts.database.takeAll(bookmark.template, bookmark.space) }
+    }
+}

@@ -1,0 +1,59 @@
+import TupleSpace
+
+/// A kind of tuple that begins with its tag and its owner: a `Fact` or a `PersonalRecord`. The owner's programs may write these, too.
+protocol OwnedKind: RawRepresentable<String>, CaseIterable, Sendable {
+    var layout: OwnedLayout { get }
+}
+
+struct OwnedLayout: Sendable {
+    let space: String
+    /// The fields after the owner.
+    let columns: [String]
+    let onAccountDeletion: DeletionRule<String>
+    let afterRestore: RestoreRule
+
+    init(_ space: String, _ columns: [String], _ onAccountDeletion: DeletionRule<String>, _ afterRestore: RestoreRule) {
+        self.space = space
+        self.columns = columns
+        self.onAccountDeletion = onAccountDeletion
+        self.afterRestore = afterRestore
+    }
+
+    /// The owner of such a tuple.
+    static func owner(of stored: StoredTuple) -> AccountName? { stored.tuple.fields.dropFirst().first?.name }
+
+    /// Finds all tuples of an owner, also of kinds that this release does not know.
+    static func templates(ownedBy name: AccountName) -> [(template: Template, space: String)] {
+        Fact.arities.flatMap { space, arities in
+            arities.map { (Template([.any, .literal(.name(name))] + Array(repeating: .any, count: $0 - 2)), space) }
+        }
+    }
+
+    /// Finds an owner's likes, boosts and other relations with four fields.
+    static func reactions(by name: AccountName) -> Template { Template([.any, .literal(.name(name)), .any, .any]) }
+}
+
+extension DeletionRule<String> {
+    /// The tuple goes only with its owner.
+    static var withOwner: Self { .remove(whereNamedIn: ["owner"]) }
+
+    /// The tuple also goes with the account that a column names.
+    static func withOwner(or column: String) -> Self { .remove(whereNamedIn: ["owner", column]) }
+}
+
+extension OwnedKind {
+    var shape: RecordShape {
+        let layout = layout
+        return RecordShape(
+            [.tag(rawValue), .column("owner")] + layout.columns.map { .column($0) }, in: layout.space,
+            onAccountDeletion: layout.onAccountDeletion, afterRestore: layout.afterRestore)
+    }
+
+    /// Finds the tuples of this kind. Nil matches anything.
+    /// - Parameter subject: the first field after the owner, such as a post or a user.
+    func template(by owner: AccountName? = nil, about subject: Value? = nil) -> Template {
+        let known: [Value?] = [.string(rawValue), owner.map { .name($0) }, subject]
+        return Template(
+            known.map { $0.map { .literal($0) } ?? .any } + Array(repeating: .any, count: layout.columns.count - 1))
+    }
+}

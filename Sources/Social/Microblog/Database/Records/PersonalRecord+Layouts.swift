@@ -1,0 +1,54 @@
+extension PersonalRecord.Kind: OwnedKind {
+    var space: String { layout.space }
+
+    var layout: OwnedLayout {
+        let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
+        return switch self {
+        case .pin: OwnedLayout(shared, ["post"], .withOwner, .fromBackup)
+        case .vote: OwnedLayout(shared, ["post", "choices", "question"], Self.withPoll, .fromBackup)
+        case .featuredTopic: OwnedLayout(shared, ["hashtag"], .withOwner, .fromBackup)
+        case .endorsement: OwnedLayout(shared, ["user"], .withOwner(or: "user"), .fromBackup)
+        case .collection: OwnedLayout(shared, ["name", "map"], .withOwner, .fromBackup)
+        case .collected: OwnedLayout(shared, ["collection", "user"], .withOwner(or: "user"), .fromBackup)
+        case .alias: OwnedLayout(shared, ["handle", "actor"], .withOwner, .ifInLatestState)
+        case .successor: OwnedLayout(shared, ["handle", "actor"], .withOwner, .fromBackup)
+        case .closedBoost: OwnedLayout(shared, ["post", "true"], .withOwner, .fromBackup)
+        case .approval: OwnedLayout(shared, ["post", "target", "proof"], .withOwner, .fromBackup)
+        case .mutedThread: OwnedLayout(own, ["post"], .withOwner, .fromBackup)
+        case .note: OwnedLayout(own, ["user", "text"], .withOwner(or: "user"), .fromBackup)
+        case .list, .filter: OwnedLayout(own, ["title", "map"], .withOwner, .fromBackup)
+        case .listMember: OwnedLayout(own, ["list", "user"], .withOwner(or: "user"), .fromBackup)
+        case .marker: OwnedLayout(own, ["timeline", "lastRead", "version"], .withOwner, .fromBackup)
+        case .notificationPolicy, .preferences, .furtherPreferences:
+            OwnedLayout(own, ["map"], .withOwner, .replacedFromLatestState)
+        case .autoDeletion: OwnedLayout(own, ["map"], .withOwner, .fromBackup)
+        case .acceptedNotifications, .approvedFollower:
+            OwnedLayout(own, ["user"], .withOwner(or: "user"), .ifInLatestState)
+        case .heldFollower: OwnedLayout(own, ["user"], .withOwner(or: "user"), .addedFromLatestState)
+        case .formerFollower: OwnedLayout(own, ["user"], .withOwner(or: "user"), .fromBackup)
+        case .refusedNotifications: OwnedLayout(own, ["user", "notification"], .withOwner(or: "user"), .fromBackup)
+        case .notificationNumbers: OwnedLayout(own, ["batch", "list"], .withOwner, .fromBackup)
+        case .approvesFollowers: OwnedLayout(own, ["true"], .withOwner, .addedFromLatestState)
+        case .severed: OwnedLayout(own, ["target", "rule", "counts"], .withOwner, .fromBackup)
+        case .undelivered: OwnedLayout(own, ["target", "post"], .withOwner, .fromBackup)
+        case .overQuota: OwnedLayout(own, ["quota", "month"], .withOwner, .fromBackup)
+        case .notice: OwnedLayout(own, ["event", "key", "detail"], .withOwner, .fromBackup)
+        case .acceptingFollowers: OwnedLayout(own, ["after"], .withOwner, .fromBackup)
+        case .blockedHost: OwnedLayout(own, ["host"], .withOwner, .fromLatestState)
+        case .followOptions: OwnedLayout(own, ["user", "map"], .withOwner(or: "user"), .fromBackup)
+        case .push: OwnedLayout(own, ["session", "map"], .withOwner, .ifInLatestState)
+        case .scheduled: OwnedLayout(own, ["time", "map"], .withOwner, .ifInLatestState)
+        case .announcementRead: OwnedLayout(own, ["announcement"], .withOwner, .fromBackup)
+        case .announcementReaction: OwnedLayout(own, ["announcement", "emoji"], .withOwner, .fromBackup)
+        case .conversation: OwnedLayout(own, ["number", "lastRead", "lastRemoved"], .withOwner, .fromBackup)
+        }
+    }
+
+    /// A vote does not name the poll's author, so the index must find it.
+    private static let withPoll = DeletionRule<String>.custom("goes with `owner`, or the poll's author") {
+        name, accounts in
+        for poll in accounts.index.read({ $0.polls(by: name) }) {
+            try await accounts.database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
+        }
+    }
+}

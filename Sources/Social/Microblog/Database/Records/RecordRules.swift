@@ -1,0 +1,39 @@
+/// What the deletion of a local account does to a kind of tuple. `AccountService.forget` carries these rules out.
+enum DeletionRule<Column: Sendable>: Sendable {
+    /// The tuple never concerns a local account.
+    case unaffected
+    case keep(because: String)
+    /// The tuple goes if one of these columns is the account's name.
+    case remove(whereNamedIn: [Column])
+    /// The tuple goes if this column is the account's key, which is its name in lower case.
+    case removeByKey(in: Column)
+    /// The function runs before any tuple is removed by another rule, so the index still has the account's posts.
+    case custom(String, @Sendable (AccountName, AccountService) async throws -> Void)
+
+    func map<Other>(_ convert: (Column) -> Other) -> DeletionRule<Other> {
+        switch self {
+        case .unaffected: .unaffected
+        case .keep(let reason): .keep(because: reason)
+        case .remove(let columns): .remove(whereNamedIn: columns.map(convert))
+        case .removeByKey(let column): .removeByKey(in: convert(column))
+        case .custom(let description, let body): .custom(description, body)
+        }
+    }
+}
+
+/// What a restore from a backup does to a kind of tuple.
+enum RestoreRule: Equatable, Sendable {
+    /// The site gets the tuples as the backup has them. Choose this only if they decide nobody's access.
+    case fromBackup
+    /// `LatestState` records these tuples, so that the restore can repeat or report changes from after the backup.
+    case fromLatestState
+    /// The tuple grants something. It stays only if the site still had it last.
+    case ifInLatestState
+    /// The tuple restricts something. The site gets those of the backup, and those that it had last.
+    case addedFromLatestState
+    /// The tuple is a choice that may do either. The site gets those that it had last.
+    case replacedFromLatestState
+    /// The tuple works once, or admits whoever knows a code. A restore removes it, and so does the replacement of the site's secrets.
+    case dropped
+    case custom(String)
+}

@@ -1,0 +1,138 @@
+import Federation
+import TupleSpace
+
+/// All kinds of tuples that the microblog stores.
+///
+/// The deletion of an account and a restore go through this list. The tests' stores refuse any tuple that is missing from it, and
+/// `docs/formats/records.md` is checked against it.
+package enum Records {
+    /// Posts come first, so that a deletion removes them before anything else.
+    private static let layouts: [RecordShape] = [
+        Post.layout.shape,
+        LimitedPost.layout.shape,
+        LimitedPost.deletedLayout.shape,
+        PictureRecord.layout.shape,
+        PictureUse.shown.layout.shape,
+        PictureUse.removed.layout.shape,
+        Account.layout.shape,
+        Applicant.layout.shape,
+        Applicant.passwordLayout.shape,
+        Invitation.layout.shape,
+        Invitation.formerLayout.shape,
+        SetupMark.layout.shape,
+        SetupTurn.layout.shape,
+        SignUpSetting.layout.shape,
+        SessionRecord.layout.shape,
+        AuthorizationCode.layout.shape,
+        PasswordRecord.layout.shape,
+        PasswordLink.layout.shape,
+        DataTicket.layout.shape,
+        PendingSignInRecord.layout.shape,
+        SecretVersion.layout.shape,
+        RedraftMark.layout.shape,
+        FollowersOnlyChange.layout.shape,
+        RestoreStage.layout.shape,
+        SecondFactors.layout.shape,
+        StaffFactorRule.layout.shape,
+        StaffFactorRule.markerLayout.shape,
+        UsedTicket.layout.shape,
+        CodeAttempt.layout.shape,
+        FactorRestoreMark.layout.shape,
+        MailSettings.layout.shape,
+        MailSettings.markerLayout.shape,
+        Mailbox.layout.shape,
+        Mailbox.unconfirmedLayout.shape,
+        QueuedMail.layout.shape,
+        QueuedMail.failedLayout.shape,
+        UsedMailQuota.layout.shape,
+        MailMarker.layout.shape,
+        PasswordRequest.layout.shape,
+        SiteAccess.layout.shape,
+        SiteAccess.copyLayout.shape,
+        Announcement.layout.shape,
+        Backup.layout.shape,
+        Backup.lostLayout.shape,
+        BackupProblem.layout.shape,
+        BackupPlan.layout.shape,
+        ExpiringCertificate.layout.shape,
+        OrderAttempts.layout.shape,
+        SharedCertificate.layout.shape,
+        PostponedPush.layout.shape,
+        PushProblem.layout.shape,
+        PreviewChoice.layout.shape,
+        Site.layout.shape,
+        Site.privacyLayout.shape,
+        ServedAddress.layout.shape,
+        SiteLook.accentLayout.shape,
+        FirstStep.layout.shape,
+        SpamRules.layout.shape,
+        RefusedPost.layout.shape,
+        SiteOrigin.layout.shape,
+        UndoneAction.layout.shape,
+        FoundBackups.layout.shape,
+        RestoredTokenList.layout.shape,
+        ClusterSecret.layout.shape,
+        LimitedSpaceMark.layout.shape,
+        TimeProbe.layout.shape,
+        LevelProbe.layout.shape,
+        AuditRecord.layout.shape,
+        AutoDeletionHorizon.layout.shape,
+        OldLinks.layout.shape,
+        OldLinks.trustLayout.shape,
+        ChallengeResponse.layout.shape,
+        Report.layout.shape,
+        Report.resolvedLayout.shape,
+        ReportedPost.layout.shape,
+        Decision.layout.shape,
+        ModeratorNote.layout.shape,
+        ForwardedReport.layout.shape,
+        ReportAssignment.layout.shape,
+        FederationSetting.layout.shape,
+        AccountReview.held.layout.shape,
+        AccountReview.released.layout.shape,
+        RuleImport.partLayout.shape,
+        RuleImport.confirmedLayout.shape,
+        BlocklistSubscription.Version.layout.shape,
+        BlocklistSubscriptions.layout.shape,
+        GrantedApproval.layout.shape,
+        OutboxEntry.layout.shape,
+        HostRecord.layout.shape,
+        LateRecord.layout.shape,
+        SettledRecord.layout.shape,
+        HeardRecord.layout.shape,
+        RefusalRecord.layout.shape,
+        DeferredActivity.layout.shape,
+        RemotePerson.layout.shape,
+        RemoteFollow.layout.shape,
+        HostRule.layout.shape,
+        Relay.layout.shape,
+        FederationKey.layout.shape,
+        FederationMark.layout.shape,
+        AwaitedParent.layout.shape,
+        UndoRecord.layout.shape,
+        LastSweep.layout.shape,
+        LeasesRemoved.layout.shape,
+        MissingRedirect.layout.shape,
+    ]
+
+    static let all: [RecordShape] = [
+        layouts, TopicRight.shapes, FactKind.allCases.map(\.shape), PersonalRecord.Kind.allCases.map(\.shape),
+        ClaimKind.allCases.map(\.shape),
+    ].flatMap { $0 }
+
+    private static let bySpace = Dictionary(grouping: all, by: \.space)
+
+    /// The tuples that an operation writes to the microblog's spaces without a declared layout, as text.
+    package static func undeclaredTuples(in operation: Operation) -> [String] {
+        var written: [(space: String, fields: [Value])] = []
+        if case .write(let space, let tuple) = operation { written.append((space, tuple.fields)) }
+        if case .statement(let transaction) = operation {
+            for case .write(let space, let tuple, _) in transaction.alternatives.flatMap(\.steps) {
+                // A tag is never computed, so any value can stand for the other fields.
+                written.append((space, tuple.fields.map { if case .value(let value) = $0 { value } else { .null } }))
+            }
+        }
+        return written.filter { space, fields in bySpace[space]?.contains { $0.matches(fields) } == false }
+            .map { "\($0.fields) in \($0.space)" }
+    }
+}

@@ -1,0 +1,28 @@
+import TupleSpace
+
+/// Says that members know that followers-only posts reach remote followers. Up to release 0.2.0, they did so only if their author
+/// approved followers. That rule holds until this tuple exists.
+enum FollowersOnlyChange {
+    enum Column: CaseIterable { case time }
+    static let layout = RecordLayout<Column>(
+        "followers-only change", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}
+
+extension BlogDatabase {
+    func hasAnnouncedFollowersOnly() async throws -> Bool {
+        try await server.count(FollowersOnlyChange.layout.template(), in: BlogSpaces.settings, consistency: .local)
+            .count > 0
+    }
+
+    /// Tells the members whom the change concerns, once no server has the former rule. It is safe to repeat.
+    func announceFollowersOnly() async throws {
+        guard hasFeatureLevel10, try await !hasAnnouncedFollowersOnly() else { return }
+        let names = index.read { state in state.federation.followers.keys.filter { !state.requests.approves($0) } }
+        for name in names { try await tell(name, .event(.followersOnlyChange, key: 0, detail: nil)) }
+        try await commitUnlessChanged(
+            BlogTransaction([
+                .absent(space: BlogSpaces.settings, .init(FollowersOnlyChange.layout.template())),
+                .write(FollowersOnlyChange.layout.fields(.id(clock.now)), to: BlogSpaces.settings),
+            ]))
+    }
+}

@@ -1,0 +1,66 @@
+import TupleSpace
+
+/// Hashtags as apps and other instances know them: what an author wrote or chose. The topic that a reply inherits is none.
+extension BlogIndex.State {
+    /// The keys that a search for a hashtag finds: the word with and without accents. Topics with limited access stand alone.
+    func spellings(of key: String) -> [String] {
+        guard topicRights[key] == nil else { return [key] }
+        let bare = Spelling.withoutAccents(key)
+        let accented = [topics, members.topics, federation.timeline.hashtags, hashtagsOutsideTimelines].flatMap {
+            $0.accentedKeys(of: bare)
+        }
+        return Set([key, bare] + accented).filter { topicRights[$0] == nil }
+    }
+
+    /// Whether a reply with this topic has it from its parent. If the parent is gone, that is assumed.
+    func inherits(_ key: String, from parent: UInt64) -> Bool { topicKey(of: parent) ?? key == key }
+
+    /// Whether a local post is listed under a topic for no other reason than that its parent is.
+    func onlyInherits(_ key: String, _ id: UInt64) -> Bool {
+        guard let parent = parent(of: id), federation.posts[id] == nil, topicKey(of: id) == key,
+            inherits(key, from: parent.post)
+        else { return false }
+        let written = topics.keys(ofWordsIn: id) + members.topics.keys(ofWordsIn: id).dropFirst()
+        return !written.contains(key)
+    }
+
+    /// Whether a post has a hashtag, whoever may read it.
+    func hasHashtag(_ id: UInt64, _ key: String) -> Bool {
+        hasTopic(id, key) && !onlyInherits(key, id) || federation.timeline.hashtags.contains(id, under: key)
+            || hashtagsOutsideTimelines.contains(id, under: key)
+    }
+
+    /// The numbers of a listed post's hashtags for `topic(numbered:)`.
+    func hashtagNumbers(of id: UInt64, at header: PostTable.Place) -> [Int32] {
+        let numbers = topicNumbers(of: id, at: header)
+        guard let own = numbers.first, onlyInherits(topic(numbered: own).key, id) else { return numbers }
+        return Array(numbers.dropFirst())
+    }
+
+    private func topicKey(of id: UInt64) -> String? {
+        limited[id]?.topic ?? posts[id].map { topics.key(of: $0.topic) }
+    }
+
+    /// The number of posts of each list that count for a hashtag's history.
+    private static let countedUses = 5_000
+
+    func history(of key: String, for reader: Reader?, now: UInt64) -> [(uses: Int, people: Int)] {
+        var days = Array(repeating: (uses: 0, people: Set<Int32>()), count: 7)
+        let (today, readerContext) = (now / Self.day, readerContext(of: reader))
+        let start = clock.firstID(at: (today - min(today, 6)) * Self.day).rawValue
+        let remote = reader == nil ? nil : remotePosts(under: key)
+        for list in localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
+            var rest = Self.countedUses
+            list.forEach(above: start, newestFirst: true) { id in
+                let age = Int(today - min(today, clock.time(of: TupleID(id)) / Self.day))
+                if age < days.count, canRead(id, readerContext), !onlyInherits(key, id), let post = posts[id] {
+                    days[age].uses += 1
+                    days[age].people.insert(post.author)
+                }
+                rest -= 1
+                return rest > 0
+            }
+        }
+        return days.map { ($0.uses, $0.people.count) }
+    }
+}

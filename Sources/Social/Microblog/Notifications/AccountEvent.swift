@@ -1,0 +1,81 @@
+import Localization
+import TupleSpace
+
+/// The subject of an `AccountNotice.event`. The raw values are stored.
+package enum AccountEvent: String, Sendable, CaseIterable {
+    case passwordChanged = "password"
+    case passwordLink = "password link"
+    case factorsChanged = "second factors"
+    case recoveryCodeUsed = "recovery code"
+    /// The detail is the reason.
+    case scheduledPostFailed = "scheduled post"
+    /// The detail is the time to which the site went back.
+    case restored
+    case secretsReplaced = "secrets"
+    /// The member has undone the deletion of a post that other instances had deleted already.
+    case restoredOnlyHere = "restored post"
+    /// See `FollowersOnlyChange`.
+    case followersOnlyChange = "followers only"
+
+    func phrase(_ detail: Phrase) -> Phrase {
+        switch self {
+        case .passwordChanged: Self.warning(Phrase("Your password was changed."))
+        case .passwordLink:
+            Self.warning(Phrase("An admin has made a link for choosing a new password for your account."))
+        case .factorsChanged: Self.warning(Phrase("Your second factors were changed."))
+        case .recoveryCodeUsed: Self.warning(Phrase("One of your recovery codes was used."))
+        case .scheduledPostFailed: Phrase("A scheduled post was not published, and stays in your list. \(detail)")
+        case .restored:
+            Phrase(
+                "This site was restored from a backup, and went back to \(detail). What you posted, edited or deleted since then is undone."
+            )
+        case .secretsReplaced:
+            Phrase("This site has replaced its keys. Turn push notifications on again. Apps may ask you to sign in.")
+        case .restoredOnlyHere:
+            Phrase("The post that you restored stays deleted on other instances. Post it again to show it there.")
+        case .followersOnlyChange:
+            Phrase(
+                "From now on, your posts for followers also reach your followers on other instances. Older posts keep their readers. In your preferences, you can choose to approve who follows you."
+            )
+        }
+    }
+
+    /// Nil if the event is not mailed. A thief can dismiss a notification, so changes to the sign-in also go by mail.
+    var mailSubject: Phrase? {
+        switch self {
+        case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
+        case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
+        }
+    }
+
+    private static func warning(_ event: Phrase) -> Phrase {
+        Phrase("\(event) If you did not expect that, tell an admin at once.")
+    }
+}
+
+/// A phrase is stored as a list of its key and its arguments, so that each reader gets it in their own language.
+extension Phrase {
+    var stored: Value {
+        let values: [Value] = arguments.map { argument in
+            switch argument {
+            case .text(let text): .string(text)
+            case .number(let number): .int(Int64(number))
+            case .phrase(let phrase): phrase.stored
+            }
+        }
+        return .list([.string(key)] + values)
+    }
+
+    /// Members can write such records themselves, so this refuses a long one, and one that would grow when it is filled in.
+    init?(stored: Value) {
+        guard case .list(let values) = stored, let key = values.first?.text, stored.encodedByteCount <= 4_000,
+            key.utf8.count(where: { $0 == UInt8(ascii: "{") }) < values.count
+        else { return nil }
+        let arguments: [Argument] = values.dropFirst().map { value in
+            value.int.map(Argument.number) ?? Phrase(stored: value).map(Argument.phrase) ?? .text(value.text ?? "")
+        }
+        // Each argument may appear once.
+        guard arguments.indices.allSatisfy({ key.contains("{\($0 + 1)}") }) else { return nil }
+        self.init(key: key, arguments: arguments)
+    }
+}

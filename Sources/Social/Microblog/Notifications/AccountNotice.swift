@@ -1,0 +1,121 @@
+import Localization
+import TupleSpace
+
+/// Something that the site did, or failed to do, to a member's account or posts. It is a `PersonalRecord`, and appears among the member's
+/// notifications. `BlogDatabase.tell` is the one way to send it.
+package enum AccountNotice: Equatable, Sendable {
+    /// A rule for an instance or account has ended follows of the user.
+    case severed(target: String, rule: UInt64, followers: Int, followed: Int)
+    /// A post has not reached an instance or account.
+    case undelivered(target: String, post: UInt64)
+    /// Remote posts that the user chose will expire, because the user's quota is full. Months have 30 days, and count from 1970.
+    case overQuota(month: UInt64)
+    /// Notices with the same event and key are shown once.
+    case event(AccountEvent, key: UInt64, detail: Phrase?)
+
+    static let lease = Timeout.milliseconds(366 * BlogIndex.State.day)
+
+    init?(_ record: PersonalRecord) {
+        guard record.values.count >= 2, let target = record.values[0].text.map({ String($0.prefix(400)) }),
+            let id = record.values[1].id
+        else { return nil }
+        switch (record.kind, record.values.last) {
+        case (.overQuota, _): self = .overQuota(month: id)
+        case (.notice, let detail?):
+            guard let event = AccountEvent(rawValue: target) else { return nil }
+            self = .event(event, key: id, detail: Phrase(stored: detail))
+        case (.undelivered, _): self = .undelivered(target: target, post: id)
+        case (.severed, .list(let counts)?) where counts.count == 2:
+            self = .severed(
+                target: target, rule: id, followers: Int(counts[0].int ?? 0), followed: Int(counts[1].int ?? 0))
+        default: return nil
+        }
+    }
+
+    func record(for name: AccountName) -> PersonalRecord {
+        switch self {
+        case .severed(let target, let rule, let followers, let followed):
+            PersonalRecord(
+                .severed, by: name,
+                [.string(target), .id(rule), .list([.int(Int64(followers)), .int(Int64(followed))])])
+        case .undelivered(let target, let post): PersonalRecord(.undelivered, by: name, [.string(target), .id(post)])
+        case .event(let event, let key, let detail):
+            PersonalRecord(.notice, by: name, [.string(event.rawValue), .id(key), detail?.stored ?? .null])
+        case .overQuota(let month): PersonalRecord(.overQuota, by: name, [.string("chosen"), .id(month)])
+        }
+    }
+
+    package var phrase: Phrase {
+        switch self {
+        case .severed(let target, _, let followers, let followed):
+            Phrase(
+                "This site has blocked \(target). Followers that you lose: \(String(followers)). Accounts that you can no longer follow: \(String(followed))."
+            )
+        case .undelivered(let target, _): Phrase("Your post has not reached \(target).")
+        case .event(let event, _, let detail): event.phrase(detail ?? Phrase(verbatim: ""))
+        case .overQuota:
+            Phrase(
+                "Your space for posts from other instances is full. New ones that you like, boost or bookmark go after two weeks. Remove some likes or bookmarks, or ask an admin."
+            )
+        }
+    }
+}
+
+extension BlogDatabase {
+    /// Notifies a user, once for each rule, post or month.
+    func tell(_ name: AccountName, _ notice: AccountNotice) async throws {
+        let record = notice.record(for: name)
+        let (space, same) = (record.kind.space, record.template(anyLast: record.values.count - 2))
+        guard try await readAll(same, from: space).isEmpty else { return }
+        try await commitUnlessChanged(
+            BlogTransaction(
+                [.absent(space: space, .init(same)), .write(record.fields, to: space, lease: AccountNotice.lease)],
+                federating: .nothing))
+    }
+
+    /// Tells a member of something that is done already. So an error is only logged.
+    func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
+        await log.attempt(to: "notify a member") {
+            let record = AccountNotice.event(event, key: key ?? clock.now, detail: detail).record(for: name)
+            let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(anyLast: 1)))
+            try await commitUnlessChanged(BlogTransaction([isNew] + (await steps(toTell: name, record, event))))
+        }
+    }
+
+    /// The steps by which a transaction tells a member of its own change, so that neither happens without the other.
+    func steps(toTell name: AccountName, of event: AccountEvent) async -> [Transaction.Step] {
+        await steps(toTell: name, AccountNotice.event(event, key: clock.now, detail: nil).record(for: name), event)
+    }
+
+    private func steps(toTell name: AccountName, _ record: PersonalRecord, _ event: AccountEvent) async -> [Transaction
+        .Step]
+    {
+        let notice = Transaction.Step.write(record.fields, to: record.kind.space, lease: AccountNotice.lease)
+        guard let subject = event.mailSubject else { return [notice] }
+        let letter = Letter(subject: subject, paragraphs: [event.phrase(Phrase(verbatim: ""))])
+        return [notice] + (await steps(toMail: letter, to: name))
+    }
+}
+
+extension BlogIndex.State {
+    mutating func change(_ notice: AccountNotice, _ id: UInt64, for name: AccountName, isPresent: Bool) {
+        guard isPresent else { return retract(name, id) }
+        switch notice {
+        case .event: notify(name, .init(id: id, kind: .accountNotice, from: name))
+        case .severed: notify(name, .init(id: id, kind: .severed, from: name))
+        case .undelivered(_, let post): notify(name, .init(id: id, kind: .undelivered, from: name, post: post))
+        // Apps and pages show only the notice's sentence, so it needs no kind of its own.
+        case .overQuota: notify(name, .init(id: id, kind: .undelivered, from: name))
+        }
+    }
+}
+
+extension NotificationService {
+    /// The content of a notification that an `AccountNotice` caused; nil for other kinds.
+    package func accountNotice(_ notification: BlogIndex.Notification) -> AccountNotice? {
+        guard [.severed, .undelivered, .accountNotice].contains(notification.kind),
+            case .record(let record)? = index.read({ $0.facts[notification.id] })
+        else { return nil }
+        return AccountNotice(record)
+    }
+}

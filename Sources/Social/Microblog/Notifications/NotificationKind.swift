@@ -1,0 +1,118 @@
+import Localization
+
+/// A kind of notification, with everything that distinguishes it from the others.
+///
+/// No switch over the kinds has a `default`, so the compiler finds each place that must know a new one. The raw value is part of the keys of
+/// groups, which apps store.
+package enum NotificationKind: String, Sendable, CaseIterable {
+    /// Somebody named the user in a post, or replied to one of the user's posts.
+    case mention
+    case favourite, boost, follow
+    /// Somebody wants to follow the user, who approves each follower.
+    case followRequest = "follow_request"
+    /// Somebody posted whose new posts the user wants to hear of.
+    case status
+    /// A post that the user boosted was edited.
+    case update
+    /// Somebody quoted a post of the user.
+    case quote
+    /// A post that the user quoted was edited.
+    case quotedUpdate = "quoted_update"
+    /// A poll ended that the user had started or voted in.
+    case poll
+    /// Somebody reported something. This kind is for moderators.
+    case report = "admin.report"
+    /// See `AccountNotice`.
+    case severed = "severed_relationships"
+    case undelivered
+    case accountNotice = "account_notice"
+    /// Moderators made a `Decision` about the user, or answered an appeal.
+    case moderationWarning = "moderation_warning"
+    /// Somebody put the user into a collection.
+    case addedToCollection = "added_to_collection"
+
+    package struct Traits: OptionSet, Sendable {
+        package let rawValue: UInt8
+
+        package init(rawValue: UInt8) { self.rawValue = rawValue }
+
+        /// Apps show one entry if many people do the same thing.
+        package static let isGrouped = Traits(rawValue: 1 << 0)
+        /// Strangers can cause it, so the user's `NotificationPolicy` applies.
+        package static let obeysPolicy = Traits(rawValue: 1 << 1)
+        /// The user is notified even if the notification names them as its sender.
+        package static let mayBeOwn = Traits(rawValue: 1 << 2)
+        /// It may come long after the time in its id: polls end late, and new moderators hear of old reports.
+        package static let isLate = Traits(rawValue: 1 << 3)
+        /// Not all apps know it, so the API offers a text to show instead.
+        package static let needsFallback = Traits(rawValue: 1 << 4)
+        /// The site itself sends it, so it is pushed whomever the user follows.
+        package static let ignoresPushPolicy = Traits(rawValue: 1 << 5)
+    }
+
+    package var traits: Traits {
+        switch self {
+        case .favourite, .boost, .follow: [.isGrouped, .obeysPolicy]
+        case .mention, .followRequest, .quote: .obeysPolicy
+        case .status, .update, .quotedUpdate: []
+        case .addedToCollection: [.obeysPolicy, .needsFallback]
+        case .poll: [.mayBeOwn, .isLate]
+        case .report: [.isLate, .needsFallback]
+        case .severed, .undelivered, .accountNotice, .moderationWarning:
+            [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
+        }
+    }
+
+    package static let grouped = Set(allCases.filter { $0.traits.contains(.isGrouped) })
+
+    /// The name in the Mastodon API.
+    package var apiName: String { self == .boost ? "reblog" : rawValue }
+
+    /// The title of a push message.
+    /// - Parameter name: the name of the sender.
+    package func title(from name: String) -> Phrase {
+        switch self {
+        case .mention: Phrase("\(name) mentions you")
+        case .favourite: Phrase("\(name) likes your post")
+        case .boost: Phrase("\(name) boosted your post")
+        case .follow: Phrase("\(name) followed you")
+        case .followRequest: Phrase("\(name) wants to follow you")
+        case .status: Phrase("\(name) posted")
+        case .update, .quotedUpdate: Phrase("\(name) edited a post")
+        case .quote: Phrase("\(name) quoted your post")
+        case .addedToCollection: Phrase("\(name) added you to a collection")
+        case .poll: Phrase("A poll has ended")
+        case .report: Phrase("\(name) reported something")
+        case .severed, .undelivered: Phrase("Federation")
+        case .accountNotice: Phrase("Your account")
+        case .moderationWarning: Phrase("Moderation")
+        }
+    }
+
+    /// The text for a name of the API. A server of a later release may have more kinds, whose names stand for themselves.
+    package static func commandText(of apiName: String) -> String {
+        allCases.first { $0.apiName == apiName }?.commandText ?? apiName
+    }
+
+    /// The text that `starling notifications` prints after the sender's name. Scripts read it, so it is not translated, and must not change.
+    private var commandText: String {
+        switch self {
+        case .mention: "mentioned you"
+        case .favourite: "liked this"
+        case .boost: "boosted this"
+        case .follow: "followed you"
+        case .followRequest: "wants to follow you"
+        case .status: "posted"
+        case .update: "edited what you boosted"
+        case .quote: "quoted you"
+        case .quotedUpdate: "edited what you quoted"
+        case .addedToCollection: "added you to a collection"
+        case .poll: "made a poll that has ended"
+        case .report: "reported something"
+        case .severed: "lost follows, because this site blocked an instance or account: see the page /notifications"
+        case .undelivered: "has a problem with another instance: see the page /notifications"
+        case .accountNotice: "has a notice about their account: see the page /notifications"
+        case .moderationWarning: "has a message from the moderators: see the page /account/moderation"
+        }
+    }
+}

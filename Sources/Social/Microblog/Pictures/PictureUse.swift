@@ -1,0 +1,11 @@
+/// Says for two minutes that a picture was posted or deleted: see `PictureService.steps(toShow:by:)`.
+enum PictureUse: String {
+    case shown = "picture shown"
+    case removed = "picture removed"
+
+    enum Column: CaseIterable { case user, picture }
+    var layout: RecordLayout<Column> {
+        RecordLayout(
+            rawValue, in: BlogSpaces.own, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
+    }
+}

@@ -1,0 +1,60 @@
+import ByteCoding
+import TupleSpace
+
+/// The part of the `LatestState` that follows from the records' `RestoreRule`s, and the policies. A restore takes from it everything that has
+/// withdrawn access since the backup.
+struct CarriedRights: Equatable, Sendable {
+    struct Record: Hashable, Sendable {
+        var space: String
+        var fields: [Value]
+    }
+
+    /// The ids of the tuples that grant something, ascending. A follow that was removed and asked for again has another id, so it does not pass
+    /// for the old one.
+    var grants: [UInt64] = []
+    /// The tuples that are added or replaced.
+    var records: [Record] = []
+    /// By space. The default policy has the empty name.
+    var policies: [String: Policy] = [:]
+    var federation: FederationSetting?
+    /// The names of accounts that differ from their keys.
+    var names: Set<AccountName> = []
+    /// By post, the id of its last edit.
+    var edits: [UInt64: UInt64] = [:]
+
+    /// The tuples of the encoded state. The first one says that the state has this part at all.
+    var tuples: [[Value]] {
+        var tuples: [[Value]] = [[.string("rights")]]
+        tuples += LatestState.packed(grants).map { [.string("grants"), $0] }
+        tuples += records.map { [.string("record"), .string($0.space)] + $0.fields }
+        for (space, policy) in policies {
+            var writer = ByteWriter()
+            policy.encode(into: &writer)
+            tuples.append([.string("policy"), .string(space), .bytes(writer.take())])
+        }
+        if let federation { tuples.append(federation.fields) }
+        tuples += names.map { [.string("name"), .name($0)] }
+        tuples += edits.map { [.string("edit"), .id($0.key), .id($0.value)] }
+        return tuples
+    }
+
+    /// - Returns: false if the tuple is none of `tuples`.
+    mutating func read(_ fields: [Value]) -> Bool {
+        switch (fields[0].text, fields.count) {
+        case ("grants", 2): return LatestState.unpack(fields[1], into: &grants)
+        case ("record", 3...): records.append(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
+        case ("policy", 3):
+            let policy = (fields[2].bytes ?? []).withUnsafeBytes { bytes -> Policy? in
+                var reader = ByteReader(bytes)
+                return try? Policy(from: &reader)
+            }
+            guard let space = fields[1].text, let policy else { return false }
+            policies[space] = policy
+        case ("federation", 2): federation = FederationSetting(fields)
+        case ("name", 2): if let name = fields[1].name { names.insert(name) }
+        case ("edit", 3): if let post = fields[1].id { edits[post] = fields[2].id }
+        default: return false
+        }
+        return true
+    }
+}

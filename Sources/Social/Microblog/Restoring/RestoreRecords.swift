@@ -1,0 +1,13 @@
+/// Keeps an empty site closed, because a server has found backups: see `RestoreChoice`.
+enum FoundBackups {
+    enum Column: CaseIterable { case server }
+    static let layout = RecordLayout<Column>(
+        "found backups", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}
+
+/// One of `count` parts of the list of tokens that came with a backup. `time` is that of the restore.
+enum RestoredTokenList {
+    enum Column: CaseIterable { case time, number, count, digests }
+    static let layout = RecordLayout<Column>(
+        "restored tokens", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+}

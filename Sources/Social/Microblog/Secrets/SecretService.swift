@@ -1,0 +1,77 @@
+import Localization
+import TupleSpace
+
+/// The result of `SecretService.replace`.
+package struct SecretReplacement: Equatable, Sendable {
+    /// The first secret has version 1.
+    package var version: Int
+    /// Invitations, password links and other things that work once.
+    package var endedLinks = 0
+    package var endedSubscriptions = 0
+    /// The apps whose tokens were stored for their push messages.
+    package var signedOutApps = 0
+    package var replacesFederationKey = false
+}
+
+/// Replaces the site's secrets after somebody got a copy of its data.
+package struct SecretService: BlogService {
+    let database: BlogDatabase
+
+    /// Each step is safe to repeat, so an operator runs this again if it fails.
+    package func replace(byOperator who: AccountName) async throws -> SecretReplacement {
+        guard try await database.isSetUp(.linearizable) else {
+            throw BlogError(.invalid, "There are no accounts yet, so there are no secrets to replace.")
+        }
+        var result = SecretReplacement(version: try await database.allSecrets().count + 1)
+        let (space, number) = (BlogSpaces.settings, Value.int(Int64(result.version)))
+        result.replacesFederationKey = try await !database.readAll(FederationService.keyTemplate, from: space).isEmpty
+        // The maintenance of federation makes a new key within seconds.
+        try await database.submit(
+            BlogTransaction([
+                .absent(space: space, .init(SecretVersion.layout.template([.number: number]))),
+                .write(SecretVersion.layout.fields(number, .bytes(Secret.bytes())), to: space),
+                .takeIfAny(space: space, .init(FederationService.keyTemplate)),
+                .auditEntry("replace secrets", who, "", "\(result.version)"),
+            ]))
+        result.endedLinks = try await database.dropOneTimeRecords()
+        try await endPushSubscriptions(&result)
+        return result
+    }
+
+    /// Push services accept only the key with which a device subscribed, and that key follows from the secret.
+    private func endPushSubscriptions(_ result: inout SecretReplacement) async throws {
+        for stored in try await database.readAll(PersonalRecord.Kind.push.template(), from: BlogSpaces.own) {
+            guard let record = PersonalRecord(stored.tuple.fields), let subscription = PushSubscription(record) else {
+                continue
+            }
+            let template = SessionRecord.template(digest: subscription.session, of: record.by, kind: .application)
+            let ended = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 1))
+            result.signedOutApps += ended.tuples.count
+            await database.tell(record.by, of: .secretsReplaced, key: UInt64(result.version))
+            _ = try await server.take(stored.id, from: BlogSpaces.own)
+            result.endedSubscriptions += 1
+        }
+    }
+}
+
+extension BlogDatabase {
+
+    /// Removes the tuples of all layouts whose `RestoreRule` is `dropped`.
+    /// - Parameter time: newer tuples stay.
+    /// - Returns: their number.
+    @discardableResult
+    func dropOneTimeRecords(before time: UInt64 = .max) async throws -> Int {
+        var count = 0
+        for shape in Records.all where shape.afterRestore == .dropped {
+            for stored in try await readAll(Template(shape.templateFields), from: shape.space)
+            where clock.time(of: stored.id) < time {
+                if try await server.take(stored.id, from: shape.space).tuple != nil { count += 1 }
+            }
+        }
+        return count
+    }
+}
+
+extension Microblog {
+    package var secrets: SecretService { SecretService(database: database) }
+}

@@ -1,0 +1,32 @@
+import TupleSpace
+
+/// A code that an application exchanges for a token (RFC 6749, section 4.1).
+struct AuthorizationCode {
+    enum Column: CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
+    static let layout = RecordLayout<Column>(
+        "code", in: BlogSpaces.sessions, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
+
+    let user: AccountName
+    let grant: ApplicationGrant
+
+    init(for grant: ApplicationGrant, by user: AccountName) {
+        self.user = user
+        self.grant = grant
+    }
+
+    init?(_ stored: StoredTuple?) {
+        guard let row = Self.layout.row(stored), let user = row[.user].name, let client = row[.client].text,
+            let application = row[.application].text, let redirect = row[.redirect].text,
+            let scopes = row[.scopes].text, let challenge = row[.challenge].text
+        else { return nil }
+        self.user = user
+        grant = ApplicationGrant(
+            client: client, application: application, redirect: redirect, scopes: Scopes(scopes), challenge: challenge)
+    }
+
+    func fields(digest: TokenDigest) -> [Value] {
+        Self.layout.fields(
+            .string(digest.text), .name(user), .string(grant.client), .string(grant.application),
+            .string(grant.redirect), .string(grant.scopes.text), .string(grant.challenge))
+    }
+}

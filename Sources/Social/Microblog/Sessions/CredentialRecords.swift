@@ -1,0 +1,32 @@
+/// The `PasswordHash` of an account's password.
+enum PasswordRecord {
+    enum Column: CaseIterable { case key, rounds, blockSize, parallelism, salt, hash }
+    static let layout = RecordLayout<Column>(
+        "scrypt", at: 1, in: BlogSpaces.credentials, onAccountDeletion: .removeByKey(in: .key),
+        afterRestore: .fromLatestState)
+}
+
+/// A link for choosing a new password. A mailed link names its owner as its maker.
+enum PasswordLink {
+    enum Column: CaseIterable { case digest, user, maker }
+    static let layout = RecordLayout<Column>(
+        "choose", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .dropped)
+}
+
+/// Lets an operator download a person's data.
+enum DataTicket {
+    enum Column: CaseIterable { case digest, user, maker }
+    static let layout = RecordLayout<Column>(
+        "data", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped
+    )
+}
+
+/// Proves that somebody has just entered the password with this salt, and may go on to the second factor. It is random, because a proof that is
+/// computed from stored data could be computed from a backup.
+enum PendingSignInRecord {
+    enum Column: CaseIterable { case digest, user, salt }
+    static let layout = RecordLayout<Column>(
+        "pending sign-in", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .dropped)
+}

@@ -1,0 +1,36 @@
+/// Somebody who reads, with the rights that their session may use. The index decides by this value, and never by an account's role.
+///
+/// Only a `SignedInUser` gives a reader the rights of staff. Code that has only a name, such as background work, reads as a member.
+package struct Reader: Hashable, Sendable {
+    package let name: AccountName
+    /// Moderators and admins read suspended users, and users who block them.
+    let isStaff: Bool
+    /// Apps of staff get notifications of reports without the scope `admin`, as on Mastodon.
+    let hearsOfReports: Bool
+
+    package static func member(_ name: AccountName) -> Reader {
+        Reader(name: name, isStaff: false, hearsOfReports: false)
+    }
+
+    /// Finds the notifications that streams and push services may get. Push messages about reports also need `hearsOfReports(_:)`.
+    static func addressee(_ name: AccountName) -> Reader { Reader(name: name, isStaff: false, hearsOfReports: true) }
+
+    fileprivate init(name: AccountName, isStaff: Bool, hearsOfReports: Bool) {
+        (self.name, self.isStaff, self.hearsOfReports) = (name, isStaff, hearsOfReports)
+    }
+}
+
+extension SignedInUser {
+    package var reader: Reader {
+        Reader(name: name, isStaff: role >= .moderator, hearsOfReports: account.isModerating && !lacksSecondFactor)
+    }
+}
+
+extension Reader? {
+    /// Nil for a visitor.
+    var name: AccountName? { self?.name }
+}
+
+extension Reader: ExpressibleByStringLiteral {
+    package init(stringLiteral name: String) { self = .member(AccountName(name)) }
+}

@@ -1,0 +1,32 @@
+import TupleSpace
+
+/// The tags of the tuples in `BlogSpaces.topics`. Two limit a topic, and two give a user a right there.
+enum TopicRight {
+    static let restricted = "restricted"
+    static let isPrivate = "private"
+    static let poster = "poster"
+    static let reader = "reader"
+
+    static let shapes =
+        [restricted, isPrivate].map {
+            RecordShape(
+                [.tag($0), .column("topic")], in: BlogSpaces.topics, onAccountDeletion: .unaffected,
+                afterRestore: .addedFromLatestState)
+        }
+        + [poster, reader].map {
+            RecordShape(
+                [.tag($0), .column("topic"), .column("user")], in: BlogSpaces.topics,
+                onAccountDeletion: .remove(whereNamedIn: ["user"]), afterRestore: .ifInLatestState)
+        }
+
+    /// Finds the tuples that limit topics. Nil matches anything.
+    static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template { .strings(tag, topic) }
+
+    /// Finds the tuples that give users a right.
+    static func grants(_ tag: String, in topic: String, to user: AccountName? = nil) -> Template {
+        .strings(tag, topic, user?.text)
+    }
+
+    static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[1].text }
+    static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[2].name }
+}

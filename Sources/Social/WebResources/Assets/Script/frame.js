@@ -1,0 +1,49 @@
+import { all, make, say } from "./texts.js";
+
+// Back goes to the previous page if that belongs to this site.
+document.querySelector(".back")?.addEventListener("click", (event) => {
+  if (history.length < 2 || !document.referrer.startsWith(`${location.origin}/`)) return;
+  event.preventDefault();
+  history.back();
+});
+
+// A short message goes by itself, unless it has something to press or to copy. Screen readers still find it.
+const fadeMessages = () => {
+  for (const message of all(".told > .news:not(:has(form, .search))")) setTimeout(() => { message.className = "unseen"; }, 5000 + 60 * message.textContent.length);
+};
+for (const messages of all(".told")) new MutationObserver(fadeMessages).observe(messages, { childList: true });
+fadeMessages();
+
+// Only people who move by keyboard need a ring around the post that has the focus.
+document.addEventListener("pointerdown", () => document.body.classList.add("pointing"));
+document.addEventListener("keydown", ({ key, target }) => {
+  if (key === "Tab" || !target.matches("input, textarea")) document.body.classList.remove("pointing");
+});
+
+// Leaving a page of settings with unsaved changes asks first.
+const unsaved = new Set();
+document.addEventListener("input", ({ target }) => {
+  if (target.form?.matches('.account .compose[method=post]:not([action="/language"])') && target.type !== "password") unsaved.add(target.form);
+});
+document.addEventListener("submit", () => unsaved.clear());
+addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
+
+// A new password can be read before it is sent.
+for (const field of all("[type=password][autocomplete=new-password]")) {
+  const button = make("button", { type: "button", className: "link", ariaPressed: "false" }, say("Show"));
+  button.addEventListener("click", () => {
+    field.type = field.type === "text" ? "password" : "text";
+    button.ariaPressed = String(field.type === "text");
+  });
+  field.form.addEventListener("submit", () => { field.type = "password"; });
+  field.after(button);
+}
+
+// The sign-up suggests a user name, until the newcomer writes one.
+const signUp = document.querySelector('[action="/signup"]')?.elements;
+let suggestedName = "";
+signUp?.display_name?.addEventListener("input", ({ target }) => {
+  if (signUp.name.value !== suggestedName) return;
+  suggestedName = target.value.trim().toLowerCase().normalize("NFKD").replace(/\s+/g, "_").replace(/\W/g, "").replace(/^_+/, "").slice(0, 30);
+  signUp.name.value = suggestedName;
+});

@@ -1,0 +1,81 @@
+import { all } from "./texts.js";
+import { tellTimes } from "./times.js";
+import { goTo, ids, load } from "./renew.js";
+
+// A list grows at both ends, so that the reader can scroll back. Each item knows the address of its page.
+export const listOf = (page = document) => page.querySelector(".timeline > .posts");
+export const itemsOf = (page = document) => {
+  const items = all(".timeline > .posts > li", page);
+  for (const item of items) item.dataset.page ||= listOf(page).dataset.page || "";
+  return items;
+};
+const pagerOf = (rel, page = document) => page.querySelector(`.timeline > .pager:has([rel=${rel}])`);
+
+// Makes a change above the posts in view, and leaves those where they are.
+export const steadily = (change) => {
+  const item = itemsOf().find((one) => one.getBoundingClientRect().bottom > 0);
+  const top = item?.getBoundingClientRect().top;
+  change();
+  if (item?.isConnected) scrollBy(0, item.getBoundingClientRect().top - top);
+};
+
+// The next page may repeat the parents of replies.
+const isUnknown = (item) => !ids(item) || all("article", item).some((post) => !document.getElementById(post.id));
+
+const extendBy = (page, rel) => {
+  const [pager, items] = [pagerOf(rel), itemsOf(page)];
+  const next = [pagerOf(rel, page)].filter(Boolean);
+  // The newest page may reach into the list.
+  const known = rel === "prev" ? items.findIndex((item) => !isUnknown(item)) : -1;
+  const added = items.slice(0, known < 0 ? undefined : known).filter(isUnknown);
+  steadily(() => {
+    // The newest page also has the form, and tells of new posts.
+    const top = rel === "prev" && !next[0] && !document.querySelector(".fresh") ? all(".timeline > :is(.post-form, .fresh)", page) : [];
+    pager.replaceWith(...top, ...next);
+    listOf()[rel === "prev" ? "prepend" : "append"](...added);
+    tellTimes();
+  });
+  document.dispatchEvent(new Event("extended"));
+  return added;
+};
+
+const extending = new WeakMap();
+// Loads the posts behind a link. Resolves to the new items.
+export const extend = (link) => {
+  if (!extending.has(link)) {
+    link.ariaBusy = "true";
+    extending.set(link, load(link.href).then((page) => link.isConnected ? extendBy(page, link.rel) : [], (error) => {
+      link.ariaBusy = null;
+      extending.delete(link);
+      throw error;
+    }));
+  }
+  return extending.get(link);
+};
+
+// Replaces the list by the one at an address.
+export const showList = async (address) => {
+  const page = await load(address);
+  for (const old of all(".timeline > :is(.pager, .resume, .empty)")) old.remove();
+  listOf().replaceChildren(...itemsOf(page));
+  listOf().before(...all(".timeline > p.pager", page));
+  listOf().after(...all(".timeline > nav.pager", page));
+  tellTimes();
+};
+
+document.addEventListener("click", (event) => {
+  const link = event.target.closest(".timeline > .pager [rel=next], .timeline:has(> [data-page]) > .pager [rel=prev]");
+  if (!link || !listOf() || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  extend(link).then((items) => goTo(items.at(link.rel === "prev" ? -1 : 0)?.querySelector("article, a")), () => location.assign(link.href));
+});
+
+// Members' lists load by themselves. Visitors need to reach the foot of the page, which has the choice of language.
+export const loadAtEnds = () => {
+  const ends = new IntersectionObserver((changes) => {
+    for (const { target, isIntersecting } of changes) if (isIntersecting) extend(target).catch(() => {});
+  }, { rootMargin: "100%" });
+  const watch = () => all(".timeline > .pager [rel]").forEach((link) => ends.observe(link));
+  new MutationObserver(watch).observe(listOf().parentElement, { childList: true });
+  watch();
+};

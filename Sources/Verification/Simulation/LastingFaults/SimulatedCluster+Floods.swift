@@ -1,0 +1,42 @@
+import Raft
+import TupleSpace
+
+/// Checks that one user who writes more than the links carry does not starve another.
+extension SimulatedCluster {
+    private static let stepMilliseconds: UInt64 = 100
+
+    func checkFlood() {
+        awaitLeader()
+        beginSteadyLoad(bytes: 500)
+        load?.interval = 200_000_000
+        let flood = SteadyLoad(client: addScriptedClient(), bytes: 0, random: random.fork())
+        let speed: UInt64 = faultRandom.pick([100_000, 250_000]) ?? 100_000
+        let bytes = faultRandom.pick([2_000, 10_000, 30_000]) ?? 30_000
+        let target = faultRandom.chance(percent: 70) ? faultRandom.below(servers.count) : nil
+        slowLinks(bytesPerSecond: speed)
+        let place = target.map { name(servers[$0]) } ?? "all servers"
+        trace.fault(
+            now, "links carry \(speed) bytes a second, and one user writes twice that at \(place), \(bytes) at a time")
+        // The windows need a moment to learn the speed of the links.
+        let checkedFrom = now + 3_000_000_000
+        var owed = 0
+        for _ in 0..<8_000 / Self.stepMilliseconds {
+            owed += Int(2 * speed * Self.stepMilliseconds / 1_000)
+            while owed >= bytes {
+                flood.write(bytes, at: target ?? faultRandom.below(servers.count), in: self)
+                owed -= bytes
+            }
+            guard run(milliseconds: Self.stepMilliseconds) else { return }
+        }
+        let period = checkedFrom..<now
+        run(milliseconds: 4_000)
+        flood.stop(in: self)
+        guard let load else { return }
+        load.interval = SteadyLoad.intervalNanoseconds
+        let checked = load.writes.filter { period.contains($0.begunAt) }
+        let done = checked.count(where: load.isDone)
+        guard checked.isEmpty || done < checked.count else { return }
+        checker.report(
+            "no caller starves another", "beside the flood, \(done) of \(checked.count) small writes succeed")
+    }
+}

@@ -1,0 +1,11 @@
+import Microblog
+import RichText
+
+extension Account {
+    /// The person's name for titles, labels and other plain text. It leaves out the codes of a remote person's emoji.
+    var plainName: String {
+        let name = remoteEmoji.reduce(displayName ?? "") { $0.replacing(":\($1.code):", with: "") }
+        let words = remoteEmoji.isEmpty ? name : name.split(separator: " ").joined(separator: " ")
+        return words.isEmpty ? String(handle.text.prefix(64)) : words
+    }
+}

@@ -1,0 +1,82 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// The actions that give somebody another person's account, or all rights. Each asks for the admin's password.
+extension ModerationPages {
+    func addRoles(to routes: inout Routes) {
+        routes.on(.post, "/admin/users/:name") { context in
+            let (form, viewer, _) = try await pages.submitted(context, needs: .admin)
+            guard let role = form["role"].flatMap(Account.Role.init) else {
+                throw APIError(.unprocessableContent, "invalid", "'role' has a value that is not known.")
+            }
+            let (name, say) = (AccountName(context.parameter("name")), viewer.say)
+            let former = microblog.accounts.account(named: name)?.role ?? .user
+            let isPromotion = role == .admin && former != .admin
+            if isPromotion, form["password"] == nil {
+                return pages.show(try await promotionForm(context, viewer), status: .unprocessableContent)
+            }
+            return try await lookAfter(context, form, needs: .admin) { user, _ in
+                if isPromotion { try await pages.confirm(user, password: form["password"], context) }
+                let account = try await microblog.accounts.setRole(role, of: name, by: user).account
+                let label = ActivityText.role(role, say)
+                return FlashMessage(
+                    say("The role of \(account.name) is now: \(label)"),
+                    undo: .init(
+                        action: "/admin/users/\(account.name)", fields: [.init(name: "role", value: former.rawValue)]),
+                    address: Self.moderationPath(of: account.name))
+            }
+        }
+    }
+
+    func addPasswordLinks(to routes: inout Routes) {
+        pages.onPage(&routes, "/admin/people/:name/password", needs: .admin) { context, viewer, _ in
+            let (say, name) = (viewer.say, try person(context).name)
+            var page = await passwordForm(
+                say("Forgotten password"), about: name, viewer, action: context.path, button: say("Create a link"))
+            page.paragraphs = [
+                "@\(name)",
+                say("You get a link to send to them. It lets them choose a new password, which you do not see."),
+            ]
+            return pages.show(page)
+        }
+        routes.on(.post, "/admin/people/:name/password") { context in
+            try await lookAfter(context, needs: .admin) { user, form in
+                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
+                try await pages.confirm(user, password: form["password"], context)
+                let code = try await microblog.sessions.makePasswordLink(for: name, by: user)
+                return FlashMessage(
+                    say("Send this link to \(name). It works once, within 24 hours, and is shown only now."),
+                    secret: "\(context.origin.baseURL)/new-password?code=\(code)",
+                    address: Self.moderationPath(of: name))
+            }
+        }
+    }
+
+    private func promotionForm(_ context: RequestContext, _ viewer: Viewer) async throws -> FormPage {
+        let (say, name) = (viewer.say, try person(context).name)
+        var page = await passwordForm(
+            say("Make \(name) an admin?"), about: name, viewer, action: context.path, button: say("Save"))
+        page.hidden.append(.init(name: "role", value: Account.Role.admin.rawValue))
+        page.paragraphs = [say("Admins can do everything. Their apps have to sign in again.")]
+        return page
+    }
+
+    private func passwordForm(
+        _ title: String, about name: AccountName, _ viewer: Viewer, action: String, button: String
+    ) async -> FormPage {
+        let say = viewer.say
+        var page = await pages.form(
+            title, viewer, action: action, button: button,
+            fields: [
+                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
+            ])
+        page.links = [.init(text: say("Cancel"), url: Self.moderationPath(of: name))]
+        return page
+    }
+}

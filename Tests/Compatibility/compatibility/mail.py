@@ -1,0 +1,56 @@
+"""Mail settings, a confirmed address and a waiting mail. A later program must send that mail once, and accept its link."""
+
+import json
+import re
+
+from .browser import Browser, signed_in
+from .cluster import Cluster
+from .federating import admin, until
+from .filling import PASSWORD
+from .mail_server import LOGIN, MailServer
+from .mail_server import PASSWORD as MAIL_PASSWORD
+from .peer import SITE, Document
+
+# The first user's mail waits. The second user asks for one after the start.
+ADDRESSES = {"fay": "fay@example.org", "gus": "gus@example.org"}
+
+
+def link(server: MailServer, name: str, path: str) -> str:
+    """Waits for a mail to a user with a link to a page, and returns the link's path and query."""
+    pattern = re.compile(rf"{re.escape(SITE)}({path}\?\S+)")
+
+    def links() -> list[str]:
+        return [found for mail in server.accepted if mail.recipient == ADDRESSES[name] for found in pattern.findall(mail.text)]
+
+    return until(f"{name} gets a mail with a link to {path}", links)[0]
+
+
+def status(cluster: Cluster) -> Document:
+    return json.loads(admin(cluster, "mail", "status", "--json"))
+
+
+def fill(cluster: Cluster, server: MailServer) -> None:
+    """Leaves a mail with a password link in the queue."""
+    place = ["127.0.0.1", "--port", str(server.port), "--security", "tls", "--authority", str(server.certificate)]
+    admin(cluster, "mail", "set", *place, "--from", "club@blog.example", "--login", LOGIN, given=MAIL_PASSWORD + "\n")
+    for name, address in ADDRESSES.items():
+        browser = signed_in(cluster, name, "/account/email")
+        browser.submit("/account/email", address=address, password=PASSWORD.format(name))
+        browser.open(link(server, name, "/account/email/confirm"))
+        browser.submit("/account/email/confirm")
+    until("the site has recorded the sent mails", lambda: not status(cluster)["waiting"])
+    server.is_busy = True
+    Browser(cluster).post("/forgot-password", name="fay")
+    until("the first attempt fails", lambda: any(mail["problem"] for mail in status(cluster)["waiting"]))
+
+
+def resume(cluster: Cluster, server: MailServer) -> Document:
+    """Returns the settings, the mails that arrive, and whether the link in the waiting mail sets a password."""
+    browser = Browser(cluster)
+    browser.post("/forgot-password", name=ADDRESSES["gus"])
+    browser.open(link(server, "fay", "/new-password"))
+    browser.submit("/new-password", password="another password of many words")
+    link(server, "gus", "/new-password")
+    until("no mail waits any more", lambda: not status(cluster)["waiting"])
+    sent = sorted(f"from {mail.sender} to {mail.recipient}" for mail in server.accepted)
+    return {"status": status(cluster), "sent": sent, "the link in the waiting mail works": browser.is_signed_in()}

@@ -1,0 +1,60 @@
+import Glibc
+@testable import Microblog
+import RichText
+import Testing
+
+/// Fuzzers find crashes, but not work that grows with the square of a text's length. Add each new reader of foreign text to `consumers`.
+@Suite("The cost of foreign text")
+struct LinearCostTests {
+    private static let words = SoughtWords(
+        ["a", "ai", "a a a", "x.y"].map { SoughtWords.Entry(word: SoughtWord($0), isWhole: true) })
+
+    private static let consumers: [String: @Sendable (String) -> Int] = [
+        "filters": { words.found(in: FilterText([$0])).count },
+        "message parts": { MessagePart.parts(of: $0, upTo: $0.utf8.count).count },
+        "plain text as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(plain: $0)).utf8.count },
+        "Markdown as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(markdown: $0)).utf8.count },
+        "remote HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(html: $0)).utf8.count },
+        "shortening": { FormattedText($0).shortened(toBytes: $0.utf8.count - 100).text.utf8.count },
+        "cutting": { RemoteText.cut($0, toBytes: $0.utf8.count - 100).utf8.count },
+        "cleaning up": { PostRules.plain(message: $0).utf8.count + PostRules.plain(title: $0).utf8.count },
+        "counting": { PostRules.length(of: $0) },
+        "search words": { SearchWords.indexed($0).utf8.count },
+        "spam links": { SpamLink.all(in: $0).count + SpamFilter.singleSpaced($0).utf8.count },
+        "language": { PostDetails.language(of: $0)?.count ?? 0 },
+        "emoji codes": { CustomEmoji.codes(in: $0).count },
+    ]
+
+    private static let patterns = [
+        "/a", "a", "a ", "\u{1F1E9}", "\u{301}", "\u{1F468}\u{200D}", "@a", "@a.", "#a-", "`", "`a``", "*a ", "[a](",
+        "[",
+        "<a ", "&a", "\n", "> ", ":a", "http://a(", "a.", "語",
+    ]
+
+    /// The processor time of this thread in nanoseconds, which other tests do not change. The least of three runs counts.
+    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int) -> Int {
+        func now() -> Int {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return time.tv_sec * 1_000_000_000 + time.tv_nsec
+        }
+        let text = "x.y" + String(repeating: pattern, count: bytes / pattern.utf8.count)
+        var least = Int.max
+        for _ in 0..<3 {
+            let start = now()
+            _ = consume(text)
+            least = min(least, now() - start)
+        }
+        return least
+    }
+
+    /// Quadratic work takes 16 times as long. Two milliseconds are allowed for noise.
+    @Test("A text that is four times as long costs less than nine times as much", arguments: consumers.keys.sorted())
+    func linear(_ name: String) throws {
+        let consume = try #require(Self.consumers[name])
+        for pattern in Self.patterns {
+            let (short, long) = (cost(consume, pattern, bytes: 4_000), cost(consume, pattern, bytes: 16_000))
+            #expect(long < 9 * short + 2_000_000, "\(pattern.debugDescription)")
+        }
+    }
+}

@@ -1,0 +1,139 @@
+import Localization
+@testable import Microblog
+import Testing
+import TupleSpace
+
+@Suite("A post's readers are those whom it shows")
+struct PostReaderTests {
+    /// The members other than bob who can read his post, and those whom it mentions.
+    private func publish(_ draft: Draft, _ test: TestMicroblog) async throws -> (
+        readers: [AccountName], post: PostContent
+    ) {
+        let status = try await test.microblog.posts.publish(draft, as: try await test.signIn("bob"))
+        let others: [AccountName] = ["alice", "carol", "mallory"]
+        let readers = others.filter { name in
+            test.microblog.index.read { $0.canRead(status.id.rawValue, .member(name)) }
+        }
+        return (readers, status.original.post)
+    }
+
+    @Test(
+        "Markdown is read before mentions",
+        arguments: [
+            ("@carol see [@alice](https://code.example/alice)", ["carol"]), ("_thanks @carol_", ["carol"]),
+            ("@carol, not \\@alice or `@mallory`", ["carol"]), ("~~~\n@alice\n~~~\n**@carol**", ["carol"]),
+            ("@_carol and @alice_", []),
+        ] as [(String, [AccountName])])
+    func markdown(_ message: String, _ expected: [AccountName]) async throws {
+        try await TestMicroblog.use { test in
+            var draft = Draft(message: message)
+            draft.visibility = .direct
+            draft.details.isMarkdown = true
+            let (readers, post) = try await publish(draft, test)
+            #expect(readers == expected && post.mentioned.map(\.name) == expected)
+        }
+    }
+
+    @Test(
+        "An app's reply reaches the parent's author only if it mentions them, or is direct and names nobody",
+        arguments: [
+            ("@carol dreadful", .direct, ["carol"]), ("dreadful", .direct, ["alice"]), ("dreadful", .private, []),
+            ("@alice fine", .private, ["alice"]),
+        ] as [(String, Visibility, [AccountName])])
+    func replies(_ message: String, _ visibility: Visibility, _ expected: [AccountName]) async throws {
+        try await TestMicroblog.use { test in
+            let parent = try await test.microblog.posts.post(
+                Draft(message: "a poem"), as: try await test.signIn("alice"))
+            var draft = Draft(message: message, answers: parent)
+            draft.visibility = visibility
+            draft.addressesParent = false
+            let (readers, post) = try await publish(draft, test)
+            #expect(readers == expected && post.mentioned.map(\.name) == expected)
+        }
+    }
+
+    @Test("A private topic wins wherever its hashtag stands, and is an ordinary word for people who may not post there")
+    func hashtags() async throws {
+        try await TestMicroblog.use { test in
+            let site = test.microblog.site
+            for topic in ["board", "staff"] { try await site.change(topic, .isPrivate(true), by: "a test") }
+            try await site.change("board", .reader("carol", true), by: "a test")
+            for message in ["#board #budget", "#budget #Board"] {
+                let (readers, post) = try await publish(Draft(message: message), test)
+                #expect(readers == ["carol"] && post.visibilityForApps == .private && post.wordsForApps == message)
+            }
+            let chosen = try await publish(Draft(message: "#budget", topic: "board"), test).post
+            #expect(try await publish(Draft(message: chosen.wordsForApps), test).readers == ["carol"])
+            await #expect(throws: BlogError.self) { try await publish(Draft(message: "#staff #board"), test) }
+            try await site.change("board", .restricted(true), by: "a test")
+            #expect(try await publish(Draft(message: "a new #board for #surf"), test).post.topic == "surf")
+        }
+    }
+
+    @Test("A members-only post that an app posts again reaches no remote follower")
+    func redraft() async throws {
+        try await FederatedMicroblog.use { site in
+            try await site.blog.database.approveFollowers(true, as: site.bob)
+            var draft = Draft(message: "the door code")
+            draft.details.isMembersOnly = true
+            let post = try await site.blog.posts.publish(draft, as: site.bob).original.post
+            var copy = Draft(message: post.wordsForApps)
+            copy.visibility = post.visibilityForApps
+            #expect(try await !site.blog.posts.mayBeRedraft(copy, by: site.bob))
+            try await site.blog.posts.expectRedraft(of: post, by: site.bob)
+            #expect(try await site.blog.posts.mayBeRedraft(copy, by: site.bob))
+        }
+    }
+
+    @Test("An import locks the account if its source was locked, and keeps the member's own stricter choices")
+    func importing() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            var own = Preferences()
+            own.hidesFollows = true
+            try await blog.accounts.set(own, as: bob)
+            var export = AccountExport()
+            export.personal.preferences.approvesFollowers = true
+            export.posts = [.init(time: 1_700_000_000_000, message: "old")]
+            export.limitToMembers()
+            #expect(try await blog.importData(export, as: bob).posts == 1)
+            #expect(blog.accounts.preferences(of: "bob") == own.narrowed(by: export.personal.preferences))
+            #expect(blog.accounts.preferences(of: "bob").approvesFollowers)
+            #expect(try await blog.timelines.statuses(.by("bob"), StatusPage(limit: 5), for: nil).statuses.isEmpty)
+        }
+    }
+
+    @Test("A scheduled post that is refused at its time tells its author why, once")
+    func scheduled() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let time = blog.clock.now + 600_000
+            _ = try await blog.posts.schedule(Draft(message: "the jackpot"), at: time, as: bob)
+            var rules = SpamRules()
+            rules.words = ["jackpot"]
+            try await blog.database.commit(BlogTransaction([.write(rules.fields, to: BlogSpaces.settings)]))
+            for _ in 0..<2 { await blog.posts.postScheduled(upTo: time) }
+            let shown = try await blog.notifications.notifications(of: bob, StatusPage(limit: 5))
+            let texts = shown.compactMap { blog.notifications.accountNotice($0.notification)?.phrase.description }
+            #expect(
+                texts.count == 1 && texts.allSatisfy { $0.hasSuffix("Change the post, or ask an admin.") }, "\(texts)")
+        }
+    }
+
+    @Test("A moderator reads a suspended user only through a session that may moderate")
+    func staff() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
+            let post = try await blog.posts.publish(Draft(message: "spam"), as: bob).id
+            _ = try await blog.accounts.setStanding(.suspended, of: "bob", by: alice)
+            var (app, withoutFactor) = (alice, alice)
+            app.session.scopes = Scopes("read write")
+            withoutFactor.lacksSecondFactor = true
+            for (reader, count) in [
+                (alice.reader, 1), (app.reader, 0), (withoutFactor.reader, 0), (.member("alice"), 0),
+            ] {
+                #expect(try await blog.timelines.statuses([post], for: reader).count == count, "\(reader)")
+            }
+        }
+    }
+}

@@ -1,0 +1,220 @@
+import ByteCoding
+import Localization
+@testable import Microblog
+import Testing
+@testable import TupleSpace
+
+@Suite("A restore and access")
+struct RestoredAccessTests {
+    private static let names: [AccountName] = ["alice", "bob", "carol", "mallory"]
+
+    /// The secrets that were given out, and the posts that exist.
+    private struct History {
+        var posts: [TupleID] = []
+        var invitations: [String] = []
+        var links: [String] = []
+        var tokens: [String] = []
+        var passwords = [TestMicroblog.password]
+        var newcomers: [AccountName] = []
+    }
+
+    /// Makes one change. Some are refused.
+    private func act(_ blog: Microblog, _ history: inout History, _ random: inout SeededGenerator) async throws {
+        let name = Self.names[.random(in: 1..<4, using: &random)]
+        let other = Self.names[.random(in: 0..<4, using: &random)]
+        let (isSet, choice) = (Bool.random(using: &random), Int.random(in: 0..<24, using: &random))
+        let admin = try await blog.sessions.signIn(name: "alice", password: TestMicroblog.password, application: "a")
+        switch choice {
+        case 0: return try await blog.site.change("board", .isPrivate(isSet), by: "a test")
+        case 1: return try await blog.site.change("board", .restricted(isSet), by: "a test")
+        case 2, 3: return try await blog.site.change("board", .reader(name, isSet), by: "a test")
+        case 4: return try await blog.site.change("board", .poster(name, isSet), by: "a test")
+        case 5: return history.invitations.append(try await blog.accounts.invite(as: .admin, by: admin.user))
+        case 6:
+            let newcomer = AccountName("new\(history.newcomers.count)")
+            let code = history.invitations.randomElement(using: &random)
+            _ = try await blog.accounts.signUp(name: newcomer, password: TestMicroblog.password, invitation: code)
+            return history.newcomers.append(newcomer)
+        case 7: return history.links.append(try await blog.sessions.makePasswordLink(for: name, by: admin.user))
+        case 8:
+            history.passwords.append("the password number \(history.passwords.count) of many")
+            _ = try await blog.sessions.choosePassword(history.passwords.last ?? "", by: history.links.last ?? "")
+            return
+        case 9:
+            _ = try await blog.accounts.change(name, byOperator: "a test", role: isSet ? .moderator : .user)
+            return
+        case 10:
+            let isSuspended = isSet && .random(using: &random)
+            _ = try await blog.accounts.change(name, byOperator: "a test", standing: isSuspended ? .suspended : .active)
+            return
+        case 11:
+            if isSet, name == "mallory" { _ = try await blog.accounts.deleteAccount(name, byOperator: "a test") }
+            return
+        case 12:
+            _ = try await blog.database.admin.setPolicy(
+                Policy(read: isSet ? .signedIn : Rule([[.user("bob")]])), of: "jobs")
+            return
+        case 13: return try await blog.access.set(isSet ? .members : .open, by: .user(admin.user))
+        default: break
+        }
+        guard let account = try await blog.database.currentAccount(name), account.standing == .active else { return }
+        let session = try await blog.sessions.open(account, .browser, application: "a test")
+        let user = session.user
+        history.tokens.append(session.secret)
+        switch choice {
+        case 14..<17:
+            var draft = Draft(message: "post \(history.posts.count)", topic: isSet ? "board" : nil)
+            draft.visibility = isSet ? .public : .private
+            history.posts.append(try await blog.posts.post(draft, as: user))
+        case 17..<20: try await blog.relationships.relate(other, .follow, true, as: user)
+        case 20: try await blog.relationships.removeFollower(other, as: user)
+        case 21:
+            var preferences = blog.accounts.preferences(of: name)
+            preferences.approvesFollowers = isSet
+            preferences.hidesFollows = .random(using: &random)
+            try await blog.accounts.set(preferences, as: user)
+        case 22: try await blog.relationships.relate(other, .block, isSet, as: user)
+        default: _ = try await blog.sessions.endSessions(of: name)
+        }
+    }
+
+    /// Everything that somebody can read or do, as sentences.
+    private func abilities(_ blog: Microblog, _ history: History) async throws -> Set<String> {
+        try await blog.database.catchUp(.linearizable)
+        var can: Set<String> = []
+        func check(_ ability: String, _ body: () async throws -> Bool) async {
+            if (try? await body()) == true { can.insert(ability) }
+        }
+        let active = (Self.names + history.newcomers).filter { blog.accounts.account(named: $0)?.standing == .active }
+        for reader in [nil] + active.map(Optional.some) {
+            for post in history.posts {
+                // The posts of a deleted account wait for the admin, and moderators read them until then.
+                guard let author = blog.timelines.author(of: post), active.contains(author) else { continue }
+                await check("\(reader ?? "a visitor") reads \(post)") {
+                    try await !blog.timelines.statuses([post], for: reader.map(Reader.member)).isEmpty
+                }
+            }
+            await check("\(reader ?? "a visitor") reads the space jobs") {
+                let store = blog.database.store.acting(as: reader.map { .user($0.text) } ?? .anonymous)
+                return try await store.count(Template([.any]), in: "jobs").count >= 0
+            }
+        }
+        for name in active {
+            let state = blog.index.read { $0 }
+            if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
+            if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
+            if !state.requests.approves(name) { can.insert("anybody can follow \(name)") }
+            if state.topicRights["board"].map({ !$0.isRestricted || $0.posters.contains(name) }) ?? true {
+                can.insert("\(name) posts in board")
+            }
+            for other in active where state.followers[other]?[name] != nil { can.insert("\(name) follows \(other)") }
+            for password in history.passwords {
+                await check("\(name) signs in with \(password)") {
+                    try await blog.sessions.checkPassword(password, of: name).account.name == name
+                }
+            }
+        }
+        for name in history.newcomers where blog.accounts.account(named: name) == nil { can.insert("\(name) is free") }
+        for code in history.invitations {
+            await check("invitation \(code) works") { try await blog.accounts.entrance(by: code).role == .admin }
+        }
+        for code in history.links {
+            await check("link \(code) works") { try await blog.sessions.account(choosingPasswordBy: code).name != "" }
+        }
+        for token in history.tokens {
+            await check("token \(token) works") { try await blog.sessions.user(showing: token) != nil }
+        }
+        return can
+    }
+
+    private func backup(of store: InMemoryTupleStore) async throws -> StateMachine {
+        var machine = try await store.follow([]).state
+        // The store that holds the copy opens this session again.
+        var (writer, batch, applied) = (ByteWriter(), BatchWriter(), Applied())
+        TupleSpace.Operation.endSession.encode(into: &writer)
+        writer.bytes.withUnsafeBytes {
+            batch.append(CommandHeader(session: SessionID(.max), sequence: 0), operation: $0)
+        }
+        let next = machine.appliedIndex + 1
+        batch.finish(leaseTime: 0, wallStamp: 1).withUnsafeBytes { machine.apply($0, at: next, into: &applied) }
+        return machine
+    }
+
+    private func restore(_ backup: StateMachine, later: [UInt8], _ body: (Microblog) async throws -> Void) async throws
+    {
+        // The restore is later than everything in the latest state.
+        try await Task.sleep(for: .milliseconds(5))
+        let store = InMemoryTupleStore(holding: backup)
+        var settings = Microblog.Settings()
+        settings.passwordRounds = 4
+        settings.restored = RestoredData(cluster: "c1", time: store.clock.now, later: later)
+        let blog = Microblog(store: ActionCheckingStore(store, CommittedActions()), settings: settings)
+        #expect(try await blog.restoring.stage() == .running)
+        let running = Task { await blog.run() }
+        defer { running.cancel() }
+        try await eventually("the restore is finished") { try await blog.restoring.stage() != .running }
+        try await body(blog)
+    }
+
+    private func latestState(of blog: Microblog) async throws -> [UInt8] {
+        try await blog.restoring.latestState().encoded(try await blog.database.clusterSecret())
+    }
+
+    @Test("Nobody can read or do more than before, whatever changed after the backup", arguments: UInt64(1)...12)
+    func neverWidens(seed: UInt64) async throws {
+        try await TestMicroblog.use { test in
+            var (random, history) = (SeededGenerator(state: seed), History())
+            func change(times: Int) async throws {
+                for _ in 0..<times {
+                    do { try await act(test.microblog, &history, &random) } catch is BlogError {
+                    } catch let failure as Failure where failure.code == .notAllowed {}
+                }
+            }
+            try await change(times: 70)
+            let copy = try await backup(of: test.store)
+            try await change(times: 50)
+            let before = try await abilities(test.microblog, history)
+            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+                let after = try await abilities(blog, history)
+                #expect(after.subtracting(before).sorted() == [])
+                #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
+                #expect(try await blog.restoring.stage() == nil)
+            }
+        }
+    }
+
+    @Test("Somebody who joined later keeps their name and password, and admins and members learn what was undone")
+    func reports() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let post = try await blog.posts.post(Draft(message: "call 555"), as: bob)
+            let copy = try await backup(of: test.store)
+            _ = try await blog.accounts.create(name: "Lou", password: "dry stone walls 88", role: .user, by: "a test")
+            try await blog.posts.edit(post, "call me", PostDetails(), as: bob)
+            try await blog.site.change("board", .isPrivate(true), by: "a test")
+            try await restore(copy, later: try await latestState(of: blog)) { blog in
+                let lou = try await blog.sessions.signIn(name: "lou", password: "dry stone walls 88", application: "a")
+                #expect(lou.user.name == "Lou")
+                let kinds = Set(try await blog.restoring.undoneActions().map(\.kind))
+                #expect(kinds == [.lostAccount, .editedPosts, .topicRights])
+                let shown = try await blog.notifications.notifications(of: bob, StatusPage(limit: 5))
+                let texts = shown.compactMap { blog.notifications.accountNotice($0.notification)?.phrase.description }
+                #expect(texts.count == 1 && texts.allSatisfy { $0.hasPrefix("This site was restored") })
+            }
+        }
+    }
+
+    @Test("Without the latest state, the site stays closed until an admin opens it")
+    func awaitsAdmin() async throws {
+        try await TestMicroblog.use { test in
+            let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
+            try await restore(try await backup(of: test.store), later: []) { blog in
+                await #expect(throws: BlogError.needs(.admin)) { try await blog.restoring.reopen(by: .user(bob)) }
+                let closed = try await blog.restoring.stage()
+                let wasClosed = try await blog.restoring.reopen(by: .user(alice))
+                let open = try await blog.restoring.stage()
+                #expect(closed == .awaitsAdmin && wasClosed && open == nil)
+            }
+        }
+    }
+}

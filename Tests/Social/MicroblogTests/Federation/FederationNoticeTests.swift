@@ -1,0 +1,41 @@
+import Federation
+import Testing
+import TupleSpace
+
+@testable import Microblog
+
+@Suite("What members are told about other instances")
+struct FederationNoticeTests {
+    private func notices(_ site: FederatedMicroblog, of user: SignedInUser) async throws -> Int {
+        try await site.notifications(of: user).count { $0.notification.kind == .accountNotice }
+    }
+
+    @Test(
+        "Members with remote followers learn once that followers-only posts reach them, and older posts keep their readers"
+    )
+    func followersOnly() async throws {
+        try await FederatedMicroblog.use { site in
+            // A site of release 0.2.0 has no such tuple.
+            try await site.blog.database.takeAll(FollowersOnlyChange.layout.template(), BlogSpaces.settings)
+            await site.receive(.follow("bob"))
+            let old = try await site.post("old", .private)
+            for _ in 0..<2 { try await site.federationMaintenance.runMaintenance() }
+            let new = try await site.post("new", .private)
+            #expect([old, new].map(site.outbox.reachesRemoteFollowers) == [false, true])
+            #expect(try await [notices(site, of: site.bob), notices(site, of: site.alice)] == [1, 0])
+        }
+    }
+
+    @Test(
+        "An author learns that a restored post is gone elsewhere, if its deletion was sent", arguments: [false, true])
+    func restored(isSent: Bool) async throws {
+        try await FederatedMicroblog.use { site in
+            let post = try await site.post("hello")
+            try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
+            let deletion = OutboxEntry(.delete, by: "bob", isByServer: true, object: post.rawValue)
+            if isSent { try await site.blog.database.commit(BlogTransaction([deletion.step()])) }
+            try await site.blog.posts.restore(post, as: site.bob)
+            #expect(try await notices(site, of: site.bob) == (isSent ? 1 : 0))
+        }
+    }
+}

@@ -1,0 +1,38 @@
+@testable import Microblog
+
+extension BlogIndex.State {
+    /// The tables that records and settings fill, as text that depends neither on the order of dictionaries nor on empty entries.
+    func dump(for name: AccountName) -> [String: String] {
+        var person = person(name) ?? BlogIndex.Person(name: name)
+        // A rebuilt index has seen no withdrawal.
+        person.attention.lastWithdrawn = 0
+        let tables: [String: Any] = [
+            "records": person.records, "attention": person.attention, "following": person.following,
+            "muted": person.muted, "blocked": person.blocked, "hosts": person.blockedHosts, "topics": person.topics,
+            "bookmarked": person.bookmarked, "dismissed": person.dismissed, "closed posts": person.closedPosts,
+            "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
+            "waiting": requests.waiting, "accepting": requests.accepting, "successors": requests.successors,
+            "votes": polls.votes, "scheduled": Set(scheduledPosts.due(at: .max - 1).map { "\($0)" }),
+            "announcements": announcements.all,
+            "read": announcements.readers, "reactions": announcements.reactions.mapValues { $0.mapValues(\.members) },
+            "approvals": federation.approvals, "settings": settings, "access": members.access,
+            "limited topics": topicRights.keys.sorted(),
+        ]
+        return tables.mapValues(Self.text)
+    }
+
+    private static func text(of value: Any) -> String {
+        let mirror = Mirror(reflecting: value)
+        let parts = mirror.children.map { ($0.label, text(of: $0.value)) }
+        switch mirror.displayStyle {
+        case .optional: return parts.first?.1 ?? ""
+        case .set: return parts.map(\.1).sorted().joined(separator: ",")
+        case .collection: return parts.map(\.1).joined(separator: ",")
+        case .dictionary:
+            let entries = mirror.children.map { Mirror(reflecting: $0.value).children.map { text(of: $0.value) } }
+            return entries.filter { !$0[1].isEmpty }.map { "\($0[0])=\($0[1])" }.sorted().joined(separator: ",")
+        default:
+            return parts.isEmpty ? "\(value)" : "(" + parts.map { "\($0.0 ?? ""):\($0.1)" }.joined(separator: " ") + ")"
+        }
+    }
+}

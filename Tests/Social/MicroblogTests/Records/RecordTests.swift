@@ -1,0 +1,151 @@
+import Federation
+import Foundation
+import Repository
+import Testing
+import TupleSpace
+
+@testable import Microblog
+
+@Suite("The declared records")
+struct RecordTests {
+    private let samples = RecordSamples(owner: "carol", other: "bob", post: 5, author: "bob", number: 1)
+
+    @Test("No tuple can match two layouts")
+    func distinct() {
+        func canBothMatch(_ a: RecordShape.Field, _ b: RecordShape.Field) -> Bool {
+            switch (a, b) {
+            case (.column, _), (_, .column): true
+            case (.tag(let tag), .prefix(let prefix)), (.prefix(let prefix), .tag(let tag)): tag.hasPrefix(prefix)
+            default: a == b
+            }
+        }
+        for (index, one) in Records.all.enumerated() {
+            for other in Records.all[..<index] where other.space == one.space && other.fields.count == one.fields.count
+            {
+                #expect(!zip(one.fields, other.fields).allSatisfy(canBothMatch), "\(one) and \(other) in \(one.space)")
+            }
+        }
+    }
+
+    @Test("The coding of facts agrees with their layouts")
+    func facts() {
+        for kind in FactKind.allCases { #expect(kind.shape.matches(samples.fields(of: kind)), "\(kind)") }
+        for kind in PersonalRecord.Kind.allCases { #expect(kind.shape.matches(samples.fields(of: kind)), "\(kind)") }
+    }
+
+    @Test("A tuple without a layout is reported, unless its space is not the microblog's")
+    func undeclared() {
+        let tuple = Tuple([.string("new setting"), .int(1)])
+        #expect(Records.undeclaredTuples(in: .write(space: BlogSpaces.settings, tuple: tuple)).count == 1)
+        #expect(Records.undeclaredTuples(in: .write(space: "jobs", tuple: tuple)).isEmpty)
+    }
+
+    @Test("The manual's table shows the declarations")
+    func manual() throws {
+        let path = "docs/formats/records.md"
+        let rows = Records.all.map {
+            "| `\($0.space)` | `\($0)` | \(text($0.onAccountDeletion)) | \(text($0.afterRestore)) |\n"
+        }
+        let (page, rule) = (try Repository.text(path), "| --- | --- | --- | --- |\n")
+        let expected =
+            page[..<(try #require(page.range(of: rule, options: .backwards))).upperBound] + rows.sorted().joined()
+        guard ProcessInfo.processInfo.environment["STARLING_REWRITE_SCRIPTS"] == nil else {
+            return try expected.write(to: Repository.url(path), atomically: true, encoding: .utf8)
+        }
+        let differences = Set(page.split(separator: "\n")).symmetricDifference(expected.split(separator: "\n"))
+        #expect(differences.isEmpty, "STARLING_REWRITE_SCRIPTS=1 script/try Microblog RecordTests rewrites \(path)")
+    }
+
+    private func text(_ rule: DeletionRule<String>) -> String {
+        switch rule {
+        case .unaffected: "–"
+        case .keep(let reason): "stays: \(reason)"
+        case .remove(let columns): "goes with " + columns.map { "`\($0)`" }.joined(separator: " or ")
+        case .removeByKey(let column): "goes with `\(column)`"
+        case .custom(let description, _): description
+        }
+    }
+
+    private func text(_ rule: RestoreRule) -> String {
+        switch rule {
+        case .fromBackup: "backup"
+        case .fromLatestState: "latest state"
+        case .ifInLatestState: "backup, if in the latest state"
+        case .addedFromLatestState: "backup and latest state"
+        case .replacedFromLatestState: "replaced by the latest state"
+        case .dropped: "dropped"
+        case .custom(let description): description
+        }
+    }
+
+    /// Fields that name a person, with the name in each column that is not a tag.
+    private func fields(of shape: RecordShape, naming name: String) -> [Value] {
+        shape.fields.map { if case .tag(let tag) = $0 { .string(tag) } else { .string(name) } }
+    }
+
+    @Test("Deleting an account removes what it owns and what others keep about it, and nothing of other people")
+    func deletion() async throws {
+        try await FederatedMicroblog.use { site in
+            let server = site.test.raw(BlogSpaces.server)
+            func write(_ fields: [Value], to space: String) async throws {
+                _ = try await server.write(Tuple(fields), to: space, key: nil)
+            }
+            var own = samples.all + RecordSamples(owner: "bob", other: "carol", post: 5, author: "carol", number: 1).all
+            for shape in Records.all
+            where !shape.removals(of: "bob").isEmpty && shape.tag != nil && !shape.fields.contains(.column("owner")) {
+                own += ["bob", "dora"].map { (fields(of: shape, naming: $0), shape.space) }
+            }
+            // The maintenance of federation takes these at any time.
+            own.removeAll { PersonalRecord($0.0)?.kind == .acceptingFollowers }
+            own.append((UndoneAction(.password, "bob").fields, BlogSpaces.settings))
+            for (fields, space) in own { try await write(fields, to: space) }
+            try await site.blog.accounts.deleteAccount(of: site.bob, password: TestMicroblog.password)
+
+            for (fields, space) in own {
+                // A reply stays, and so does the name of its parent's author.
+                let namesBob =
+                    fields.contains(.string("bob")) && fields[0] != .string("reply") || fields[1] == .string("bob")
+                let count = try await server.count(Template(exactly: fields), in: space).count
+                #expect(count == (namesBob || fields[0] == .string("undone") ? 0 : 1), "\(fields) in \(space)")
+            }
+        }
+    }
+
+    @Test("The latest state has each record that a restore takes from it")
+    func latestState() async throws {
+        try await FederatedMicroblog.use { site in
+            let (blog, server) = (site.blog, site.test.raw(BlogSpaces.server))
+            _ = try await site.post("public")
+            _ = try await site.post("for followers", .private)
+            try await blog.site.remember(Backup(file: "a", machine: "a"))
+            var lists = BlocklistSubscriptions(nil)
+            lists.all = [BlocklistSubscription(address: "https://b.example/list")]
+            var factors = SecondFactors(key: "bob")
+            factors.recoveryCodes = ["a"]
+            try await blog.database.commit(BlogTransaction(lists.steps + factors.steps(at: 1)))
+            let more: [([Value], String)] = [
+                (SiteAccess.members.fields, BlogSpaces.settings), (SpamRules().fields, BlogSpaces.settings),
+                (StaffFactorRule.requirement, BlogSpaces.settings),
+                (Mailbox(of: "bob", address: "bob@a.example", language: "en").fields, BlogSpaces.credentials),
+                (Decision(.warning, about: "bob", by: "alice").fields, BlogSpaces.reports),
+                (HostRule(.block, "c.example", comment: "").fields, FederationSpaces.rules),
+            ]
+            for (fields, space) in more + samples.all.map({ ($0.fields, $0.space) }) {
+                _ = try await server.write(Tuple(fields), to: space, key: nil)
+            }
+
+            func state() async throws -> LatestState {
+                var state = try await blog.restoring.latestState()
+                state.time = 1
+                return try #require(LatestState(state.encoded([1]), [1]))
+            }
+            for shape in Records.all where shape.afterRestore == .fromLatestState {
+                let before = try await state()
+                let taken = try await server.takeAll(
+                    Template(shape.templateFields), from: shape.space, page: Page(limit: 100))
+                #expect(!taken.tuples.isEmpty, "this test needs a sample of \(shape)")
+                #expect(try await state() != before, "the latest state lacks \(shape)")
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+import Raft
+import Replica
+import Testing
+import TupleSpace
+
+@testable import Simulation
+
+/// With the settings of real servers, over links of 8 Mbit/s.
+@Suite("The cluster works while a fault lasts")
+struct LastingFaultTests {
+    private func cluster(
+        servers: Int = 3, _ mutations: Mutations = [], replica: ReplicaMutations = [],
+        _ adjust: (inout ReplicaSettings) -> Void = { _ in }
+    ) throws -> (cluster: SimulatedCluster, leader: Int) {
+        let cluster = SimulatedCluster.scripted(servers: servers) { settings in
+            settings = ReplicaSettings()
+            (settings.raft.mutations, settings.mutations) = (mutations, replica)
+            adjust(&settings)
+        }
+        return (cluster, try #require(cluster.awaitLeader()))
+    }
+
+    private func transfers(_ cluster: SimulatedCluster) -> UInt64 {
+        cluster.servers.reduce(0) { $0 + ($1.process?.replica.counters.transfersBegun ?? 0) }
+    }
+
+    @Test("A leader with a slow link hands over once, and blames itself", arguments: [true, false])
+    func slowLeader(isUplink: Bool) throws {
+        let (cluster, leader) = try cluster()
+        cluster.checkSlowMachine(isUplink ? .uplink(of: leader, 12_500) : .downlink(of: leader, 12_500))
+        #expect(cluster.violationText == nil)
+        #expect(cluster.leader != leader && transfers(cluster) == 1)
+        #expect(cluster.servers.map { $0.process?.replica.overloadCause } == (0..<3).map { $0 == leader ? .link : nil })
+    }
+
+    @Test("A follower with a slow link moves no leader", arguments: [true, false])
+    func slowFollower(isUplink: Bool) throws {
+        let (cluster, leader) = try cluster()
+        let follower = (leader + 1) % 3
+        cluster.checkSlowMachine(isUplink ? .uplink(of: follower, 12_500) : .downlink(of: follower, 12_500))
+        #expect(cluster.violationText == nil)
+        #expect(cluster.leader == leader && transfers(cluster) == 0)
+        #expect(cluster.servers[follower].process?.replica.overloadCause == (isUplink ? .link : .behind))
+    }
+
+    @Test("If all links are slow, the leader stays, and tests the others less and less often")
+    func backOff() throws {
+        let (cluster, leader) = try cluster()
+        var tests = 0
+        cluster.drops = { message, _, _ in
+            if case .linkTest(let test) = message, case .request = test.content { tests += 1 }
+            return false
+        }
+        cluster.checkSlowMachine(.allLinks(25_000))
+        let early = tests
+        cluster.run(milliseconds: 20_000)
+        #expect(cluster.violationText == nil && cluster.leader == leader)
+        #expect(early > 0 && tests - early < early, "\(early) tests, then \(tests - early)")
+    }
+
+    @Test("With slow disks everywhere, all writes succeed without an election", arguments: [1, 2, 3, 5], [800, 2_000])
+    func slowDisks(servers: Int, sync: Int) throws {
+        let (cluster, _) = try cluster(servers: servers)
+        let before = cluster.elections
+        cluster.checkSlowMachine(.allDisks(UInt64(sync), losesLeader: false))
+        #expect(cluster.violationText == nil && cluster.elections == before)
+    }
+
+    @Test("A server with a fast disk waits for a majority with slow ones, and names them")
+    func slowMajority() throws {
+        let (cluster, leader) = try cluster()
+        let slow = [leader, (leader + 1) % 3]
+        cluster.beginSteadyLoad(bytes: 500)
+        cluster.run(milliseconds: 1_000)
+        cluster.load?.interval = 1_000_000_000
+        for server in slow { cluster.setWriteDelay(server, milliseconds: 2_000...2_000) }
+        cluster.checkWrites(for: 15_000, within: 8_000, "all writes succeed") { _ in true }
+        #expect(cluster.violationText == nil && cluster.leader == leader)
+        #expect(cluster.servers[(leader + 2) % 3].process?.replica.slowDisks == slow.map(cluster.id).sorted())
+    }
+
+    @Test("A candidate with a fast disk waits for the votes of slow ones")
+    func slowVoters() throws {
+        let (cluster, leader) = try cluster()
+        cluster.run(milliseconds: 500)
+        cluster.setWriteDelay((leader + 1) % 3, milliseconds: 2_000...2_000)
+        cluster.crash(leader)
+        #expect(cluster.awaitLeader(within: 15_000) != nil)
+    }
+
+    @Test("A snapshot that takes longer than several later ones is sent once")
+    func slowSnapshot() throws {
+        func catchesUp(_ mutations: ReplicaMutations) throws -> Bool {
+            let (cluster, leader) = try cluster(replica: mutations) {
+                ($0.snapshotEntries, $0.trailingEntries) = (40, 4)
+            }
+            let (late, client) = ((leader + 1) % 3, cluster.addScriptedClient())
+            cluster.crash(late)
+            // With their events, these make a snapshot of 400 kB. The simulated disk reads its pieces out of order, so it takes about 30 s.
+            for number in 0..<5 {
+                let tuple = Tuple([.bytes([UInt8](repeating: 1, count: 40_000)), .int(Int64(-number))])
+                _ = cluster.reply(
+                    to: cluster.begin(.write(space: "big", tuple: tuple), by: client, at: leader), of: client)
+            }
+            cluster.beginSteadyLoad(bytes: 100)
+            cluster.run(milliseconds: 5_000)
+            cluster.slowLinks(bytesPerSecond: 50_000) { _, to in to == late }
+            cluster.restart(late)
+            return cluster.run(upTo: 60_000) { $0.commit - $0.appliedIndex(late) < 5 }
+        }
+        #expect(try catchesUp([]))
+        #expect(try !catchesUp(.compactionIgnoresCatchUps))
+    }
+
+    @Test(
+        "Seeds find each missing defence, and pass with it",
+        arguments: KnownMutation.lastingFaults.filter { $0.proof == .seeds })
+    func planted(_ mutation: KnownMutation) async {
+        let finding = await Simulator.hunt(mutation, seeds: 40, threads: 1)
+        #expect(finding.seed != nil && finding.defendedFailures.isEmpty)
+    }
+}

@@ -1,0 +1,148 @@
+#if TLS
+import OutgoingHTTP
+@testable import Microblog
+@testable import TestGateway
+import Gateways
+import TestReceiver
+import Testing
+import TupleJSON
+import TupleSpace
+
+@Suite("Every kind of notification")
+struct NotificationKindTests {
+    /// Alice, an admin, gets the notifications.
+    private struct Site {
+        let store: InMemoryTupleStore
+        let alice: Application
+        let bob: Application
+
+        /// - Returns: the id of the result.
+        @discardableResult
+        func send(_ app: Application, _ path: String, _ body: String = "{}", by method: String = "POST") async throws
+            -> String
+        {
+            let reply = try await app.ask(method, "/api/v1/" + path, method == "GET" ? nil : body)
+            try #require(reply.status == 200, "\(path): \(reply.body)")
+            guard case .string(let id)? = try JSONParser.parse(Array(reply.body.utf8))["id"] else { return "" }
+            return id
+        }
+
+        func id(of name: String) async throws -> String {
+            try await send(alice, "accounts/lookup?acct=\(name)", by: "GET")
+        }
+
+        @discardableResult
+        func post(_ app: Application, quoting quoted: String? = nil) async throws -> String {
+            try await send(
+                app, "statuses", #"{"status":"tea"\#(quoted.map { #","quoted_status_id":"\#($0)""# } ?? "")}"#)
+        }
+
+        func edit(_ post: String) async throws {
+            try await send(bob, "statuses/\(post)", #"{"status":"coffee"}"#, by: "PUT")
+        }
+
+        func write(_ fields: [Value], to space: String) async throws {
+            _ = try await store.acting(as: .user(BlogSpaces.server)).write(Tuple(fields), to: space, key: nil)
+        }
+
+        /// - Returns: a part of the notification's text on the page.
+        func cause(_ kind: NotificationKind) async throws -> String {
+            switch kind {
+            case .mention:
+                try await send(bob, "statuses", #"{"status":"@alice tea?"}"#)
+                return "mentioned you:"
+            case .favourite:
+                try await send(bob, "statuses/\(post(alice))/favourite")
+                return "liked your post:"
+            case .boost:
+                try await send(bob, "statuses/\(post(alice))/reblog")
+                return "boosted your post:"
+            case .follow:
+                try await send(bob, "accounts/\(id(of: "alice"))/follow")
+                return "followed you"
+            case .followRequest:
+                try await send(alice, "accounts/update_credentials", #"{"locked":true}"#, by: "PATCH")
+                try await send(bob, "accounts/\(id(of: "alice"))/follow")
+                return "wants to follow you"
+            case .status:
+                try await send(alice, "accounts/\(id(of: "bob"))/follow", #"{"notify":true}"#)
+                try await post(bob)
+                return "posted:"
+            case .update:
+                let post = try await post(bob)
+                try await send(alice, "statuses/\(post)/reblog")
+                try await edit(post)
+                return "edited a post that you boosted:"
+            case .quote:
+                try await post(bob, quoting: post(alice))
+                return "quoted your post:"
+            case .quotedUpdate:
+                let quoted = try await post(bob)
+                try await post(alice, quoting: quoted)
+                try await edit(quoted)
+                return "edited a post that you quoted:"
+            case .poll:
+                // The API takes no poll as short as this.
+                var details = PostDetails()
+                details.poll = try Poll(options: ["a", "b"], lasting: 300, from: store.clock.now + 200 - 300_000)
+                let post = try #require(UInt64(try await post(alice)))
+                try await write(Fact.details(by: "alice", post: post, details).fields, to: BlogSpaces.relations)
+                return "made a poll that has ended:"
+            case .report:
+                try await send(bob, "reports", #"{"account_id":"\#(id(of: "carol"))","comment":"spam"}"#)
+                return "reported:"
+            case .severed:
+                let notice = AccountNotice.severed(target: "b.example", rule: 1, followers: 2, followed: 3)
+                try await write(notice.record(for: "alice").fields, to: BlogSpaces.own)
+                return "This site has blocked b.example."
+            case .undelivered:
+                let post = try #require(UInt64(try await post(alice)))
+                try await write(
+                    AccountNotice.undelivered(target: "b.example", post: post).record(for: "alice").fields,
+                    to: BlogSpaces.own)
+                return "Your post has not reached b.example."
+            case .accountNotice:
+                let notice = AccountNotice.event(.passwordChanged, key: 1, detail: nil)
+                try await write(notice.record(for: "alice").fields, to: BlogSpaces.own)
+                return "Your password was changed."
+            case .addedToCollection:
+                try await send(bob, "collections", #"{"name":"Rowers","account_ids":["\#(id(of: "alice"))"]}"#)
+                return "added you to a collection:"
+            case .moderationWarning:
+                try await write(Decision(.warning, about: "alice", by: "bob").fields, to: BlogSpaces.reports)
+                return "Read the details"
+            }
+        }
+    }
+
+    @Test("has a text on the page, in the API, in a push and on the command line", arguments: NotificationKind.allCases)
+    func texts(_ kind: NotificationKind) async throws {
+        let (receiver, device, store) = (try await Receiver.start(), PushDevice(), InMemoryTupleStore())
+        let host = try #require(OutgoingHost("push.example=http://127.0.0.1:\(receiver.port)"))
+        try await withServer(store: store, configured: { $0.outgoingHosts = [host] }) { client in
+            let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
+            try await alice.setUp()
+            for browser in [bob, TestBrowser(client, "carol")] { try await browser.signUp(invitedBy: alice) }
+            let subscription = [
+                ("subscription[endpoint]", "https://push.example/abc"), ("subscription[keys][p256dh]", device.keys.key),
+                ("subscription[keys][auth]", device.keys.secret), ("token", try await alice.token()),
+            ]
+            _ = try await alice.send("/account/push", subscription)
+            let site = Site(store: store, alice: try await alice.application(), bob: try await bob.application())
+            let pageText = try await site.cause(kind)
+
+            try await eventually("it is pushed") { !receiver.requests.isEmpty }
+            let push = try JSONParser.parse(Array(device.read(try #require(receiver.requests.first)).utf8))
+            #expect(push["notification_type"]?.text == "\"\(kind.apiName)\"")
+            let title = try #require(push["title"]?.text)
+            #expect(!["null", #""""#, #""alice""#, #""bob""#].contains(title))
+
+            let shown = try await site.alice.ask("GET", "/api/v1/notifications?supported_types[]=mention").body
+            #expect(shown.contains(#""type":"\#(kind.apiName)""#))
+            #expect(shown.contains(#""fallback":{"title":""#) == kind.traits.contains(.needsFallback))
+            #expect(try await alice.get("/notifications").body.contains(pageText))
+            #expect(!["", kind.apiName].contains(NotificationKind.commandText(of: kind.apiName)))
+        }
+    }
+}
+#endif

@@ -1,0 +1,138 @@
+#if TLS
+import Federation
+import Testing
+import TupleJSON
+import TupleSpace
+import WebBasics
+
+@testable import TestGateway
+
+@Suite("Requests as apps and bots send them")
+struct TolerantReadingTests {
+    @Test("times in all usual forms are the same time, and a near one waits")
+    func times() async throws {
+        try await Crew.use { crew in
+            for text in [
+                "2090-01-02T03:04:00Z", "2090-01-02T03:04Z", "2090-01-02 03:04:00 UTC", "2090-01-02t05:34:00.000+02:30",
+                "Mon, 02 Jan 2090 03:04:00 GMT", "2 Jan 2090 04:04:00 +0100", " 2090-01-02T02:04-01 ",
+            ] {
+                let post = try await crew.ada.json(
+                    "POST", "v1/statuses", ["status": "x", "scheduled_at": .string(text)])
+                #expect(post["scheduled_at"] == "2090-01-02T03:04:00.000Z", "\(text)")
+            }
+            try await crew.ada.say(
+                "soon", ["scheduled_at": .string(Timestamp.precise(milliseconds: crew.store.clock.now + 120_000))])
+            #expect(try await crew.ada.list("v1/timelines/home").isEmpty)
+        }
+    }
+
+    @Test("what is not understood gets 422, and is not called missing")
+    func refusals() async throws {
+        try await Crew.use { crew in
+            let wrong: [(JSON, String)] = [
+                (["scheduled_at": "tomorrow"], "is a time"), (["media_ids": ["x"]], "is a list of ids"),
+                (["poll": ["options": ["a", "b"], "expires_in": "long"]], "is a number"),
+                (["poll": ["options": ["a", "b"], "expires_in": "1e99"]], "is a number"),
+                (["poll": ["options": ["a", "b"]]], "is missing"),
+            ]
+            for (more, words) in wrong {
+                let refusal = try await crew.ada.json("POST", "v1/statuses", more.adding(["status": "x"]), status: 422)
+                #expect(refusal["error"]?.string?.contains(words) == true, "\(refusal)")
+            }
+            try await crew.ada.say("Lunch?", ["poll": ["options": ["a", "b"], "expires_in": .double(86_393.571)]])
+        }
+    }
+
+    @Test("languages become short codes, and a few foreign letters do not decide")
+    func languages() async throws {
+        try await Crew.use { crew in
+            try await crew.ada.json("PATCH", "v1/accounts/update_credentials", ["source": ["language": "fa_IR"]])
+            for (text, sent, stored) in [
+                ("a", "pt-BR", "pt"), ("a", "EN", "en"), ("a", "en_US", "en"), ("a", "zh-tw", "zh-TW"),
+                ("a", "tok", "tok"),
+                ("a", "xx", "fa"), ("The value of π", "", "fa"), ("Καλημέρα @bob", "", "el"), ("سلام دوستان", "", "fa"),
+                ("東京に行く", "", "ja"), ("¯\\_(ツ)_/¯", "", "fa"),
+            ] {
+                let post = try await crew.ada.json(
+                    "POST", "v1/statuses", ["status": .string(text), "language": .string(sent)])
+                #expect(post["language"]?.string == stored, "\(text) \(sent)")
+            }
+        }
+    }
+
+    @Test("texts are trimmed before they are counted, and links count as 23")
+    func texts() async throws {
+        try await Crew.use { crew in
+            func letters(_ count: Int) -> String { String(repeating: "a", count: count) }
+            try await crew.ada.say("  \(letters(500)) \n")
+            try await crew.ada.say("\(letters(470)) gemini://a.example/\(letters(40))")
+            try await crew.ada.say("a\u{7}b\u{C}c")
+            #expect(try await crew.ada.list("v1/timelines/home").first == "ab\nc")
+            try await crew.ada.json(
+                "PUT", "v1/profile", ["note": .string("\(letters(470)) https://a.example/\(letters(60))")])
+        }
+    }
+
+    @Test("apps show 30 characters of a link")
+    func links() async throws {
+        try await Crew.use { crew in
+            let text = "https://www.a.example/0123456789/0123456789/x?y&z xmpp:ann@a.example magnet:?xt=a&dn=b xmpp:no"
+            let html =
+                try await crew.ada.json("POST", "v1/statuses", ["status": .string(text)])["content"]?.string ?? ""
+            let spans =
+                #"<span class="invisible">https://www.</span><span class="ellipsis">a.example/0123456789/012345678</span>"#
+            #expect(html.contains(spans + #"<span class="invisible">9/x?y&amp;z</span>"#), "\(html)")
+            #expect(
+                html.matches(of: #/href="([^"]*)/#).dropFirst().map(\.1) == [
+                    "xmpp:ann@a.example", "magnet:?xt=a&amp;dn=b",
+                ])
+        }
+    }
+
+    @Test("a token in a form counts, and a wrong one does not")
+    func tokenInForm() async throws {
+        try await Crew.use { crew in
+            for (token, status) in [(crew.bob.token, 200), ("wrong", 401)] {
+                let reply = try await crew.bob.client.form(
+                    "/api/v1/statuses", [("status", "hi"), ("access_token", token)])
+                #expect(reply.status == status)
+            }
+        }
+    }
+
+    @Test("a reopened report keeps its id, and a warning names its posts")
+    func reports() async throws {
+        try await Crew.use { crew in
+            let (cem, post) = (try await crew.cem.accountID(), JSON.string(try await crew.cem.say("rude")))
+            let report = try await crew.bob.json(
+                "POST", "v1/reports", ["account_id": .string(cem), "status_ids": [post]])
+            let path = "v1/admin/reports/\(report["id"]?.string ?? "")"
+            for action in ["resolve", "reopen", "resolve", "reopen", "assign_to_self"] {
+                #expect(try await crew.ada.json("POST", "\(path)/\(action)")["id"] == report["id"])
+            }
+            try await crew.ada.json(
+                "POST", "v1/admin/accounts/\(cem)/action",
+                ["type": "none", "text": "Be kind", "report_id": report["id"] ?? .null])
+            #expect(try await crew.ada.json("GET", path)["action_taken"] == true)
+            #expect(
+                try await crew.cem.json("GET", "v1/notifications").elements.first?["moderation_warning"]?["status_ids"]
+                    == [post])
+        }
+    }
+
+    @Test("a domain block keeps both comments apart")
+    func domainBlock() async throws {
+        try await Crew.use { crew in
+            let id = try await crew.ada.json(
+                "POST", "v1/admin/domain_blocks", ["domain": "bad.example", "private_comment": "ours"])["id"]
+            let rule = try await crew.ada.json(
+                "PUT", "v1/admin/domain_blocks/\(id?.string ?? "")", ["public_comment": "spam", "obfuscate": true])
+            #expect(rule["private_comment"] == "ours" && rule["public_comment"] == "spam" && rule["obfuscate"] == true)
+            var stored = HostRule(.block, "bad.example", comment: "two\nlines")
+            #expect(HostRule(stored.fields)?.publicComment == "")
+            stored.isObfuscated = true
+            #expect(HostRule(stored.fields)?.publicHost == "bad.*****le")
+        }
+    }
+}
+#endif

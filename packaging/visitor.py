@@ -1,0 +1,96 @@
+"""Uses a site's pages as its admin would in a browser, and its API as an app would."""
+
+import html
+import http.client
+import json
+import re
+import struct
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+import zlib
+from http import HTTPStatus
+
+from engine import wait
+from machines import require
+
+ADMIN, PASSWORD = "ada", "wet paper boats 77"
+
+
+def picture() -> bytes:
+    """A grey PNG of 16 by 16 pixels."""
+    chunks = (b"IHDR" + struct.pack(">IIBBBBB", 16, 16, 8, 0, 0, 0, 0), b"IDAT" + zlib.compress((b"\0" + b"\x80" * 16) * 16), b"IEND")
+    return b"\x89PNG\r\n\x1a\n" + b"".join(struct.pack(">I", len(each) - 4) + each + struct.pack(">I", zlib.crc32(each)) for each in chunks)
+
+
+class Visitor:
+    def __init__(self, host: str) -> None:
+        self.origin = f"http://{host}"
+        self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+
+    def request(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> tuple[int, str]:
+        """The status is 0 if there is no response."""
+        try:
+            with self.opener.open(urllib.request.Request(self.origin + path, body, headers or {}), timeout=30) as response:
+                return response.status, response.read().decode(errors="replace")
+        except urllib.error.HTTPError as error:
+            return error.code, error.read().decode()
+        except (OSError, http.client.HTTPException) as error:
+            return 0, str(error)
+
+    def page(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> str:
+        status, text = self.request(path, body, headers)
+        require(status == HTTPStatus.OK, f"{self.origin}{path} responds with {status}: {text.partition('<main')[2][:1500] or text}")
+        return text
+
+    def submit(self, path: str, action: str, **fields: str) -> None:
+        """Sends a form of a page, with its hidden fields."""
+        form = self.page(path).partition(f'action="{action}"')[2].partition("</form>")[0]
+        hidden = {name: html.unescape(value) for name, value in re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', form)}
+        self.page(action, urllib.parse.urlencode(hidden | fields).encode(), {"Origin": self.origin})
+
+    def sign_in(self) -> None:
+        self.submit("/login", "/login", name=ADMIN, password=PASSWORD)
+
+    def post(self, text: str) -> None:
+        """Posts a text with a picture."""
+        key = json.loads(self.page("/api/starling/keys", urllib.parse.urlencode({"name": ADMIN, "password": PASSWORD}).encode()))
+        headers = {"Authorization": f"Bearer {key['token']}"}
+        head = b'--part\r\nContent-Disposition: form-data; name="file"; filename="grey.png"\r\nContent-Type: image/png\r\n\r\n'
+        upload = headers | {"Content-Type": "multipart/form-data; boundary=part"}
+        media = json.loads(self.page("/api/v1/media", head + picture() + b"\r\n--part--\r\n", upload))
+        self.page("/api/v1/statuses", urllib.parse.urlencode({"status": text, "media_ids[]": media["id"]}).encode(), headers)
+
+    def posts(self) -> list[str]:
+        """Returns the texts of the posts whose pictures load."""
+        status, text = self.request("/api/v1/timelines/public")
+        return sorted(
+            re.sub("<[^>]*>", "", post["content"])
+            for post in (json.loads(text) if status == HTTPStatus.OK else [])
+            if self.request(urllib.parse.urlsplit(post["media_attachments"][0]["url"]).path)[0] == HTTPStatus.OK
+        )
+
+    def require_posts(self, *texts: str) -> None:
+        wait(f"{self.origin} has exactly these posts, with their pictures: {texts}", lambda: self.posts() == sorted(texts), 60)
+
+    def backups(self) -> list[str]:
+        """The names of this server's backups, the newest first."""
+        return re.findall(r'href="/admin/backups/download/([^"]+)"', self.page("/admin/backups"))
+
+    def back_up(self) -> str:
+        """Makes a backup, and returns its name."""
+
+        def is_idle() -> bool:
+            return 'action="/admin/backups/make"' in self.page("/admin/backups")
+
+        wait("no backup is being made", is_idle)
+        before = self.backups()
+        # Backups are named after the second in which they begin.
+        time.sleep(1)
+        self.submit("/admin/backups", "/admin/backups/make")
+        wait("the backup is complete", lambda: is_idle() and self.backups()[:1] != before[:1])
+        return self.backups()[0]
+
+    def restore(self, secret: str, backup: str) -> None:
+        self.submit(f"/setup/restore?secret={secret}", "/setup/restore", secret=secret, backup=backup)
