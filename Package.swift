@@ -28,30 +28,6 @@ func folder(_ path: String, _ targets: [Target]) -> [Target] {
     return targets
 }
 
-/// A product for servers and commands. The client library does not need its package.
-func server(_ name: String, _ package: String) -> Target.Dependency {
-    .product(name: name, package: package, condition: .when(traits: ["Server"]))
-}
-
-/// A product for encryption. Builds without the trait TLS do not need its package.
-func tls(_ name: String, _ package: String) -> Target.Dependency {
-    .product(name: name, package: package, condition: .when(traits: ["TLS"]))
-}
-
-let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
-let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
-let argumentParser = server("ArgumentParser", "swift-argument-parser")
-let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
-let httpTypes = server("HTTPTypes", "swift-http-types")
-let nioCore = server("NIOCore", "swift-nio")
-let nioPosix = server("NIOPosix", "swift-nio")
-let nioHTTP1 = server("NIOHTTP1", "swift-nio")
-let nioSSL = tls("NIOSSL", "swift-nio-ssl")
-let crypto = tls("Crypto", "swift-crypto")
-let cryptoExtras = tls("CryptoExtras", "swift-crypto")
-let httpClient = tls("AsyncHTTPClient", "async-http-client")
-let hummingbird = server("HummingbirdCore", "hummingbird")
-
 let base = folder(
     "Sources/Base",
     [
@@ -63,6 +39,9 @@ let base = folder(
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+        .systemLibrary(name: "CStarlingOpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
+        .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CChecksum"),
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
@@ -71,6 +50,14 @@ let base = folder(
         .target(name: "CVersion"),
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
         module("ByteCoding", ["CChecksum"]),
+        module("StarlingCollections", []),
+        module("ServerLogging", []),
+        module("CommandArguments", []),
+        module("HTMLTemplates", []),
+        module("YAMLNodes", ["CStarlingYAML"]),
+        module("StarlingCrypto", ["CStarlingOpenSSL"]),
+        module("StarlingSockets", ["CStarlingSockets"]),
+        module("HTTPMessages", []),
         module("InputFiles", []),
         module("Localization", []),
         module("Timeouts", []),
@@ -80,53 +67,37 @@ let base = folder(
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Zlib", ["CZlib"]),
         module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
-        module(
-            "Certificates",
-            [
-                "InputFiles", "WebBasics", "ZeroMQ",
-                tls("X509", "swift-certificates"),
-                tls("SwiftASN1", "swift-asn1"),
-                tls("Crypto", "swift-crypto"),
-            ]),
-        module("OutgoingHTTP", ["InputFiles", "WebBasics", nioCore, nioHTTP1, nioSSL, httpClient]),
+        module("Certificates", ["InputFiles", "WebBasics", "ZeroMQ", "StarlingCrypto", "Crypto", "swift-"]),
+        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "StarlingCrypto"]),
     ])
 
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", ["ByteCoding", deque]),
-        module("TupleSpace", ["ByteCoding", "CRE2", deque]),
+        module("Raft", ["ByteCoding", "StarlingCollections"]),
+        module("TupleSpace", ["ByteCoding", "CRE2", "StarlingCollections"]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
-        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque, heap]),
-        module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
+        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", "StarlingCollections"]),
+        module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", "StarlingCollections"]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient",
-            [
-                "ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues",
-                logging,
-            ]),
+            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
             [
-                "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft",
-                deque,
-                tls("X509", "swift-certificates"),
-                nioCore, nioPosix,
-                nioHTTP1,
-                server("NIOTLS", "swift-nio"),
-                tls("NIOSSL", "swift-nio-ssl"),
-                tls("SwiftASN1", "swift-asn1"),
+                "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft", "StarlingCollections", "StarlingCrypto",
+                "StarlingSockets",
             ]),
         module(
             "Cluster",
             [
                 "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
-                "Raft", "TupleSpace",
-                "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
+                "Raft", "TupleSpace", "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport",
+                "Blobs",
             ]),
         module("ObjectStorage", ["InputFiles", "WebBasics", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
     ])
@@ -141,23 +112,21 @@ let social = folder(
                 "sample-people.json", "sample-posts.json",
             ]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"]),
-        module("WebPush", ["OutgoingHTTP", crypto]),
+        module("WebPush", ["OutgoingHTTP", "StarlingCrypto"]),
         module("RichText", ["CMD4C", "WebBasics"]),
-        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", cryptoExtras]),
+        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", "StarlingCrypto"]),
         module(
             "Microblog",
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Semaphores",
-                "Sodium", "Blobs",
-                "Pictures",
-                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap, crypto, cryptoExtras,
+                "Sodium", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP",
+                "StarlingCollections", "StarlingCrypto",
             ]),
         module(
             "AccountArchives",
             [
                 "InputFiles", "Localization", "WebBasics", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON",
-                "RichText", "Federation",
-                "Microblog",
+                "RichText", "Federation", "Microblog",
             ]),
     ])
 
@@ -168,82 +137,60 @@ let web = folder(
             "HTTPServer",
             [
                 "WebResources", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib",
-                "Certificates",
-                "ClusterStatus", "TupleSpace", "TupleJSON", hummingbird,
-                logging,
-                tls("NIOSSL", "swift-nio-ssl"),
-                nioCore, nioPosix,
-                nioHTTP1,
-                server("NIOTLS", "swift-nio"),
-                server("NIOWebSocket", "swift-nio"),
-                server("NIOHTTPTypes", "swift-nio-extras"),
-                httpTypes,
-                server("ServiceLifecycle", "swift-service-lifecycle"),
+                "Certificates", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPMessages", "ServerLogging",
+                "StarlingSockets",
             ]),
         module(
             "MicroblogHTTP",
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "Semaphores", "Blobs", "RichText", "Pictures",
-                "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
+                "Semaphores", "Blobs", "RichText", "Pictures", "Microblog", "HTTPServer", "HTTPMessages",
             ]),
         module(
             "TupleAPI",
             [
                 "Semaphores", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "HTTPServer",
-                hummingbird,
-                httpTypes, nioCore,
+                "HTTPServer", "HTTPMessages",
             ]),
         module(
             "WebPages",
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
-                "TupleJSON",
-                "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog", "AccountArchives",
-                "HTTPServer",
-                "MicroblogHTTP",
-                "TupleAPI", "SMTP", hummingbird,
-                httpTypes, nioCore, server("Mustache", "swift-mustache"),
+                "TupleJSON", "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog",
+                "AccountArchives", "HTTPServer", "MicroblogHTTP", "TupleAPI", "SMTP", "HTTPMessages", "HTMLTemplates",
             ]),
         module(
             "MastodonAPI",
             [
                 "CVersion", "Localization", "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures",
-                "OutgoingHTTP",
-                "WebPush", "RichText", "Federation",
-                "Microblog",
-                "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
+                "OutgoingHTTP", "WebPush", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
+                "HTTPMessages", "ServerLogging",
             ]),
         module(
             "FederationHTTP",
             [
                 "CVersion", "InputFiles", "Localization", "Timeouts", "WebBasics", "Sodium", "TupleSpace", "TupleJSON",
-                "Pictures",
-                "OutgoingHTTP",
-                "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes,
-                nioCore,
+                "Pictures", "OutgoingHTTP", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
+                "HTTPMessages", "ServerLogging",
             ]),
         module(
             "LegacyClients",
             [
-                "Localization", "Timeouts", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", hummingbird, logging,
-                httpTypes,
-                nioCore, nioPosix,
+                "Localization", "Timeouts", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", "HTTPMessages",
+                "ServerLogging", "StarlingSockets",
             ]),
         module(
             "LinkPreviews",
             [
                 "WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "RichText", "Federation", "Microblog",
-                logging,
+                "ServerLogging",
             ]),
         module(
             "Gateways",
             [
                 "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "Queues", "ClusterStatus", "Microblog",
                 "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
-                "OutgoingHTTP", "FederationHTTP", "LinkPreviews",
-                "LegacyClients", hummingbird, logging, httpTypes,
+                "OutgoingHTTP", "FederationHTTP", "LinkPreviews", "LegacyClients", "HTTPMessages", "ServerLogging",
             ]),
     ])
 
@@ -255,7 +202,7 @@ let verification = folder(
             "Simulation",
             [
                 "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs",
-                "ReferenceModel", deque,
+                "ReferenceModel", "StarlingCollections",
             ]),
         module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
     ])
@@ -265,46 +212,34 @@ let programs: [Target] = [
         "starling",
         [
             "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
-            "ZeroMQ",
-            "Raft",
-            "TupleSpace",
-            "ClientProtocol",
-            "WriteAheadLog",
-            "Replica",
-            "Simulation",
-            "Lab", "Queues", "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster",
-            "Certificates", "TupleJSON", "RichText", "Federation", "Microblog", "AccountArchives", "HTTPServer",
-            "TupleAPI",
-            "LegacyClients", "Gateways",
-            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP",
-            argumentParser,
-            logging,
-            nioCore, nioPosix,
-            nioHTTP1,
-            tls("NIOSSL", "swift-nio-ssl"),
-            server("Yams", "Yams"),
+            "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
+            "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
+            "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI", "LegacyClients", "Gateways",
+            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP", "CommandArguments", "ServerLogging",
+            "StarlingSockets", "YAMLNodes",
         ], path: "Sources/Command"),
     program("tuplespace-benchmark", ["TupleSpace", "ByteCoding"], path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
-        "chaos-clients",
-        [
-            "ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient",
-            argumentParser,
-        ], path: "Chaos/Clients"),
+        "chaos-clients", ["ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient", "CommandArguments"],
+        path: "Chaos/Clients"),
     program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
     module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
     program(
-        "recipes",
-        [
-            "Recipes", "StarlingClient", "TupleSpace",
-            argumentParser,
-        ], path: "Examples/recipes/Command"),
+        "recipes", ["Recipes", "StarlingClient", "TupleSpace", "CommandArguments"], path: "Examples/recipes/Command"),
 ]
 
 let baseTests = folder(
     "Tests/Base",
     [
         tests("ByteCodingTests", ["ByteCoding"]),
+        tests("StarlingCollectionsTests", ["StarlingCollections"]),
+        tests("ServerLoggingTests", ["ServerLogging"]),
+        tests("CommandArgumentsTests", ["CommandArguments"]),
+        tests("HTMLTemplatesTests", ["HTMLTemplates"]),
+        tests("YAMLNodesTests", ["YAMLNodes"]),
+        tests("StarlingCryptoTests", ["StarlingCrypto"]),
+        tests("StarlingSocketsTests", ["StarlingSockets"]),
+        tests("HTTPMessagesTests", ["HTTPMessages"]),
         tests("InputFilesTests", ["InputFiles"]),
         tests("LocalizationTests", ["Localization"]),
         tests("TimeoutsTests", ["Timeouts"]),
@@ -315,12 +250,7 @@ let baseTests = folder(
         tests("ZlibTests", ["Zlib"]),
         tests(
             "CertificatesTests",
-            [
-                "TestReceiver", "Certificates", "InputFiles", "ZeroMQ",
-                tls("X509", "swift-certificates"),
-                tls("SwiftASN1", "swift-asn1"),
-                tls("Crypto", "swift-crypto"),
-            ]),
+            ["TestReceiver", "Certificates", "InputFiles", "ZeroMQ", "StarlingCrypto", "Crypto", "swift-"]),
         tests("OutgoingHTTPTests", ["TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics"]),
     ])
 
@@ -337,24 +267,19 @@ let engineTests = folder(
         tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
         tests(
             "PeerTransportTests",
-            [
-                "PeerTransport", "Certificates", "InputFiles", "Raft", "ZeroMQ", "ByteCoding",
-                nioCore, nioPosix,
-                tls("NIOSSL", "swift-nio-ssl"),
-            ]),
+            ["PeerTransport", "Certificates", "InputFiles", "Raft", "ZeroMQ", "ByteCoding", "StarlingSockets"]),
         tests(
             "StarlingClientTests",
             [
-                "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding", logging,
-                "TupleStoreConformance",
+                "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding",
+                "ServerLogging", "TupleStoreConformance",
             ]),
         tests(
             "ClusterTests",
             [
                 "ClusterStatus", "PeerTransport", "Cluster", "StarlingClient", "ClientProtocol", "TupleSpace",
-                "TupleStoreConformance", "Recipes", "ZeroMQ",
-                "Replica",
-                "WriteAheadLog", "Raft", "ByteCoding", "Sodium", "Blobs",
+                "TupleStoreConformance", "Recipes", "ZeroMQ", "Replica", "WriteAheadLog", "Raft", "ByteCoding",
+                "Sodium", "Blobs",
             ]),
         tests("BlobsTests", ["Blobs", "Raft", "WriteAheadLog", "Simulation", "ByteCoding", "Sodium"]),
         tests("QueuesTests", ["Queues"]),
@@ -371,7 +296,7 @@ let socialTests = folder(
             "PicturesTests", ["picture-trial", "service-filter", "Pictures", "InputFiles", "ByteCoding", "Zlib"],
             exclude: ["Samples"]),
         tests("RichTextTests", ["RichText", "ByteCoding"]),
-        tests("WebPushTests", ["TestReceiver", "WebPush", "OutgoingHTTP", crypto]),
+        tests("WebPushTests", ["TestReceiver", "WebPush", "OutgoingHTTP", "StarlingCrypto"]),
         tests(
             "AccountArchivesTests",
             ["AccountArchives", "Microblog", "RichText", "Federation", "Localization", "TupleJSON", "WebBasics"]),
@@ -379,16 +304,13 @@ let socialTests = folder(
             "MicroblogTests",
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
-                "Blobs", "ByteCoding",
-                "Pictures",
-                "TupleJSON", "TupleSpace", "Sodium",
+                "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium",
             ]),
         tests(
             "FederationTests",
             [
                 "TestPlan", "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
-                "Sodium",
-                "ByteCoding",
+                "Sodium", "ByteCoding",
             ]),
     ])
 
@@ -400,49 +322,45 @@ let webTests = folder(
             "HTTPServerTests",
             [
                 "TestGateway", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog", "TupleSpace", "Zlib",
-                hummingbird,
-                logging, httpTypes, nioCore, nioPosix, server("NIOEmbedded", "swift-nio"),
-                server("NIOHTTPTypes", "swift-nio-extras"), "WebBasics",
+                "HTTPMessages", "ServerLogging", "StarlingSockets", "WebBasics",
             ]),
         tests(
             "MicroblogHTTPTests",
             [
                 "TestGateway", "MicroblogHTTP", "HTTPServer", "Gateways", "Microblog", "Pictures", "TupleSpace",
-                "Sodium",
-                "Zlib", hummingbird, httpTypes, nioCore, nioPosix,
+                "Sodium", "Zlib", "HTTPMessages", "StarlingSockets",
             ]),
         tests(
             "TupleAPITests",
             [
                 "TestGateway", "TupleAPI", "HTTPServer", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "Sodium",
-                hummingbird, httpTypes, nioCore, nioPosix,
+                "HTTPMessages", "StarlingSockets",
             ]),
         tests(
             "WebPagesTests",
             [
                 "TestGateway", "TestReceiver", "WebPages", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog",
-                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", "SMTP", httpTypes,
-                "WebBasics", "Sodium",
+                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", "SMTP",
+                "HTTPMessages", "WebBasics", "Sodium",
             ]),
         tests(
             "MastodonAPITests",
             [
                 "TestGateway", "TestReceiver", "MastodonAPI", "HTTPServer", "Gateways", "Microblog", "Federation",
-                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", httpTypes, "WebBasics",
+                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "HTTPMessages", "WebBasics",
             ]),
         tests(
             "FederationHTTPTests",
             [
                 "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
-                "Federation",
-                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium", "WebBasics",
+                "Federation", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium",
+                "WebBasics",
             ]),
         tests(
             "LegacyClientsTests",
             [
                 "TestGateway", "LegacyClients", "HTTPServer", "Gateways", "Microblog", "TupleSpace", "TupleJSON",
-                logging,
-                nioCore, nioPosix,
+                "ServerLogging", "StarlingSockets",
             ], exclude: ["calls.py"]),
         tests(
             "LinkPreviewsTests",
@@ -454,9 +372,7 @@ let webTests = folder(
             "GatewaysTests",
             [
                 "TestGateway", "TestReceiver", "Gateways", "HTTPServer", "Microblog", "Pictures", "ClusterStatus",
-                "Federation",
-                "Raft",
-                "TupleSpace", "Certificates", "ZeroMQ", logging, httpTypes,
+                "Federation", "Raft", "TupleSpace", "Certificates", "ZeroMQ", "ServerLogging", "HTTPMessages",
             ]),
     ])
 
@@ -473,10 +389,7 @@ let verificationTests = folder(
             [
                 "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
-                "Federation",
-                "Microblog",
-                "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
-                nioCore,
+                "Federation", "Microblog", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
             ]),
     ])
 
@@ -486,20 +399,13 @@ let otherTests: [Target] = [
     module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
     module("Repository", [], path: "Tests/Support/Repository"),
     module("TestPlan", [], path: "Tests/Support/TestPlan"),
-    module(
-        "TestReceiver",
-        [
-            nioCore, nioPosix, nioHTTP1, nioSSL, crypto, tls("X509", "swift-certificates"),
-            tls("SwiftASN1", "swift-asn1"),
-        ], path: "Tests/Support/TestReceiver"),
+    module("TestReceiver", ["StarlingCrypto"], path: "Tests/Support/TestReceiver"),
     module(
         "TestGateway",
         [
             "Repository", "Waiting", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP", "Microblog",
-            "Federation",
-            "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ", logging,
-            nioCore,
-            nioPosix, "WebBasics",
+            "Federation", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ",
+            "ServerLogging", "StarlingSockets", "WebBasics",
         ], path: "Tests/Support/TestGateway"),
     program("picture-trial", ["Pictures"], path: "Tests/Support/PictureTrial"),
     .executableTarget(name: "service-filter", path: "Tests/Support/ServiceFilter"),
@@ -507,9 +413,8 @@ let otherTests: [Target] = [
         "CommandTests",
         [
             "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
-            "TupleJSON", "Blobs", "Microblog", "WriteAheadLog",
-            "HTTPServer", "Gateways", "Raft", "TupleSpace", "WebBasics", logging,
-            argumentParser,
+            "TupleJSON", "Blobs", "Microblog", "WriteAheadLog", "HTTPServer", "Gateways", "Raft", "TupleSpace",
+            "WebBasics", "ServerLogging", "CommandArguments",
         ],
         exclude: [
             "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
@@ -530,35 +435,10 @@ let package = Package(
         .executable(name: "starling", targets: ["starling"]),
         .library(name: "StarlingClient", targets: ["StarlingClient"]),
     ],
+    // The traits change nothing. SwiftPM refuses an application that names a trait, or none, unless the package declares them.
     traits: [
-        .trait(
-            name: "Server",
-            description:
-                "Servers and commands. Without it there is the library StarlingClient, which needs one other package."),
-        .trait(
-            name: "TLS",
-            description:
-                "Certificates: servers that speak over HTTP, and pages by https. Most of the time of a first build.",
-            enabledTraits: ["Server"]),
-        .default(enabledTraits: ["TLS"]),
-    ],
-    dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
-        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
-        // Hummingbird's own vocabulary, named because we use it directly.
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.0.0"),
-        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.0.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.0.0"),
-        .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+        .trait(name: "Server", description: "Has no effect. Applications for release 0.2.0 may name it."),
+        .trait(name: "TLS", description: "Has no effect. Applications for release 0.2.0 may name it."),
     ],
     targets: [
         base, engine, social, web, verification, programs, baseTests, engineTests, socialTests, webTests,
@@ -567,7 +447,7 @@ let package = Package(
     cxxLanguageStandard: .cxx17
 )
 
-// One module's tests, without all others that need the module: see script/try.
+// Only the targets in this list, which commas separate, and their dependencies: see script/try.
 if let wanted = Context.environment["STARLING_TESTS"] {
     var needed: Set<String> = []
     func need(_ name: String) {
@@ -581,7 +461,7 @@ if let wanted = Context.environment["STARLING_TESTS"] {
             }
         }
     }
-    need(wanted)
+    for name in wanted.split(separator: ",") { need(String(name)) }
     package.targets.removeAll { !needed.contains($0.name) }
     package.products = []
 }

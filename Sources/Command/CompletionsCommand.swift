@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 struct CompletionsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

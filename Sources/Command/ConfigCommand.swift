@@ -1,7 +1,7 @@
-import ArgumentParser
+import CommandArguments
 import Foundation
 import TupleJSON
-import Yams
+import YAMLNodes
 
 struct ConfigCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 import InputFiles
 import SwiftASN1
@@ -122,4 +121,3 @@ public struct NodeCertificate: Sendable, CustomStringConvertible {
     public func certificateText() throws(InputError) -> String { try PEM.text(of: chain) }
     public func keyText() throws(InputError) -> String { try PEM.text(of: key) }
 }
-#endif

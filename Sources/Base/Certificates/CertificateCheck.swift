@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import InputFiles
 import X509
@@ -45,4 +44,3 @@ public enum CertificateCheck {
         return nil
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import InputFiles
 import X509
@@ -37,4 +36,3 @@ extension CertificateFiles {
         try PEM.certificates(at: path).map(CertificateSummary.init)
     }
 }
-#endif

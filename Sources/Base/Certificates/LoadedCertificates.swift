@@ -1,6 +1,5 @@
 import InputFiles
 
-#if TLS
 import Foundation
 import Glibc
 import X509
@@ -89,4 +88,3 @@ extension NodeCertificate {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import SwiftASN1
 import WebBasics
 import X509
@@ -85,4 +84,3 @@ extension Certificate {
         return true
     }
 }
-#endif

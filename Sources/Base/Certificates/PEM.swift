@@ -1,6 +1,5 @@
 import InputFiles
 
-#if TLS
 import Foundation
 import SwiftASN1
 import X509
@@ -91,4 +90,3 @@ extension Date {
                 timeZone: .gmt, calendar: Calendar(identifier: .gregorian)))
     }
 }
-#endif

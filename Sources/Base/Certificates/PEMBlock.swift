@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import InputFiles
 import SwiftASN1
@@ -113,4 +112,3 @@ struct PEMBlock: Equatable {
         }
     }
 }
-#endif

@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 import InputFiles
 import SwiftASN1
@@ -113,4 +112,3 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
         }
     }
 }
-#endif

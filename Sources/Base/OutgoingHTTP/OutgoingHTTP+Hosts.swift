@@ -1,4 +1,3 @@
-#if TLS
 import AsyncHTTPClient
 import NIOCore
 import NIOHTTP1
@@ -184,4 +183,3 @@ extension OutgoingHTTP {
         return configuration
     }
 }
-#endif

@@ -33,7 +33,6 @@ public final class OutgoingHTTP: Sendable {
     /// The header `User-Agent` of requests that have none.
     private let agent: String
 
-    #if TLS
     let authorities: TrustedAuthorities
     let lookup: NameLookup
     let proxy: OutgoingProxy?
@@ -57,13 +56,6 @@ public final class OutgoingHTTP: Sendable {
         self.agent = agent
         authorities = TrustedAuthorities(and: authority)
     }
-    #else
-    public init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling") {
-        self.reach = reach
-        self.limits = limits
-        self.agent = agent
-    }
-    #endif
 
     /// The reason why requests never go to this address if a stranger names it. Nil if the text of the address shows no reason.
     public static func problem(with url: OutgoingURL) -> String? {
@@ -94,7 +86,6 @@ public final class OutgoingHTTP: Sendable {
     public func send(
         _ request: OutgoingRequest, within timeout: Duration? = nil, silence: Duration? = nil, replyBytes: Int? = nil
     ) async throws(OutgoingFailure) -> OutgoingReply {
-        #if TLS
         var request = request
         if !request.headers.contains(where: { $0.name.lowercased() == "user-agent" }) {
             request.headers.append((name: "User-Agent", value: agent))
@@ -104,8 +95,5 @@ public final class OutgoingHTTP: Sendable {
         limits.silence = silence ?? limits.silence
         limits.replyBytes = replyBytes ?? limits.replyBytes
         return try await send(request, limits)
-        #else
-        throw OutgoingFailure(.refused, "this program was built without TLS, and sends no requests")
-        #endif
     }
 }

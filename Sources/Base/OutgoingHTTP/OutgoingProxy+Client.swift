@@ -1,4 +1,3 @@
-#if TLS
 import AsyncHTTPClient
 
 extension OutgoingProxy {
@@ -19,4 +18,3 @@ extension OutgoingProxy {
         return OutgoingFailure(.unanswered, "\(url.host) cannot be reached through the proxy \(self): \(reason)")
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import AsyncHTTPClient
 import NIOCore
 
@@ -31,4 +30,3 @@ struct RequestBody: AsyncSequence, Sendable {
 
     func makeAsyncIterator() -> Pieces { Pieces(rest: bytes[...], progress: progress) }
 }
-#endif

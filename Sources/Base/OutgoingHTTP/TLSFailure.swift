@@ -1,6 +1,4 @@
-#if TLS
 import NIOSSL
-#endif
 
 /// The reason why no encrypted connection came about, in words. The TLS library names a place in its source code instead.
 public struct TLSFailure: CustomStringConvertible {
@@ -15,7 +13,6 @@ public struct TLSFailure: CustomStringConvertible {
 
     /// - Returns: nil if the error does not come from the TLS library.
     public init?(_ error: any Error) {
-        #if TLS
         switch error {
         case is BoringSSLError:
             self.init("this machine has no list of trusted authorities: install ca-certificates", isOfCertificate: true)
@@ -24,9 +21,6 @@ public struct TLSFailure: CustomStringConvertible {
         case NIOSSLError.handshakeFailed(let failure): self.init(handshake: "\(failure)")
         default: return nil
         }
-        #else
-        return nil
-        #endif
     }
 
     /// - Parameter failure: such as `SSL routines:OPENSSL_internal:CERTIFICATE_VERIFY_FAILED at /…/handshake.cc:298`.

@@ -1,4 +1,3 @@
-#if TLS
 import Glibc
 import InputFiles
 import NIOSSL
@@ -45,4 +44,3 @@ final class TrustedAuthorities: Sendable {
         }
     }
 }
-#endif

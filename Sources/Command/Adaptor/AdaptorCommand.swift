@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import NIOCore
 import NIOPosix
 import StarlingClient

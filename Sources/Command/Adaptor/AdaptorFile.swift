@@ -2,7 +2,7 @@ import HTTPServer
 import LegacyClients
 import TupleJSON
 import TupleSpace
-import Yams
+import YAMLNodes
 
 /// One user's adaptor, in the format of the platform's first configuration files:
 ///

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 struct AdminCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

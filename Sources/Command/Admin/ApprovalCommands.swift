@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Localization
 import Microblog
 import TupleJSON

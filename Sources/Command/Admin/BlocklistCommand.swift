@@ -1,6 +1,6 @@
 import TupleSpace
 import Localization
-import ArgumentParser
+import CommandArguments
 import Microblog
 import TupleJSON
 

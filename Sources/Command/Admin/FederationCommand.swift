@@ -1,5 +1,5 @@
 import ClusterStatus
-import ArgumentParser
+import CommandArguments
 import Federation
 import HTTPServer
 import Localization

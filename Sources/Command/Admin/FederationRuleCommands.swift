@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Federation
 import Glibc
 import InputFiles

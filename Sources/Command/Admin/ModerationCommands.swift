@@ -1,5 +1,5 @@
 import AccountArchives
-import ArgumentParser
+import CommandArguments
 import Microblog
 import TupleJSON
 import TupleSpace

@@ -1,7 +1,7 @@
 import Localization
 import TupleSpace
 import WebBasics
-import ArgumentParser
+import CommandArguments
 import InputFiles
 import Microblog
 import TupleJSON

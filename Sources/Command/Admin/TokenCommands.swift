@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Microblog
 import StarlingClient
 import TupleJSON

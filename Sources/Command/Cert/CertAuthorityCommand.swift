@@ -1,5 +1,4 @@
-#if TLS
-import ArgumentParser
+import CommandArguments
 import Certificates
 import Foundation
 
@@ -52,4 +51,3 @@ enum CertDirectory {
         return directory
     }
 }
-#endif

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Certificates
 import InputFiles
 
@@ -20,27 +20,3 @@ struct CertCommand: ParsableCommand {
             CertAuthorityCommand.self, CertNodeCommand.self, CertShowCommand.self, CertCurveCommand.self,
         ])
 }
-
-#if !TLS
-/// Replaces a command that needs TLS. It says that this build lacks TLS.
-protocol CommandWithoutTLS: ParsableCommand {}
-
-extension CommandWithoutTLS {
-    func run() throws { throw InputError.builtWithoutTLS }
-}
-
-struct CertAuthorityCommand: CommandWithoutTLS {
-    static let configuration = CommandConfiguration(commandName: "authority", abstract: "Needs a build with TLS.")
-    @Argument(parsing: .captureForPassthrough) var arguments: [String] = []
-}
-
-struct CertNodeCommand: CommandWithoutTLS {
-    static let configuration = CommandConfiguration(commandName: "node", abstract: "Needs a build with TLS.")
-    @Argument(parsing: .captureForPassthrough) var arguments: [String] = []
-}
-
-struct CertShowCommand: CommandWithoutTLS {
-    static let configuration = CommandConfiguration(commandName: "show", abstract: "Needs a build with TLS.")
-    @Argument(parsing: .captureForPassthrough) var arguments: [String] = []
-}
-#endif

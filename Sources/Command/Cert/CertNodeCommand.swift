@@ -1,5 +1,4 @@
-#if TLS
-import ArgumentParser
+import CommandArguments
 import Certificates
 import Cluster
 import Foundation
@@ -70,4 +69,3 @@ struct CertNodeCommand: ParsableCommand {
         Terminal.line("server \(plan.name): \(files.certificate), valid until \(certificate.expires.dayAndTime)")
     }
 }
-#endif

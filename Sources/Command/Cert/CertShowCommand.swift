@@ -1,7 +1,6 @@
 import TupleJSON
 
-#if TLS
-import ArgumentParser
+import CommandArguments
 import Certificates
 import Foundation
 
@@ -48,4 +47,3 @@ struct CertShowCommand: ParsableCommand {
         ]
     }
 }
-#endif

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 struct ClusterCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Cluster
 import ClusterStatus
 import Foundation

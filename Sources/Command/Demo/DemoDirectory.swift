@@ -81,7 +81,6 @@ struct DemoDirectory: Sendable {
         }
     }
 
-    #if TLS
     /// Creates certificates from an authority for this demo only, and keeps existing valid ones.
     func makeCertificates(_ plan: ClientPlan) throws(InputError) {
         let isPresent = FileManager.default.fileExists(atPath: CertificateFiles.authorityKeyFile(in: planDirectory))
@@ -97,9 +96,6 @@ struct DemoDirectory: Sendable {
                 .write(to: files, authority: authority)
         }
     }
-    #else
-    func makeCertificates(_ plan: ClientPlan) throws(InputError) { throw .builtWithoutTLS }
-    #endif
 
     private func check(_ plan: ClientPlan, _ servers: Int?, _ portBase: Int?) throws(InputError) {
         if let servers, servers != plan.servers.count {

@@ -8,9 +8,7 @@ import OutgoingHTTP
 import WebBasics
 import ZeroMQ
 
-#if TLS
 import NIOSSL
-#endif
 
 /// Sends requests to one server. Each request uses its own connection.
 struct HTTPClient: Sendable {
@@ -118,7 +116,6 @@ struct HTTPClient: Sendable {
     }
 }
 
-#if TLS
 /// The TLS settings for connections to one host.
 private struct Encryption {
     private let context: NIOSSLContext
@@ -132,13 +129,6 @@ private struct Encryption {
 
     func handler() throws -> any ChannelHandler { try NIOSSLClientHandler(context: context, serverHostname: name) }
 }
-#else
-private struct Encryption {
-    init(_ host: String) throws { throw InputError.builtWithoutTLS }
-
-    func handler() throws -> any ChannelHandler { preconditionFailure("nobody has any") }
-}
-#endif
 
 private final class ResponseReader: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Foundation
 import Lab
 import Localization

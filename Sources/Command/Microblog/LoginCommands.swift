@@ -1,5 +1,5 @@
 import Microblog
-import ArgumentParser
+import CommandArguments
 import Foundation
 import NIOHTTP1
 import StarlingClient

@@ -1,5 +1,5 @@
 import NIOHTTP1
-import ArgumentParser
+import CommandArguments
 import Certificates
 import Foundation
 import InputFiles

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Microblog
 import NIOHTTP1
 import StarlingClient

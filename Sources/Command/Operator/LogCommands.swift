@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Raft
 import Simulation
 import TupleJSON

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Pictures
 
 /// Servers start this command for each uploaded picture: see `PictureProcessor`.

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import CMemory
 import Cluster
 import Gateways

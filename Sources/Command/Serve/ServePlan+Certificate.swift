@@ -44,7 +44,6 @@ extension ServePlan {
         for gateway: inout GatewayConfiguration, _ settings: Settings, _ data: String, _ keys: CurveKeyPair
     ) throws(CLIError) {
         guard let authority = try Self.authority(settings) else { return }
-        #if TLS
         gateway.renewal = CertificateRenewal.Settings(
             name: authority.name, directory: data, authority: authority.url, email: settings[.acmeEmail],
             keys: .init(publicKey: keys.publicKey.bytes, secretKey: keys.secretKey))
@@ -53,8 +52,5 @@ extension ServePlan {
         certificate.orderedName = authority.name
         certificate.placeholder = try checkingUsage { try PageCertificate.placeholder(for: authority.name) }
         gateway.certificate = certificate
-        #else
-        throw CLIError(.failed, "\(authority.url): \(InputError.builtWithoutTLS)")
-        #endif
     }
 }

@@ -1,5 +1,5 @@
 import Cluster
-import Logging
+import ServerLogging
 import PeerTransport
 import TupleJSON
 import WebBasics

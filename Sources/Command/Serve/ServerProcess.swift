@@ -5,7 +5,7 @@ import Gateways
 import Glibc
 import HTTPServer
 import InputFiles
-import Logging
+import ServerLogging
 import ObjectStorage
 import Microblog
 import Raft

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 /// The command line's names for the protocols between servers.
 enum TransportName: String, ExpressibleByArgument {

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Pictures
 
 /// Servers start ffmpeg through this command: see `VideoProcessor`.

@@ -1,5 +1,5 @@
 import Foundation
-import Yams
+import YAMLNodes
 
 /// The config file: a YAML mapping whose keys are settings and whose values are scalars. `servers`, `trusted-proxies` and `outgoing-host` may also be
 /// lists. An empty value means that the setting is not set.

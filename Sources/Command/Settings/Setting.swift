@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 /// A setting. Its value comes from a flag, the environment, the config file or the saved context, in this order of
 /// precedence.

@@ -1,7 +1,7 @@
 import Foundation
 import InputFiles
 import TupleJSON
-import Yams
+import YAMLNodes
 
 /// Reads YAML files that people write. Error messages contain the line.
 enum YAMLFile {

@@ -1,4 +1,4 @@
-import Yams
+import YAMLNodes
 
 /// Explains why a file is not YAML. The parser's own messages do not name the usual mistakes, such as an address that needs quotes.
 enum YAMLMistake {

@@ -24,7 +24,6 @@ enum Certbot {
         return lines.first { $0.hasPrefix("server = ") }.map { String($0.dropFirst("server = ".count)) }
     }
 
-    #if TLS
     /// Gives the certificate to a server that renews it from now on, and has certbot renew it no more. Leaves out new servers, because they refuse to
     /// begin in a data directory with other files.
     /// - Parameter file: the server's file for the certificate and its key, in its data directory.
@@ -47,7 +46,6 @@ enum Certbot {
         guard !text.contains(setting) else { return }
         try NewFile.replace(path, Array(text.replacing(section, with: "\(section)\(setting)False\n").utf8), mode: 0o644)
     }
-    #endif
 
     /// Whether a renewed certificate is for the public name of a server of this machine. After a move, certbot also renews the former one.
     /// - Parameter domains: the certificate's names, separated by spaces.

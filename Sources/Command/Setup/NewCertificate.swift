@@ -9,7 +9,6 @@ import InputFiles
 struct NewCertificate {
     let plan: SetupPlan
 
-    #if TLS
     private static let timeout = Duration.seconds(120)
     private var data: String { plan.paths.data(of: plan.name) }
 
@@ -54,8 +53,4 @@ struct NewCertificate {
         guard let certificate = try? PageCertificate(certificate: file, key: file) else { return false }
         return certificate.covers(name) && certificate.notValidAfter > Date()
     }
-    #else
-    func prepare() throws -> Bool { false }
-    func wait() async throws(CLIError) { throw CLIError(.failed, "this program was built without certificates") }
-    #endif
 }

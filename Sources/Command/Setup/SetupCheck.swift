@@ -113,7 +113,6 @@ struct SetupCheck {
     }
 
     private func checkCertificate(_ file: String, _ key: String) throws(CLIError) {
-        #if TLS
         do {
             let files = WebCertificateFiles(certificate: file, key: key)
             try files.check()
@@ -139,8 +138,5 @@ struct SetupCheck {
                 "the service, which runs as the user \(Machine.user), cannot read \(path): copy it to \(plan.paths.settings), then `chgrp \(Machine.user)` and `chmod 640` it"
             )
         }
-        #else
-        throw CLIError(.failed, "this program was built without certificates")
-        #endif
     }
 }

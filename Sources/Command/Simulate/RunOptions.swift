@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Simulation
 
 /// The properties of a simulated run. The seed chooses those that are not given. The output contains these options to replay a shrunken run.

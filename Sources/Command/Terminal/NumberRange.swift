@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 /// Checks that the value of a numeric option is in its range. Nil means that the option is not given.
 func checkRange<Number: Comparable>(

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import TupleSpace
 
 /// The options that select and order the matching tuples.

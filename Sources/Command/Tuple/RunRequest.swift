@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Certificates
 import InputFiles
 import StarlingClient

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 
 struct TupleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

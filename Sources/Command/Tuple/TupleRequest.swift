@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import StarlingClient
 
 /// A request to a tuplespace. Each request is a command of the command line (`starling tuple write SPACE …`)

@@ -1,6 +1,6 @@
 import Foundation
 import InputFiles
-import Yams
+import YAMLNodes
 
 /// The servers that `starling up` starts on this machine: a YAML file, `cluster.yaml`.
 ///

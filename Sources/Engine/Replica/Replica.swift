@@ -1,5 +1,5 @@
 import ByteCoding
-import DequeModule
+import StarlingCollections
 import Raft
 import TupleSpace
 

@@ -69,11 +69,7 @@ package final class Microblog: Sendable {
         /// Tells admins why `videos` is nil.
         package var withoutVideo = VideoObstacle.noProgram
         /// Whether this program can send requests to other sites, which federation and link previews need. A build without TLS cannot.
-        #if TLS
         package var sendsRequests = true
-        #else
-        package var sendsRequests = false
-        #endif
         /// Tells how remote instances reach this server. Commands have no place, and do not federate.
         package var place: @Sendable () async -> FederationEndpoint? = { nil }
         package var mail = MailTransport()

@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 
 /// Encrypts one message so that only the device can read it. The key pair and the salt are used for nothing else.
@@ -56,4 +55,3 @@ struct PushEncryption {
         return box.ciphertext + box.tag
     }
 }
-#endif

@@ -1,11 +1,10 @@
 import NIOCore
-import HummingbirdCore
+import HTTPMessages
 import MicroblogHTTP
 import CVersion
 import Federation
 import HTTPServer
-import HTTPTypes
-import Logging
+import ServerLogging
 import Microblog
 import OutgoingHTTP
 

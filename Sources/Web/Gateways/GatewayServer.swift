@@ -2,10 +2,10 @@ import ClusterStatus
 import FederationHTTP
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
+import HTTPMessages
 import LegacyClients
 import LinkPreviews
-import Logging
+import ServerLogging
 import MastodonAPI
 import Microblog
 import OutgoingHTTP
@@ -52,10 +52,8 @@ package struct GatewayConfiguration: Sendable {
     package var legacyTimeout = RequestRoute.timeout
     /// The certificate for browsers. If nil, the server does not encrypt.
     package var certificate: WebCertificateFiles?
-    #if TLS
     /// How the servers order that certificate. If nil, somebody else renews it.
     package var renewal: CertificateRenewal.Settings?
-    #endif
 
     package init(
         host: String = "127.0.0.1", port: Int = 7480, heartbeat: Duration = .seconds(GatewayLimits.heartbeatSeconds),
@@ -299,12 +297,10 @@ package struct GatewayServer: Sendable {
         guard let certificate else { return }
         let watch = CertificateWatch(certificate: certificate, microblog: microblog, cluster: cluster)
         async let watching: Void = watch.run(every: configuration.heartbeat)
-        #if TLS
         if let settings = configuration.renewal {
             var renewal = CertificateRenewal(settings, microblog, cluster, logger: logger)
             await renewal.run()
         }
-        #endif
         await watching
     }
 

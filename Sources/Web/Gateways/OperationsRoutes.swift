@@ -1,7 +1,6 @@
 import ClusterStatus
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import MastodonAPI
 import Microblog
 import TupleJSON

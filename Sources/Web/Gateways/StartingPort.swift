@@ -1,7 +1,6 @@
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import Synchronization
 
 /// The HTTP port of a server that waits for the others or reads its data. It is alive, so that no orchestrator restarts it, but not ready.

@@ -1,8 +1,7 @@
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
-import Logging
+import ServerLogging
 import Microblog
 import NIOCore
 import TupleSpace

@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import Microblog
 import OutgoingHTTP
 import Synchronization
@@ -38,7 +38,6 @@ package final class PreviewFetcher: Sendable {
 
     /// Makes previews, and verifies the links in local profiles, until the task is cancelled.
     package func run() async {
-        #if TLS
         await withDiscardingTaskGroup { group in
             group.addTask { [microblog, pages] in
                 await microblog.accounts.keepVerifyingLinks { await pages.page($0, linksBackTo: $1.text) }
@@ -72,7 +71,6 @@ package final class PreviewFetcher: Sendable {
             }
             group.cancelAll()
         }
-        #endif
     }
 
     /// Returns when a server has made the preview, or this one gives up.

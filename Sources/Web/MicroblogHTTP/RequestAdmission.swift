@@ -1,8 +1,7 @@
 import Localization
 import WebBasics
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import TupleSpace
 

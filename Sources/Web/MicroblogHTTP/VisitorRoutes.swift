@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 
 /// The routes that visitors can use on a closed site. All others need a member, so a new route is closed until it is listed here.
 ///

@@ -1,7 +1,6 @@
 import Foundation
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Semaphores
 import Sodium
 import TupleJSON

@@ -2,8 +2,7 @@ import RichText
 import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import NIOCore

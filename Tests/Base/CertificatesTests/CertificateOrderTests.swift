@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import Synchronization
 import TestReceiver
@@ -139,4 +138,3 @@ struct CertificateOrderTests {
         #expect(AuthorityAccount(ofServer: Array(repeating: 8, count: 32)).thumbprint != again.thumbprint)
     }
 }
-#endif

@@ -1,5 +1,5 @@
 import InputFiles
-import Crypto
+import StarlingCrypto
 import Foundation
 import SwiftASN1
 import Testing

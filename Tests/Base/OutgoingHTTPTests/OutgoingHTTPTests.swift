@@ -1,4 +1,3 @@
-#if TLS
 @testable import OutgoingHTTP
 import Certificates
 import TestReceiver
@@ -162,4 +161,3 @@ struct OutgoingHTTPTests {
         #expect(silence?.kind == .unanswered)
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 @testable import OutgoingHTTP
 import AsyncHTTPClient
 import TestReceiver
@@ -67,4 +66,3 @@ struct OutgoingProxyTests {
         #expect(proxy.requests.first?.header("Proxy-Authorization") == "Basic YWRhOnNlY3JldA==")
     }
 }
-#endif

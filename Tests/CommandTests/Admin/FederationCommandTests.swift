@@ -19,7 +19,6 @@ import Testing
         }
     }
 
-    #if TLS
     @Test("The restore and the state of a restored site say that federation is paused, and how to resume it")
     func restored() async throws {
         let settings = ["--password-rounds", "10", "--public-address", "https://blog.example"]
@@ -93,5 +92,4 @@ import Testing
         #expect(try await run("blocklist", "--json").output == "{\"blocklists\":[]}\n")
         #expect(try await run("refused", "--json").output == "{\"refused\":[]}\n")
     }
-    #endif
 }

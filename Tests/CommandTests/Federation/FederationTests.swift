@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import Repository
 import Testing
@@ -123,4 +122,3 @@ struct FederationTests {
         }
     }
 }
-#endif

@@ -1,6 +1,6 @@
 import Cluster
 import Foundation
-import Logging
+import ServerLogging
 import Synchronization
 import Testing
 

@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import Synchronization
 import TestReceiver
@@ -73,4 +72,3 @@ private final class FirstCall: Sendable {
         }
     }
 }
-#endif

@@ -1,6 +1,5 @@
-#if TLS
 import Foundation
-import Logging
+import ServerLogging
 import Testing
 
 @testable import Gateways
@@ -127,4 +126,3 @@ import Testing
         #expect(failure?.text.contains(words) == true, "\(failure?.text ?? "")")
     }
 }
-#endif

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import Certificates
 import Foundation
 import HTTPServer
@@ -92,7 +92,6 @@ import Testing
         #expect(again.files.map(\.path) == [written] && again.changes.isEmpty)
     }
 
-    #if TLS
     @Test("Certbot's certificate is taken over, and not renewed twice")
     func certbot() throws {
         let renewal =
@@ -119,7 +118,6 @@ import Testing
         #expect(changed == renewal.replacing("[renewalparams]\n", with: "[renewalparams]\nautorenew = False\n"))
         #expect(try !String(contentsOfFile: foreign, encoding: .utf8).contains("autorenew"))
     }
-    #endif
 
     @Test("After a move, certbot's certificate for the former name is not installed any more")
     func formerNames() throws {

@@ -1,4 +1,3 @@
-#if TLS
 import Blobs
 import Foundation
 import OutgoingHTTP
@@ -301,4 +300,3 @@ struct BrokenObjectStoreTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 @testable import ObjectStorage
 import Blobs
 import Foundation
@@ -286,4 +285,3 @@ struct ObjectStorageTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 @testable import ObjectStorage
 import OutgoingHTTP
 import Synchronization
@@ -76,4 +75,3 @@ final class TestBucket: Sendable {
     /// Accepts connections, and answers much later than anybody waits.
     static let silence = Receiver.Reply(200, after: .seconds(3_600))
 }
-#endif

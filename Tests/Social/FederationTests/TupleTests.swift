@@ -68,7 +68,6 @@ struct TupleTests {
         #expect(SiteAddress("http://blog.example") == nil && SiteAddress("https://blog.example/x") == nil)
     }
 
-    #if TLS
     @Test("a sealed key opens with the cluster's secret, and signs")
     func keys() throws {
         let (secret, key) = ([UInt8](repeating: 7, count: 32), try #require(SigningKey.make()))
@@ -77,5 +76,4 @@ struct TupleTests {
         #expect(!SigningKey.isValid(opened.signature(of: "text"), of: "other", by: key.publicKey))
         #expect(SigningKey(sealed: key.sealed(secret), [UInt8](repeating: 8, count: 32)) == nil)
     }
-    #endif
 }

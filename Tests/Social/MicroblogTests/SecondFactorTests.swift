@@ -1,6 +1,4 @@
-#if TLS
-import Crypto
-import CryptoExtras
+import StarlingCrypto
 @testable import Microblog
 import Testing
 import TupleSpace
@@ -218,4 +216,3 @@ struct SecondFactorTests {
         }
     }
 }
-#endif

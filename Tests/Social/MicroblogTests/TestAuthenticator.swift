@@ -1,6 +1,4 @@
-#if TLS
-import Crypto
-import CryptoExtras
+import StarlingCrypto
 import Foundation
 @testable import Microblog
 import TupleJSON
@@ -80,4 +78,3 @@ struct TestAuthenticator {
         return try await blog.sessions.signIn(with: response, application: "a test").user.name
     }
 }
-#endif

@@ -1,6 +1,5 @@
-#if TLS
 @testable import WebPush
-import Crypto
+import StarlingCrypto
 import Foundation
 import OutgoingHTTP
 import TestReceiver
@@ -112,4 +111,3 @@ struct WebPushTests {
         #expect(servers[1].open([], of: "alice") == nil)
     }
 }
-#endif

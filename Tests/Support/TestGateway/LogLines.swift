@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import Synchronization
 
 /// A server's log, one line for each entry: the level, the message and its fields.

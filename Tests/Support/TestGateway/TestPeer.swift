@@ -1,4 +1,3 @@
-#if TLS
 import ByteCoding
 import Federation
 import FederationHTTP
@@ -237,4 +236,3 @@ extension RawClient {
         return try #require(Documents.parse(Array(reply.body.utf8)), "\(reply.body)")
     }
 }
-#endif

@@ -1,7 +1,7 @@
 import ClusterStatus
 import Gateways
 import HTTPServer
-import Logging
+import ServerLogging
 import Microblog
 import Raft
 import Synchronization

@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 import SwiftASN1
 import Synchronization
@@ -182,4 +181,3 @@ public final class FakeAuthority: Sendable {
         bytes.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 }
-#endif

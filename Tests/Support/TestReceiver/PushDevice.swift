@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 
 /// Somebody's phone: it reads what was encrypted for it, by the words of RFC 8291 and of the draft before it.
@@ -80,4 +79,3 @@ public struct PushDevice: Sendable {
         }
     }
 }
-#endif

@@ -3,9 +3,7 @@ import NIOHTTP1
 import NIOPosix
 import Synchronization
 
-#if TLS
 import NIOSSL
-#endif
 
 /// An HTTP server on loopback that answers as a test says, and remembers what came.
 public final class Receiver: Sendable {
@@ -69,7 +67,6 @@ public final class Receiver: Sendable {
         return Receiver(try await listen(log) { _ in }, log)
     }
 
-    #if TLS
     /// - certificate, key: PEM.
     public static func start(
         certificate: [UInt8], key: [UInt8], _ answer: @escaping Answer = { _, _ in Reply() }
@@ -84,7 +81,6 @@ public final class Receiver: Sendable {
         }
         return Receiver(channel, log)
     }
-    #endif
 
     private static func listen(
         _ log: Log, _ prepare: @escaping @Sendable (any Channel) throws -> Void

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Microblog
 import Testing
@@ -86,4 +85,3 @@ struct BusyFederationTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import ByteCoding
 import FederationHTTP
@@ -254,4 +253,3 @@ private struct World {
         return differences
     }
 }
-#endif

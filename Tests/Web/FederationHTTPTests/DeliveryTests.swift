@@ -1,4 +1,3 @@
-#if TLS
 import ByteCoding
 import Federation
 import HTTPServer
@@ -318,4 +317,3 @@ struct DeliveryTests {
         #expect(!hosts.isCutOff(at: now + .seconds(600)))
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Gateways
 import TestReceiver
@@ -114,4 +113,3 @@ extension JSON {
 
     func has(_ values: Exchange.Values) -> Bool { values.allSatisfy { value(at: $0.key) == $0.value } }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import HTTPServer
 import Microblog
@@ -115,4 +114,3 @@ struct FederationClientTests {
         #expect(peer.requests.count <= 4)
     }
 }
-#endif

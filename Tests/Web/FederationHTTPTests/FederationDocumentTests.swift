@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Gateways
 import HTTPServer
@@ -224,4 +223,3 @@ struct FederationDocumentTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import FederationHTTP
 import Foundation
@@ -62,4 +61,3 @@ struct FederationRefusalTests {
         }
     }
 }
-#endif

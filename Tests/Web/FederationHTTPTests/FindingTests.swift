@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Synchronization
 import TestReceiver
@@ -117,4 +116,3 @@ struct FindingTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import ByteCoding
 import Federation
 import Gateways
@@ -238,4 +237,3 @@ struct InboxTests {
         }
     }
 }
-#endif

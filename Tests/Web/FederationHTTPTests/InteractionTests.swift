@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import TestReceiver
 import Testing
@@ -219,4 +218,3 @@ struct InteractionTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Sodium
 import Synchronization
@@ -158,4 +157,3 @@ final class MastodonMock: Sendable {
         )
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Foundation
 import HTTPServer
@@ -102,4 +101,3 @@ struct MediaProxyTests {
         }
     }
 }
-#endif

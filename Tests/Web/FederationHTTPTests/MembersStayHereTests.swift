@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Testing
 import TupleJSON
@@ -55,4 +54,3 @@ struct MembersStayHereTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import FederationHTTP
 import Gateways
@@ -205,4 +204,3 @@ struct NothingLostTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import TestReceiver
 import Testing
@@ -92,4 +91,3 @@ struct PassingOnTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Testing
 
 @testable import TestGateway
@@ -19,4 +18,3 @@ struct RemotePostPageTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Foundation
 import Repository
@@ -76,4 +75,3 @@ struct WhoSeesBoostsTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import TestReceiver
 import Testing
@@ -209,4 +208,3 @@ struct WholePostTests {
         }
     }
 }
-#endif

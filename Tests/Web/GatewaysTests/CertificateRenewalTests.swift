@@ -1,9 +1,8 @@
-#if TLS
 import Certificates
 import ClusterStatus
 import Foundation
 import HTTPServer
-import Logging
+import ServerLogging
 import Microblog
 import Raft
 import Synchronization
@@ -253,4 +252,3 @@ struct CertificateRenewalTests {
         }
     }
 }
-#endif

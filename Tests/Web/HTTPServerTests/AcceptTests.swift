@@ -1,5 +1,5 @@
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import NIOCore
 import NIOPosix
 import Synchronization

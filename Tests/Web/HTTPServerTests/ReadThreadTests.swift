@@ -1,7 +1,6 @@
 import Foundation
-import HTTPTypes
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import NIOCore
 import NIOEmbedded
 import Synchronization

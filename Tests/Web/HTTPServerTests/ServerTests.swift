@@ -1,6 +1,6 @@
 import Gateways
 import HTTPServer
-import Logging
+import ServerLogging
 import Testing
 import TupleSpace
 

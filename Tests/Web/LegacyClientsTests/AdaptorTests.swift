@@ -1,5 +1,5 @@
 import Foundation
-import Logging
+import ServerLogging
 import Testing
 import TupleSpace
 

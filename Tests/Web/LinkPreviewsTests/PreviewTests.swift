@@ -1,4 +1,3 @@
-#if TLS
 import Gateways
 import Microblog
 import OutgoingHTTP
@@ -251,4 +250,3 @@ struct PreviewTests {
         }
     }
 }
-#endif

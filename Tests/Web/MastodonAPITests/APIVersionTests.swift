@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Testing
 import TupleJSON
@@ -56,4 +55,3 @@ struct APIVersionTests {
         }
     }
 }
-#endif

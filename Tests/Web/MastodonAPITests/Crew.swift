@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Gateways
 import Microblog
@@ -57,4 +56,3 @@ extension Application {
 extension JSON: Equatable {
     package static func == (one: JSON, other: JSON) -> Bool { one.bytes == other.bytes }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import OutgoingHTTP
 @testable import Microblog
 @testable import TestGateway
@@ -145,4 +144,3 @@ struct NotificationKindTests {
         }
     }
 }
-#endif

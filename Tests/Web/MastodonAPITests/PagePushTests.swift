@@ -1,4 +1,3 @@
-#if TLS
 import Gateways
 import Microblog
 import OutgoingHTTP
@@ -47,4 +46,3 @@ struct PagePushTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Gateways
 import MastodonAPI
 import Microblog
@@ -336,4 +335,3 @@ struct PushTests {
         #expect(receiver.requests.count == 2)
     }
 }
-#endif

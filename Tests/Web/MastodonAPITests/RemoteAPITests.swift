@@ -1,4 +1,3 @@
-#if TLS
 import ByteCoding
 import Federation
 import HTTPServer
@@ -200,4 +199,3 @@ struct RemoteAPITests {
         }
     }
 }
-#endif

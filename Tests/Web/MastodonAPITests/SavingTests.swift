@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Microblog
 import Testing
@@ -146,4 +145,3 @@ struct SavingTests {
         }
     }
 }
-#endif

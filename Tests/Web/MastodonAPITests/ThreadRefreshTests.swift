@@ -1,5 +1,5 @@
 import Federation
-import HTTPTypes
+import HTTPMessages
 import Testing
 import TupleJSON
 import TupleSpace

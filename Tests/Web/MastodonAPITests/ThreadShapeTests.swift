@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Testing
 import TupleJSON
@@ -86,4 +85,3 @@ struct ThreadShapeTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Testing
 import TupleJSON
@@ -135,4 +134,3 @@ struct TolerantReadingTests {
         }
     }
 }
-#endif

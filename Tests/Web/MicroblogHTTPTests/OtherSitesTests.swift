@@ -1,6 +1,5 @@
 import MastodonAPI
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import NIOCore
 import NIOPosix

@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import Testing
 import TupleSpace

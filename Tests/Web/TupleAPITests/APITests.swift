@@ -1,5 +1,5 @@
 import ClusterStatus
-import HTTPTypes
+import HTTPMessages
 import Testing
 import TupleSpace
 

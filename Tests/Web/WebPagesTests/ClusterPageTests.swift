@@ -1,7 +1,7 @@
 import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
+import HTTPMessages
 import Microblog
 import Testing
 

@@ -30,7 +30,6 @@ struct HonestStatusTests {
         }
     }
 
-    #if TLS
     @Test("A restored site says on its first page for admins that federation is paused, until an admin resumes it")
     func paused() async throws {
         let (peer, store) = (try await TestPeer.start(), InMemoryTupleStore())
@@ -58,5 +57,4 @@ struct HonestStatusTests {
             try await eventually("it is resumed") { try await !site.ada.get("/admin").body.contains("paused") }
         }
     }
-    #endif
 }

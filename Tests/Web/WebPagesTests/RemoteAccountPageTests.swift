@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import HTTPServer
 import Microblog
@@ -268,4 +267,3 @@ struct RemoteAccountPageTests {
         }
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import HTTPServer
 @testable import Microblog
@@ -176,4 +175,3 @@ struct SecondFactorPageTests {
         }
     }
 }
-#endif

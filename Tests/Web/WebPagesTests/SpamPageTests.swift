@@ -49,7 +49,6 @@ struct SpamPageTests {
         }
     }
 
-    #if TLS
     @Test("apps list, approve and reject held accounts, and a member's follow releases one")
     func held() async throws {
         let peer = try await TestPeer.start()
@@ -97,5 +96,4 @@ struct SpamPageTests {
             #expect(try await ada.wait(for: "download failed", at: path).contains("download failed"))
         }
     }
-    #endif
 }

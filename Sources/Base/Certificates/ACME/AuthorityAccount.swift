@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 
 /// The key of an account at a certificate authority, and the signature of requests with it (RFC 8555, section 6.2). It contains a secret.
@@ -82,4 +81,3 @@ extension Data {
         base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 }
-#endif

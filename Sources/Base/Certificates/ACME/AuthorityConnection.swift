@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 
 /// Signed messages to a certificate authority, and its answers (RFC 8555, section 6).
@@ -67,4 +66,3 @@ struct AuthorityConnection {
         reply.headers.first { $0.name.lowercased() == name.lowercased() }?.value
     }
 }
-#endif

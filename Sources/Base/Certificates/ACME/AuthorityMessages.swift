@@ -1,4 +1,3 @@
-#if TLS
 /// The JSON objects of ACME (RFC 8555, section 7.1), without the members that are not needed here.
 enum AuthorityMessages {
     struct Directory: Decodable {
@@ -71,4 +70,3 @@ enum AuthorityMessages {
         var csr: String
     }
 }
-#endif

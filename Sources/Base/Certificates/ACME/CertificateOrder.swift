@@ -1,5 +1,4 @@
-#if TLS
-import Crypto
+import StarlingCrypto
 import Foundation
 import SwiftASN1
 import X509
@@ -153,4 +152,3 @@ public struct CertificateOrder {
         return Data(serializer.serializedBytes)
     }
 }
-#endif

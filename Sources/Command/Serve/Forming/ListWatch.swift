@@ -1,6 +1,6 @@
 import Cluster
 import ClusterStatus
-import Logging
+import ServerLogging
 import Raft
 import Synchronization
 

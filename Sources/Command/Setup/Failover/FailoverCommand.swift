@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import ClusterStatus
 import Glibc
 import ZeroMQ

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandArguments
 import TupleSpace
 
 /// The commands of the shell: `use`, `help`, `exit`, and the requests of the command line without their space argument.

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// Blobs that tuples refer to and that are not here, in the order in which they are fetched.

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import NIOCore
 import Synchronization
 import ZeroMQ

@@ -1,4 +1,3 @@
-#if TLS
 import InputFiles
 import Certificates
 import Foundation
@@ -210,4 +209,3 @@ private final class LoopExecutor: TaskExecutor {
         loop.execute { [self] in job.runSynchronously(on: asUnownedTaskExecutor()) }
     }
 }
-#endif

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 
 /// The writes that storage has not completed yet, and the messages that wait for them.
 ///

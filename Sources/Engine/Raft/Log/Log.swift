@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 
 /// The part of the replicated log that is in memory, with its configurations.
 ///

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 
 /// The leader's knowledge about one other member.
 struct Progress: Sendable {

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// Operators' requests to the cluster: those that came to this server and wait for their outcome, and those that it carries out as leader. Both lists

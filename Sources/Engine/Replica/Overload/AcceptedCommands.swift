@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// The commands that this leader has accepted in its term and not applied yet. The leader drops repetitions of them: their senders get the answer

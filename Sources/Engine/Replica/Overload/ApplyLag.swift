@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// Measures for how long a follower has not applied an entry that the leader reported to have. A new command would take at least as long, whether the

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// Limits the bytes of commands in flight to what the cluster confirms within `horizon`, like the congestion window of TCP.

@@ -1,4 +1,4 @@
-import HeapModule
+import StarlingCollections
 import Raft
 import TupleSpace
 

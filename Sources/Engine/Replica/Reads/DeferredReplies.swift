@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import TupleSpace
 
 /// Replies that wait for a later pass. A short query may ask for megabytes, and one write may wake very many readers. So each pass creates only a

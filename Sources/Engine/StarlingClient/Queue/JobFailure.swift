@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import TupleSpace
 
 /// An error that ends a job's retries. The job fails at once, and the worker goes on.

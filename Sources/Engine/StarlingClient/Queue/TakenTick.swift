@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import Queues
 import TupleSpace
 

@@ -1,5 +1,5 @@
 import ByteCoding
-import DequeModule
+import StarlingCollections
 
 /// The kinds of blocks that a snapshot stream is made of; see docs/formats/tuples.md.
 enum ImageBlock: UInt8 {

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 
 /// The sessions that ended last. The network may deliver a session's opening and first commands again after the session has ended. If they opened it
 /// again, these commands would run twice.

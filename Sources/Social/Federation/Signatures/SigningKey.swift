@@ -1,58 +1,41 @@
 import Foundation
 import Sodium
 
-#if TLS
-import CryptoExtras
-#endif
+import StarlingCrypto
 
 /// The cluster's RSA key, with which it signs requests to other instances. Builds without TLS have none.
 package struct SigningKey: Sendable {
     /// The public key in PEM, as other instances read it in the actor documents of local users.
     package let publicKey: String
 
-    #if TLS
     private let key: _RSA.Signing.PrivateKey
 
     private init(_ key: _RSA.Signing.PrivateKey) {
         self.key = key
         publicKey = key.publicKey.pemRepresentation
     }
-    #endif
 
     /// Makes a new key, which takes some tenths of a second.
     /// - Returns: nil in builds without TLS.
     package static func make() -> SigningKey? {
-        #if TLS
         return (try? _RSA.Signing.PrivateKey(keySize: .bits2048)).map(SigningKey.init)
-        #else
-        return nil
-        #endif
     }
 
     /// Signs a text by PKCS #1 v1.5 with SHA-256.
     package func signature(of text: String) -> [UInt8] {
-        #if TLS
         let signature = try? key.signature(for: Data(text.utf8), padding: .insecurePKCS1v1_5)
         return signature.map { Array($0.rawRepresentation) } ?? []
-        #else
-        return []
-        #endif
     }
 
     /// - Parameter publicKey: the key of another instance in PEM.
     package static func isValid(_ signature: [UInt8], of text: String, by publicKey: String) -> Bool {
-        #if TLS
         guard let bytes = bytes(of: publicKey), let key = try? _RSA.Signing.PublicKey(derRepresentation: bytes) else {
             return false
         }
         return key.isValidSignature(
             .init(rawRepresentation: Data(signature)), for: Data(text.utf8), padding: .insecurePKCS1v1_5)
-        #else
-        return false
-        #endif
     }
 
-    #if TLS
     /// The bytes of a key in PEM. `PublicKey` itself refuses PEM whose lines have another length than 64, and some
     /// instances write such lines.
     private static func bytes(of pem: String) -> Data? {
@@ -62,29 +45,20 @@ package struct SigningKey: Sendable {
         }
         return Data(base64Encoded: String(parts[begin + 1].filter { !$0.isWhitespace }))
     }
-    #endif
 
     // MARK: - In the settings
 
     /// Encrypts the key for its tuple.
     /// - Parameter secret: the cluster's secret.
     package func sealed(_ secret: [UInt8]) -> [UInt8] {
-        #if TLS
         return SecretBox.seal(Array(key.derRepresentation), key: Self.sealingKey(secret))
-        #else
-        return []
-        #endif
     }
 
     package init?(sealed: [UInt8], _ secret: [UInt8]) {
-        #if TLS
         guard let bytes = SecretBox.open(sealed, key: Self.sealingKey(secret)),
             let key = try? _RSA.Signing.PrivateKey(derRepresentation: bytes)
         else { return nil }
         self.init(key)
-        #else
-        return nil
-        #endif
     }
 
     private static func sealingKey(_ secret: [UInt8]) -> [UInt8] {

@@ -1,4 +1,4 @@
-import HeapModule
+import StarlingCollections
 import TupleSpace
 
 /// The requested part of a long list, as in the Mastodon API.

@@ -1,8 +1,5 @@
-#if TLS
-import Crypto
-import CryptoExtras
+import StarlingCrypto
 import Foundation
-#endif
 
 /// The new credential in the authenticator data of a registration (WebAuthn Level 2, section 6.5.1).
 struct AttestedCredential {
@@ -35,14 +32,12 @@ struct AttestedCredential {
 
     /// The key as a SubjectPublicKeyInfo in DER; nil if it is invalid, or not for one of `Passkey.algorithms`.
     var publicKey: [UInt8]? {
-        #if TLS
         if algorithm == -7, let x = parameters[-2], let y = parameters[-3] {
             return (try? P256.Signing.PublicKey(rawRepresentation: x + y)).map { Array($0.derRepresentation) }
         }
         if algorithm == -257, let modulus = parameters[-1], let exponent = parameters[-2] {
             return (try? _RSA.Signing.PublicKey(n: modulus, e: exponent)).map { Array($0.derRepresentation) }
         }
-        #endif
         return nil
     }
 

@@ -1,9 +1,7 @@
 import TupleSpace
 import Sodium
 
-#if TLS
-import Crypto
-#endif
+import StarlingCrypto
 
 /// The key that an authenticator app shares with the site (TOTP, RFC 6238). It uses the parameters that all apps support: SHA-1, six digits and 30
 /// seconds.
@@ -18,14 +16,10 @@ package struct AuthenticatorKey: Sendable {
 
     /// The code of a time step (RFC 4226, section 5.3); nil in builds without TLS.
     func code(at step: UInt64) -> String? {
-        #if TLS
         let counter = withUnsafeBytes(of: step.bigEndian) { Array($0) }
         let hash = Array(HMAC<Insecure.SHA1>.authenticationCode(for: counter, using: SymmetricKey(data: bytes)))
         let number = hash.dropFirst(Int(hash[19] & 15)).prefix(4).reduce(0) { $0 << 8 | Int($1) } & 0x7FFF_FFFF
         return String(String(1_000_000 + number % 1_000_000).dropFirst())
-        #else
-        return nil
-        #endif
     }
 
     /// The time step of a typed code; nil if the code is wrong. The app's clock may differ by one step.

@@ -4,10 +4,7 @@ import Sodium
 import TupleJSON
 import TupleSpace
 
-#if TLS
-import Crypto
-import CryptoExtras
-#endif
+import StarlingCrypto
 
 /// The public half of a WebAuthn credential.
 package struct Passkey: Equatable, Sendable {
@@ -32,7 +29,6 @@ package struct Passkey: Equatable, Sendable {
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
     var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
-        #if TLS
         // A key that one algorithm cannot read belongs to another, and a signature that cannot be read is wrong.
         if let key = try? P256.Signing.PublicKey(derRepresentation: publicKey) {
             return { signature, message in
@@ -43,7 +39,6 @@ package struct Passkey: Equatable, Sendable {
         if let key = try? _RSA.Signing.PublicKey(derRepresentation: publicKey) {
             return { key.isValidSignature(.init(rawRepresentation: $0), for: $1, padding: .insecurePKCS1v1_5) }
         }
-        #endif
         return nil
     }
 }

@@ -12,11 +12,7 @@ package enum FactorResponse: Sendable {
 /// Stores and checks second factors. `SessionService` opens sessions with them.
 package struct SecondFactorService: BlogService {
     /// Builds without TLS lack the cryptography for passkeys and apps. They accept only recovery codes.
-    #if TLS
     package static let isAvailable = true
-    #else
-    package static let isAvailable = false
-    #endif
 
     let database: BlogDatabase
     /// The time of the restore with which this server began, if any.

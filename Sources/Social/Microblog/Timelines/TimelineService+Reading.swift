@@ -1,5 +1,5 @@
 import Federation
-import HeapModule
+import StarlingCollections
 import TupleSpace
 
 /// Posts as a reader sees them. The index finds them, and the tuplespace has their text. Policies and the index make sure that nobody sees a post

@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 
 /// A connection with a limited bandwidth. It carries one message after another, so a message waits for all earlier ones. If the bandwidth changes,

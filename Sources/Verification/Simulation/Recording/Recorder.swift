@@ -1,4 +1,4 @@
-import DequeModule
+import StarlingCollections
 import Raft
 import ReferenceModel
 import Replica

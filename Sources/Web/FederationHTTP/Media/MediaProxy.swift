@@ -1,8 +1,7 @@
 import MicroblogHTTP
 import Federation
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import NIOCore
 

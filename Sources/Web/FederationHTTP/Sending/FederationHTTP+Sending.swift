@@ -1,5 +1,5 @@
 import Federation
-import Logging
+import ServerLogging
 import Microblog
 import TupleSpace
 

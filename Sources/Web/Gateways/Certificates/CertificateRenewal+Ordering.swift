@@ -1,9 +1,8 @@
-#if TLS
 import Certificates
 import Foundation
 import HTTPServer
 import InputFiles
-import Logging
+import ServerLogging
 import Microblog
 import OutgoingHTTP
 import TupleSpace
@@ -103,4 +102,3 @@ extension CertificateRenewal {
         }
     }
 }
-#endif

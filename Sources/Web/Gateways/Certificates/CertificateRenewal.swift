@@ -1,10 +1,9 @@
-#if TLS
 import Certificates
 import ClusterStatus
 import Foundation
 import HTTPServer
 import InputFiles
-import Logging
+import ServerLogging
 import Microblog
 import Raft
 import TupleSpace
@@ -160,4 +159,3 @@ extension PageCertificate {
         notValidAfter.timeIntervalSince(now) < notValidAfter.timeIntervalSince(notValidBefore) / 3
     }
 }
-#endif

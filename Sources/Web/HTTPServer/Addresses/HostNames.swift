@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import WebBasics
 
 /// Refuses requests to names that are not ours, against DNS rebinding.

@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 import WebBasics
 
 /// How a request reached this server: by which address, from which client, and whether it was encrypted. Links, cookies and request limits depend on

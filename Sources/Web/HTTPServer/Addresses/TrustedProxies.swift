@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 import WebBasics
 
 /// Proxies that are trusted to name the client and the scheme. Other clients are not, because anybody could claim to be somebody else.

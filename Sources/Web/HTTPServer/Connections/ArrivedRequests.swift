@@ -1,4 +1,4 @@
-import HummingbirdCore
+import HTTPMessages
 import NIOCore
 import Synchronization
 

@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 
 /// A request that a browser sends for one of our pages: the page itself, a file in it, or a request of its script.
 struct BrowserRequest {

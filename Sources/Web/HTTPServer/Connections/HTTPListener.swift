@@ -1,7 +1,6 @@
 import Glibc
-import HTTPTypes
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import NIOCore
 import NIOHTTP1
 import NIOPosix

@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 import Synchronization
 
 /// The requests that stay open: streams, and reads and takes that wait. This class limits their number, and ends them when the server stops, which

@@ -1,11 +1,9 @@
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import NIOCore
 import Synchronization
 
-#if TLS
 import NIOSSL
-#endif
 
 /// Recognizes clients that use `http://` at a port with TLS, or `https://` at a port without, because people mistype addresses.
 final class SchemeCheck: Sendable {
@@ -37,11 +35,9 @@ final class SchemeCheck: Sendable {
 
     /// Without this, TLS would end the connection without a response.
     private func removeTLS(from channel: any Channel) {
-        #if TLS
         let pipeline = channel.pipeline.syncOperations
         guard let handler = try? pipeline.handler(type: NIOSSLServerHandler.self) else { return }
         pipeline.removeHandler(handler, promise: nil)
-        #endif
     }
 
     /// Reports only the first client, because strangers try TLS at every port that they can reach.

@@ -1,8 +1,6 @@
-#if TLS
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import InputFiles
-import Logging
+import ServerLogging
 import NIOCore
 import NIOSSL
 import Synchronization
@@ -102,22 +100,3 @@ private struct SecureChannel<Base: ServerChildChannel>: ServerChildChannel {
 
     func handle(value: Value, logger: Logger) async { await base.handle(value: value, logger: logger) }
 }
-#else
-import HummingbirdCore
-import Logging
-
-/// A build without TLS supports no certificate. Loading one fails at once.
-package struct WebCertificate {
-    package let files: WebCertificateFiles
-    package let expires: UInt64 = 0
-
-    package init(_ files: WebCertificateFiles, logger: Logger) throws(GatewayError) {
-        self.files = files
-        try files.check()
-    }
-
-    package func check(now: UInt64) -> Bool { false }
-
-    func secure(_ channel: HTTP1Channel) -> any ServerChildChannel { preconditionFailure("nobody has one") }
-}
-#endif

@@ -2,9 +2,7 @@ import Certificates
 import InputFiles
 import WebBasics
 
-#if TLS
 import NIOSSL
-#endif
 
 /// The files of the certificate and the key that a server shows to browsers.
 package struct WebCertificateFiles: Sendable {
@@ -20,7 +18,6 @@ package struct WebCertificateFiles: Sendable {
         self.key = key
     }
 
-    #if TLS
     /// The certificate to show while there is none in the files.
     package var placeholder: PageCertificate?
 
@@ -125,12 +122,4 @@ package struct WebCertificateFiles: Sendable {
     }
 
     private static func day(_ seconds: UInt64) -> String { Timestamp.readable(milliseconds: seconds * 1_000) }
-    #else
-    /// - Throws: always, in a build without TLS.
-    package func check() throws(GatewayError) {
-        throw .certificate(
-            "the certificate \(certificate) cannot be used: this program was built without TLS; `swift build -c release --product starling` builds one with it"
-        )
-    }
-    #endif
 }

@@ -1,6 +1,5 @@
-import HTTPTypes
-import HummingbirdCore
-import Logging
+import HTTPMessages
+import ServerLogging
 import NIOCore
 import NIOHTTP1
 import Synchronization

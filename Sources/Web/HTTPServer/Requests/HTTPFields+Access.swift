@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 
 /// Faster forms of the library's functions, for the headers of every request.
 extension HTTPFields {

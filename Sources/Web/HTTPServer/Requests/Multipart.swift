@@ -1,5 +1,5 @@
 import Glibc
-import HTTPTypes
+import HTTPMessages
 
 /// `multipart/form-data` (RFC 7578), as browsers and clients send files.
 package struct Multipart: Equatable {

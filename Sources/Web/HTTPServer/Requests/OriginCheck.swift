@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 
 /// Checks that a form was sent from a page of ours. Browsers say where a form comes from; programs need not.
 package enum OriginCheck {

@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 
 /// The pages of other sites that may send requests to a route, and read the responses (CORS).
 package enum OtherSites: Sendable {

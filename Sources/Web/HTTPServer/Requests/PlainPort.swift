@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 
 /// Answers requests without encryption if the pages are at https. It redirects browsers there, and answers the challenges of certificate authorities.
 package struct PlainPort: Sendable {

@@ -1,5 +1,5 @@
-import HTTPTypes
-import Logging
+import HTTPMessages
+import ServerLogging
 import Synchronization
 import WebBasics
 

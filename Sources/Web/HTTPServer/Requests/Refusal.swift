@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import Synchronization
 import WebBasics
 

@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import NIOCore
 
 /// One request, as a handler sees it.

@@ -1,5 +1,5 @@
 import ByteCoding
-import HTTPTypes
+import HTTPMessages
 import Synchronization
 import WebBasics
 

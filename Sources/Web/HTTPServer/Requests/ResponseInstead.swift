@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 
 /// An error that ends a request with a response: a redirect, or another page than the requested one.
 package struct ResponseInstead: Error {

@@ -1,6 +1,5 @@
 import Glibc
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import WebBasics
 
 /// Finds the handler for a method and a path. This is a table, because it must also say which methods a path allows.

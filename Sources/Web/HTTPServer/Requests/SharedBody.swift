@@ -1,5 +1,4 @@
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import NIOCore
 import Synchronization
 import Zlib

@@ -1,4 +1,4 @@
-import HTTPTypes
+import HTTPMessages
 import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes

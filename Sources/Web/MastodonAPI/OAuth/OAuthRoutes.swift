@@ -1,8 +1,7 @@
 import Foundation
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import Sodium
 import TupleJSON

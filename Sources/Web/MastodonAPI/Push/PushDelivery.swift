@@ -1,5 +1,5 @@
 import HTTPServer
-import Logging
+import ServerLogging
 import Microblog
 import OutgoingHTTP
 import Synchronization

@@ -1,4 +1,4 @@
-import Logging
+import ServerLogging
 import Synchronization
 
 /// Logs problems that concern every notification, at most once a minute.

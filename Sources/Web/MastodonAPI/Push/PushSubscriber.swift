@@ -1,6 +1,6 @@
 import MicroblogHTTP
 import HTTPServer
-import HTTPTypes
+import HTTPMessages
 import Microblog
 import OutgoingHTTP
 import TupleSpace

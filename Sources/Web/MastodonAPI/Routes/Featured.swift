@@ -1,7 +1,6 @@
 import MicroblogHTTP
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import TupleJSON
 import TupleSpace

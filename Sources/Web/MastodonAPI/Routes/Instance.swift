@@ -1,8 +1,7 @@
 import CVersion
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import TupleJSON
 import TupleSpace

@@ -1,8 +1,7 @@
 import HTTPServer
 import MicroblogHTTP
 import Localization
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import TupleJSON
 

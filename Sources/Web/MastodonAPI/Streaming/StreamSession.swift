@@ -1,6 +1,6 @@
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
+import HTTPMessages
 import NIOCore
 import TupleJSON
 

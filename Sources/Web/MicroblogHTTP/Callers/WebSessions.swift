@@ -1,8 +1,7 @@
 import HTTPServer
 import TupleSpace
 import ClusterStatus
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import Sodium
 import Synchronization

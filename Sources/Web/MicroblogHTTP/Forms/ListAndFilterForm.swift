@@ -1,5 +1,5 @@
 import HTTPServer
-import HTTPTypes
+import HTTPMessages
 import Microblog
 
 // Changes to lists and filters. The page's forms and apps send the same parameters.

@@ -1,6 +1,5 @@
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import NIOCore
 import Sodium
 import TupleJSON

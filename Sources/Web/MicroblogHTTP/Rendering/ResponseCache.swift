@@ -1,5 +1,5 @@
 import HTTPServer
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import Synchronization
 import TupleSpace

@@ -1,7 +1,6 @@
 import Blobs
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import NIOCore
 

@@ -1,8 +1,7 @@
 import AccountArchives
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import NIOCore

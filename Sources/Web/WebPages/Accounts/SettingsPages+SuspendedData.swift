@@ -1,7 +1,6 @@
 import AccountArchives
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP

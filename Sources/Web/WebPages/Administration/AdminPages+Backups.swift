@@ -1,8 +1,7 @@
 import AccountArchives
 import ClusterStatus
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP

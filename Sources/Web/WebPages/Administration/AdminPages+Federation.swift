@@ -1,8 +1,7 @@
 import ClusterStatus
 import Federation
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP

@@ -1,7 +1,6 @@
 import Federation
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import InputFiles
 import Localization
 import Microblog

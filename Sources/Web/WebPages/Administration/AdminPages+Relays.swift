@@ -1,7 +1,6 @@
 import Federation
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP

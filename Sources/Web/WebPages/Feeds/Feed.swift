@@ -3,8 +3,7 @@ import RichText
 import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import NIOCore

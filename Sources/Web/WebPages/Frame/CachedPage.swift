@@ -1,6 +1,5 @@
 import HTTPServer
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import NIOCore
 
 /// A cached page for viewers who are not signed in. Each of them gets a post form with a key of its own.

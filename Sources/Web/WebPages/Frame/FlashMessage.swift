@@ -1,7 +1,6 @@
 import HTTPServer
 import MicroblogHTTP
-import HTTPTypes
-import HummingbirdCore
+import HTTPMessages
 import Microblog
 import Sodium
 

@@ -1,5 +1,5 @@
 import MicroblogHTTP
-import Mustache
+import HTMLTemplates
 
 /// A view for the template library. Its fields are reflected only once. The library itself reflects all fields of a view and its parents for each
 /// name in a template, which took 95 % of the time for a page.

@@ -2,7 +2,7 @@ import Microblog
 import HTTPServer
 import MicroblogHTTP
 import Localization
-import Mustache
+import HTMLTemplates
 import Synchronization
 import TupleJSON
 

@@ -1,6 +1,6 @@
 import Federation
 import HTTPServer
-import HummingbirdCore
+import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP

@@ -1,4 +1,3 @@
-#if TLS
 import Testing
 import TupleJSON
 
@@ -239,4 +238,3 @@ struct FollowingTests {
         #expect(try report(#"["https://c.example/carol","https://a.example/users/nobody"]"#).fetches == 0)
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import Sodium
 import Testing
@@ -252,4 +251,3 @@ private struct Unexpected: Error {
 
     init(_ found: Any) { self.found = "\(found)" }
 }
-#endif

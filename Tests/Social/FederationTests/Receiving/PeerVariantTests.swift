@@ -1,4 +1,3 @@
-#if TLS
 @testable import Federation
 import Foundation
 import Testing
@@ -66,4 +65,3 @@ struct PeerVariantTests {
         #expect(try TestInbox.send(TestInbox.activity("Like", post), state).summary == "403")
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Testing
 import TupleJSON
 
@@ -58,4 +57,3 @@ enum TestInbox {
         #"{"id":"\#(actor)/\#(type)/1","type":"\#(type)","actor":"\#(actor)","object":\#(object)\#(more)}"#
     }
 }
-#endif

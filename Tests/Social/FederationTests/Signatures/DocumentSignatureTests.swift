@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import RichText
 import Testing
@@ -103,4 +102,3 @@ struct DocumentSignatureTests {
         }
     }
 }
-#endif

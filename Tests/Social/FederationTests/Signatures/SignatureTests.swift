@@ -1,4 +1,3 @@
-#if TLS
 import Foundation
 import Testing
 
@@ -148,4 +147,3 @@ enum TestKey {
         return key
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if TLS
 import Testing
 import TupleJSON
 
@@ -84,4 +83,3 @@ struct SignerCheckTests {
         try check(by: signer, TestState(), web)
     }
 }
-#endif

@@ -1,5 +1,4 @@
-#if TLS
-import CryptoExtras
+import StarlingCrypto
 @testable import Microblog
 import Testing
 import TupleSpace
@@ -143,4 +142,3 @@ struct StoredSecretTests {
         }
     }
 }
-#endif

@@ -84,10 +84,8 @@ struct FederationTurningOnTests {
             try await test.microblog.federationAdmin.turnOn(by: alice)
             try await test.microblog.federationMaintenance.runMaintenance()
             #expect(federation.setting?.cluster == "c1")
-            #if TLS
             let key = try #require(try await federation.signingKey())
             #expect(try await federation.signingKey()?.publicKey == key.publicKey)
-            #endif
             let site = try #require(SiteAddress(FederatedMicroblog.address))
             #expect(federation.state(in: FederatedMicroblog.place) == .on(site))
             let copy = FederationEndpoint(address: FederatedMicroblog.address, cluster: "c2")

@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 @testable import Microblog
 import TupleJSON
@@ -344,4 +343,3 @@ final class InboxSimulation {
         return readable
     }
 }
-#endif

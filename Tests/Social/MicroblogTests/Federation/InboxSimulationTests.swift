@@ -1,4 +1,3 @@
-#if TLS
 import Federation
 import Foundation
 @testable import Microblog
@@ -42,4 +41,3 @@ struct InboxSimulationTests {
         }
     }
 }
-#endif
