@@ -67,7 +67,7 @@ let base = folder(
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Zlib", ["CZlib"]),
         module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
-        module("Certificates", ["InputFiles", "WebBasics", "ZeroMQ", "StarlingCrypto", "Crypto", "swift-"]),
+        module("Certificates", ["InputFiles", "WebBasics", "ZeroMQ", "StarlingCrypto"]),
         module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "StarlingCrypto"]),
     ])
 
@@ -250,7 +250,7 @@ let baseTests = folder(
         tests("ZlibTests", ["Zlib"]),
         tests(
             "CertificatesTests",
-            ["TestReceiver", "Certificates", "InputFiles", "ZeroMQ", "StarlingCrypto", "Crypto", "swift-"]),
+            ["TestReceiver", "Certificates", "InputFiles", "ZeroMQ", "StarlingCrypto"]),
         tests("OutgoingHTTPTests", ["TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics"]),
     ])
 
