@@ -51,7 +51,7 @@ let base = folder(
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
         module("ByteCoding", ["CChecksum"]),
         module("StarlingCollections", []),
-        module("ServerLogging", []),
+        module("ServerLogging", ["WebBasics"]),
         module("CommandArguments", []),
         module("HTMLTemplates", []),
         module("YAMLNodes", ["CStarlingYAML"]),
@@ -232,7 +232,7 @@ let baseTests = folder(
     "Tests/Base",
     [
         tests("ByteCodingTests", ["ByteCoding"]),
-        tests("StarlingCollectionsTests", ["StarlingCollections"]),
+        tests("StarlingCollectionsTests", ["StarlingCollections", "ByteCoding"]),
         tests("ServerLoggingTests", ["ServerLogging"]),
         tests("CommandArgumentsTests", ["CommandArguments"]),
         tests("HTMLTemplatesTests", ["HTMLTemplates"]),
