@@ -22,9 +22,7 @@ struct ServerLog: Sendable {
         server: String, format: Format, level: Logger.Level,
         write: @escaping @Sendable (String) -> Void = { Terminal.line($0) }
     ) {
-        var logger = Logger(label: "starling") { _ in LineLogHandler(server: server, format: format, write: write) }
-        logger.logLevel = level
-        self.logger = logger
+        logger = Logger(level: level) { write(Self.line($0, server: server, format: format)) }
     }
 
     init(_ settings: Settings, server: String) throws(CLIError) {
@@ -61,52 +59,19 @@ struct ServerLog: Sendable {
         case .warning: warn(text)
         }
     }
-}
 
-private struct LineLogHandler: LogHandler {
-    let server: String
-    let format: ServerLog.Format
-    let write: @Sendable (String) -> Void
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.info
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { metadata[key] }
-        set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) {
-        let fields = metadata.merging(event.metadata ?? [:]) { _, new in new }.sorted { $0.key < $1.key }
-        let time = Timestamp.now
-        let message = event.message.description
+    private static func line(_ entry: LogEntry, server: String, format: Format) -> String {
         switch format {
-        case .plain:
-            let more = fields.isEmpty ? "" : " (\(fields.map { "\($0.key) \($0.value)" }.joined(separator: ", ")))"
-            write(Self.oneLine(message + more))
-        case .text:
-            let more = fields.map { " \($0.key)=\($0.value)" }.joined()
-            write(Self.oneLine("\(time) \(event.level.rawValue) \(message)\(more)"))
+        case .plain: return entry.sentence
+        case .text: return entry.line(time: Timestamp.now)
         case .json:
             let own: [JSON.Member] = [
-                .init("time", .string(time)), .init("level", .string(event.level.rawValue)),
-                .init("server", .string(server)),
-                .init("message", .string(message)),
+                .init("time", .string(Timestamp.now)), .init("level", .string(entry.level.rawValue)),
+                .init("server", .string(server)), .init("message", .string(entry.message)),
             ]
             let taken = Set(own.map(\.name))
-            let more = fields.filter { !taken.contains($0.key) }.map {
-                JSON.Member($0.key, .string($0.value.description))
-            }
-            write(JSON.object(own + more).text)
+            let more = entry.fields.filter { !taken.contains($0.name) }.map { JSON.Member($0.name, .string($0.value)) }
+            return JSON.object(own + more).text
         }
-    }
-
-    /// Removes line ends and control characters: text from clients must not create another line, or control the terminal.
-    private static func oneLine(_ text: String) -> String {
-        guard text.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) else { return text }
-        let safe = text.unicodeScalars.map { scalar -> Character in
-            if scalar == "\n" { return "|" }
-            return scalar.value < 0x20 || scalar.value == 0x7F ? " " : Character(scalar)
-        }
-        return String(safe)
     }
 }

@@ -6,21 +6,10 @@ final class LogLines: Sendable {
     private let lines = Mutex<[String]>([])
     var all: [String] { lines.withLock { $0 } }
 
-    var logger: Logger { Logger(label: "test") { _ in Handler(lines: self) } }
-
-    private struct Handler: LogHandler {
-        let lines: LogLines
-        var metadata: Logger.Metadata = [:]
-        var logLevel = Logger.Level.notice
-
-        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-            get { metadata[key] }
-            set { metadata[key] = newValue }
-        }
-
-        func log(event: LogEvent) {
-            let fields = (event.metadata ?? [:]).sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined()
-            lines.lines.withLock { $0.append("\(event.level.rawValue) \(event.message)\(fields)") }
+    var logger: Logger {
+        Logger(level: .notice) { entry in
+            let fields = entry.fields.map { " \($0.name)=\($0.value)" }.joined()
+            self.lines.withLock { $0.append("\(entry.level.rawValue) \(entry.message)\(fields)") }
         }
     }
 }
