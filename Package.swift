@@ -39,14 +39,14 @@ let base = folder(
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .systemLibrary(name: "CStarlingOpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CStarlingOpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CChecksum"),
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
-        .target(name: "CCurl", linkerSettings: [.linkedLibrary("dl")]),
+        .target(name: "CCurl", linkerSettings: ["dl", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CVersion"),
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
         module("ByteCoding", ["CChecksum"]),
@@ -67,8 +67,8 @@ let base = folder(
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Zlib", ["CZlib"]),
         module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
-        module("Certificates", ["InputFiles", "WebBasics", "ZeroMQ", "StarlingCrypto"]),
-        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "StarlingCrypto"]),
+        module("Certificates", ["InputFiles", "WebBasics", "Sodium", "ZeroMQ", "StarlingCrypto"]),
+        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics"]),
     ])
 
 let engine = folder(
@@ -84,7 +84,10 @@ let engine = folder(
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient",
-            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            [
+                "ByteCoding", "InputFiles", "Timeouts", "ServerLogging", "ZeroMQ", "Raft", "TupleSpace",
+                "ClientProtocol", "Queues",
+            ]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -112,7 +115,7 @@ let social = folder(
                 "sample-people.json", "sample-posts.json",
             ]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"]),
-        module("WebPush", ["OutgoingHTTP", "StarlingCrypto"]),
+        module("WebPush", ["Sodium", "OutgoingHTTP", "StarlingCrypto"]),
         module("RichText", ["CMD4C", "WebBasics"]),
         module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", "StarlingCrypto"]),
         module(
@@ -237,7 +240,7 @@ let baseTests = folder(
         tests("CommandArgumentsTests", ["CommandArguments"]),
         tests("HTMLTemplatesTests", ["HTMLTemplates"]),
         tests("YAMLNodesTests", ["YAMLNodes"]),
-        tests("StarlingCryptoTests", ["StarlingCrypto"]),
+        tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
         tests("StarlingSocketsTests", ["StarlingSockets"]),
         tests("HTTPMessagesTests", ["HTTPMessages"]),
         tests("InputFilesTests", ["InputFiles"]),
@@ -272,7 +275,7 @@ let engineTests = folder(
             "StarlingClientTests",
             [
                 "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding",
-                "ServerLogging", "TupleStoreConformance",
+                "TupleStoreConformance",
             ]),
         tests(
             "ClusterTests",
@@ -399,7 +402,7 @@ let otherTests: [Target] = [
     module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
     module("Repository", [], path: "Tests/Support/Repository"),
     module("TestPlan", [], path: "Tests/Support/TestPlan"),
-    module("TestReceiver", ["StarlingCrypto"], path: "Tests/Support/TestReceiver"),
+    module("TestReceiver", ["Sodium", "StarlingCrypto"], path: "Tests/Support/TestReceiver"),
     module(
         "TestGateway",
         [
