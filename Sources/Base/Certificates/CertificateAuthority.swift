@@ -1,15 +1,13 @@
-import StarlingCrypto
 import Foundation
 import InputFiles
-import SwiftASN1
+import StarlingCrypto
 import WebBasics
-import X509
 import ZeroMQ
 
 /// The private authority of one cluster. It certifies which TLS key belongs to which member. It contains a secret.
 public struct CertificateAuthority: Sendable, CustomStringConvertible {
     public let certificate: Certificate
-    private let key: Certificate.PrivateKey
+    private let key: CertificateKey
 
     /// Tolerates clocks that differ, for example because one was set to local time.
     private static let leeway: TimeInterval = 86_400
@@ -19,30 +17,22 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
     ///   - name: a common name for people. It has no other effect.
     ///   - days: the number of days from now for which the authority is valid.
     public init(named name: String, days: Int, now: Date = Date()) throws(InputError) {
-        let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
-        self.key = key
+        let draft = CertificateDraft(.authority, named: name, from: now - Self.leeway, to: now + Double(days) * 86_400)
         do {
-            let subject = try DistinguishedName { CommonName(name) }
-            certificate = try Certificate(
-                version: .v3, serialNumber: Certificate.SerialNumber(), publicKey: key.publicKey,
-                notValidBefore: now - Self.leeway, notValidAfter: now + Double(days) * 86_400, issuer: subject,
-                subject: subject, signatureAlgorithm: .ecdsaWithSHA256,
-                extensions: try Certificate.Extensions {
-                    Critical(BasicConstraints.isCertificateAuthority(maxPathLength: 0))
-                    Critical(KeyUsage(keyCertSign: true, cRLSign: true))
-                    SubjectKeyIdentifier(hash: key.publicKey)
-                }, issuerPrivateKey: key)
+            let key = try P256PrivateKey()
+            certificate = try draft.selfSigned(with: key)
+            self.key = CertificateKey(key)
         } catch {
             throw InputError("authority \(name)", "cannot be made: \(error)")
         }
     }
 
     /// - Throws: if the certificate is not an authority's, or the key is not its own. `place` names the source of both in errors.
-    init(certificate: Certificate, key: Certificate.PrivateKey, place: String) throws(InputError) {
+    init(certificate: Certificate, key: CertificateKey, place: String) throws(InputError) {
         guard certificate.isAuthority else {
             throw InputError(place, "is a node's certificate, not an authority's")
         }
-        guard certificate.publicKey == key.publicKey else {
+        guard certificate.belongs(to: key) else {
             throw InputError(place, "the key beside it belongs to another certificate")
         }
         self.certificate = certificate
@@ -57,39 +47,26 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
     public func issue(
         for member: CurvePublicKey, named name: String, hosts: [String], days: Int, now: Date = Date()
     ) throws(InputError) -> NodeCertificate {
-        let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
         let end = min(now + Double(days) * 86_400, certificate.notValidAfter)
         guard end > now else {
             throw InputError(
                 "authority \(certificate.subjectName)",
                 "expired on \(certificate.notValidAfter.dayAndTime): make a new one")
         }
+        let draft = CertificateDraft(
+            .server, named: name, for: [.uri(MemberKeyName.uri(for: member))] + hosts.map(Self.name),
+            from: max(now - Self.leeway, certificate.notValidBefore), to: end)
         do {
-            var names: [GeneralName] = [.uniformResourceIdentifier(MemberKeyName.uri(for: member))]
-            for host in hosts { names.append(Self.name(of: host)) }
-            let leaf = try Certificate(
-                version: .v3, serialNumber: Certificate.SerialNumber(), publicKey: key.publicKey,
-                notValidBefore: max(now - Self.leeway, certificate.notValidBefore), notValidAfter: end,
-                issuer: certificate.subject, subject: try DistinguishedName { CommonName(name) },
-                signatureAlgorithm: .ecdsaWithSHA256,
-                extensions: try Certificate.Extensions {
-                    Critical(BasicConstraints.notCertificateAuthority)
-                    Critical(KeyUsage(digitalSignature: true))
-                    try ExtendedKeyUsage([.serverAuth, .clientAuth])
-                    SubjectAlternativeNames(names)
-                    SubjectKeyIdentifier(hash: key.publicKey)
-                    try AuthorityKeyIdentifier(
-                        keyIdentifier: certificate.extensions.subjectKeyIdentifier?.keyIdentifier)
-                }, issuerPrivateKey: self.key)
-            return NodeCertificate(chain: [leaf], key: key)
+            let key = try P256PrivateKey()
+            let leaf = try draft.issued(for: key.publicKey, by: certificate, with: self.key)
+            return NodeCertificate(chain: [leaf], key: CertificateKey(key))
         } catch {
             throw InputError("certificate of \(name)", "cannot be made: \(error)")
         }
     }
 
-    private static func name(of host: String) -> GeneralName {
-        guard let address = IPAddress(host) else { return .dnsName(host) }
-        return .ipAddress(ASN1OctetString(contentBytes: address.bytes[...]))
+    private static func name(of host: String) -> AlternativeName {
+        IPAddress(host).map { .address($0.bytes) } ?? .host(host)
     }
 
     public var expires: Date { certificate.notValidAfter }
@@ -97,7 +74,7 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
     /// A description without the secret.
     public var description: String { "certificate authority \(certificate.subjectName)" }
 
-    public func certificateText() throws(InputError) -> String { try PEM.text(of: [certificate]) }
+    public func certificateText() throws(InputError) -> String { certificate.pem }
     public func keyText() throws(InputError) -> String { try PEM.text(of: key) }
 }
 
@@ -105,9 +82,9 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
 public struct NodeCertificate: Sendable, CustomStringConvertible {
     /// The certificates. The member's own comes first.
     public let chain: [Certificate]
-    private let key: Certificate.PrivateKey
+    private let key: CertificateKey
 
-    init(chain: [Certificate], key: Certificate.PrivateKey) {
+    init(chain: [Certificate], key: CertificateKey) {
         self.chain = chain
         self.key = key
     }
@@ -115,9 +92,21 @@ public struct NodeCertificate: Sendable, CustomStringConvertible {
     public var leaf: Certificate { chain[0] }
     public var expires: Date { leaf.notValidAfter }
 
+    /// The certificates in DER, the member's own first.
+    public var encodedChain: [[UInt8]] { chain.map(\.der) }
+
+    /// The TLS key in DER, as PKCS #8.
+    public func encodedKey() throws(InputError) -> [UInt8] {
+        do {
+            return try key.der()
+        } catch {
+            throw InputError("private key", "cannot be encoded: \(error)")
+        }
+    }
+
     /// A description without the secret.
     public var description: String { "certificate of \(leaf.subjectName)" }
 
-    public func certificateText() throws(InputError) -> String { try PEM.text(of: chain) }
+    public func certificateText() throws(InputError) -> String { PEM.text(of: chain) }
     public func keyText() throws(InputError) -> String { try PEM.text(of: key) }
 }

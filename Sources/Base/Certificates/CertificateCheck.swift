@@ -1,26 +1,32 @@
 import Foundation
 import InputFiles
-import X509
+import StarlingCrypto
 import ZeroMQ
 
 /// Verifies the certificate of the other side of a connection.
 public enum CertificateCheck {
+    /// The most certificates of the other side: its own, the intermediate ones, and the authority's.
+    static let maximumChain = Certificate.maximumIntermediates + 2
+
     /// - Parameters:
-    ///   - chain: the certificates of the other side, its own first. The handshake has proved that it has the TLS key.
+    ///   - chain: the certificates of the other side in DER, its own first. The handshake has proved that it has the TLS key.
     ///   - authorities: the authorities that are trusted.
     /// - Returns: the public key of the member to which the certificate belongs.
     public static func member(
-        of chain: [Certificate], authorities: [Certificate], now: Date = Date()
-    ) async throws(InputError) -> CurvePublicKey {
+        of chain: [[UInt8]], authorities: [Certificate], now: Date = Date()
+    ) throws(InputError) -> CurvePublicKey {
+        guard chain.count <= maximumChain else {
+            throw InputError("certificate", "\(chain.count) were presented, and at most \(maximumChain) are allowed")
+        }
+        guard let chain = try? chain.map({ try Certificate(der: $0) }) else {
+            throw InputError("certificate", "one of those that were presented cannot be read")
+        }
         guard let leaf = chain.first else { throw InputError("certificate", "no certificate was presented") }
         let subject = "certificate of \"\(leaf.subjectName)\""
         if let problem = timeProblem(leaf, now: now) { throw InputError(subject, problem) }
-        var verifier = Verifier(rootCertificates: CertificateStore(authorities)) { RFC5280Policy() }
-        let result = await verifier.validate(
-            leaf: leaf, intermediates: CertificateStore(Array(chain.dropFirst())))
-        guard case .validCertificate = result else {
+        guard leaf.isIssued(byOneOf: authorities, through: Array(chain.dropFirst()), at: now) else {
             if let expired = authorities.first(where: {
-                $0.subject == leaf.issuer && timeProblem($0, now: now) != nil
+                leaf.namesAsIssuer($0) && timeProblem($0, now: now) != nil
             }) {
                 throw InputError(
                     subject, "its authority \"\(expired.subjectName)\" \(timeProblem(expired, now: now) ?? "")")

@@ -1,6 +1,6 @@
 import Foundation
 import InputFiles
-import X509
+import StarlingCrypto
 import ZeroMQ
 
 /// The contents of a certificate, for people.

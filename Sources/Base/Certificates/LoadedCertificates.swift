@@ -1,8 +1,7 @@
-import InputFiles
-
 import Foundation
 import Glibc
-import X509
+import InputFiles
+import StarlingCrypto
 import ZeroMQ
 
 /// The contents of `CertificateFiles` when they were read.
@@ -24,7 +23,7 @@ extension CertificateFiles {
         }
         let chain = try PEM.certificates(at: certificate)
         let privateKey = try PEM.key(at: key)
-        guard chain[0].publicKey == privateKey.publicKey else {
+        guard chain[0].belongs(to: privateKey) else {
             throw InputError(key, "is not the key of \(certificate)")
         }
         guard let named = chain[0].memberKey else {
@@ -81,7 +80,7 @@ extension NodeCertificate {
         var trusted = access(files.authority, F_OK) == 0 ? try PEM.certificates(at: files.authority) : []
         if !trusted.contains(authority.certificate) {
             trusted.append(authority.certificate)
-            changes.insert((files.authority, try PEM.text(of: trusted), mode_t(0o644)), at: 0)
+            changes.insert((files.authority, PEM.text(of: trusted), mode_t(0o644)), at: 0)
         }
         for (path, text, mode) in changes {
             try NewFile.replace(path, Array(text.utf8), mode: mode)

@@ -1,6 +1,5 @@
-import SwiftASN1
+import StarlingCrypto
 import WebBasics
-import X509
 import ZeroMQ
 
 /// Names the member of a certificate: its public key is a URI among the alternative names. So a member is known by one key with every transport, and
@@ -41,15 +40,10 @@ enum MemberKeyName {
 }
 
 extension Certificate {
-    private var alternativeNames: [GeneralName] {
-        guard let names = try? extensions.subjectAlternativeNames else { return [] }
-        return Array(names)
-    }
-
     /// The public key of the member to which this certificate belongs. Nil if it names no member, or more than one.
     public var memberKey: CurvePublicKey? {
         let keys = alternativeNames.compactMap { name -> CurvePublicKey? in
-            guard case .uniformResourceIdentifier(let uri) = name else { return nil }
+            guard case .uri(let uri) = name else { return nil }
             return MemberKeyName.key(in: uri)
         }
         return keys.count == 1 ? keys[0] : nil
@@ -59,28 +53,10 @@ extension Certificate {
     public var hosts: [String] {
         alternativeNames.compactMap { name in
             switch name {
-            case .dnsName(let host): host
-            case .ipAddress(let bytes): IPAddress(bytes: Array(bytes.bytes))?.description
-            default: nil
+            case .host(let host): host
+            case .address(let bytes): IPAddress(bytes: bytes)?.description
+            case .uri: nil
             }
         }
-    }
-
-    /// The subject's common name, or the whole subject if it has none.
-    public var subjectName: String { Self.name(of: subject) }
-    public var issuerName: String { Self.name(of: issuer) }
-
-    private static func name(of name: DistinguishedName) -> String {
-        for relative in name {
-            for attribute in relative where attribute.type == .RDNAttributeType.commonName {
-                return String(describing: attribute.value)
-            }
-        }
-        return name.description
-    }
-
-    public var isAuthority: Bool {
-        guard case .isCertificateAuthority = try? extensions.basicConstraints else { return false }
-        return true
     }
 }

@@ -1,22 +1,14 @@
-import InputFiles
-
 import Foundation
-import SwiftASN1
-import X509
+import InputFiles
+import StarlingCrypto
 
 /// Reads and writes certificates and keys as text.
 enum PEM {
-    static func text(of certificates: [Certificate]) throws(InputError) -> String {
-        do {
-            return try certificates.map { try $0.serializeAsPEM().pemString + "\n" }.joined()
-        } catch {
-            throw InputError("certificate", "cannot be encoded: \(error)")
-        }
-    }
+    static func text(of certificates: [Certificate]) -> String { certificates.map(\.pem).joined() }
 
-    static func text(of key: Certificate.PrivateKey) throws(InputError) -> String {
+    static func text(of key: CertificateKey) throws(InputError) -> String {
         do {
-            return try key.serializeAsPEM().pemString + "\n"
+            return try key.pem()
         } catch {
             throw InputError("private key", "cannot be encoded: \(error)")
         }
@@ -31,7 +23,7 @@ enum PEM {
         }
         var certificates: [Certificate] = []
         for (i, block) in blocks.enumerated() {
-            guard let bytes = block.bytes, let certificate = try? Certificate(derEncoded: bytes) else {
+            guard let bytes = block.bytes, let certificate = try? Certificate(der: bytes) else {
                 throw InputError(path, "certificate \(i + 1) of \(blocks.count) cannot be read")
             }
             certificates.append(certificate)
@@ -40,12 +32,13 @@ enum PEM {
     }
 
     /// The private key of a file.
-    static func key(at path: String) throws(InputError) -> Certificate.PrivateKey {
+    static func key(at path: String) throws(InputError) -> CertificateKey {
         let block = try key(in: try PEMBlock.all(at: path), at: path)
-        guard let key = try? Certificate.PrivateKey(block) else {
-            throw InputError(path, "holds no private key that can be read")
+        do {
+            return try CertificateKey(der: block.bytes ?? [])
+        } catch {
+            throw InputError(path, "holds no private key that can be read: \(error)")
         }
-        return key
     }
 
     /// The private key among the objects of a file. A file may also have the certificate, or the parameters of the key's curve.
@@ -62,21 +55,6 @@ enum PEM {
         }
         guard key.bytes != nil else { throw InputError(path, "the private key is damaged: copy the file again") }
         return key
-    }
-}
-
-extension Certificate.PrivateKey {
-    init(_ block: PEMBlock) throws {
-        try self.init(pemDocument: PEMDocument(type: block.label, derBytes: block.bytes ?? []))
-    }
-}
-
-extension Certificate {
-    /// The certificate in DER.
-    public func encoded() throws -> [UInt8] {
-        var serializer = DER.Serializer()
-        try serializer.serialize(self)
-        return serializer.serializedBytes
     }
 }
 

@@ -1,7 +1,6 @@
 import Foundation
 import InputFiles
-import SwiftASN1
-import X509
+import StarlingCrypto
 
 /// An object in a file of certificates and keys: a block of a PEM file, or a whole DER file.
 struct PEMBlock: Equatable {
@@ -13,7 +12,7 @@ struct PEMBlock: Equatable {
     /// Whether this is a DER file.
     private var isFile = false
 
-    private static let certificateLabel = Certificate.defaultPEMDiscriminator
+    private static let certificateLabel = "CERTIFICATE"
     /// Other labels of certificates that openssl reads.
     private static let otherCertificateLabels = ["X509 CERTIFICATE", "TRUSTED CERTIFICATE"]
     /// This label also matches encrypted keys, but not `PUBLIC KEY`.
@@ -63,27 +62,21 @@ struct PEMBlock: Equatable {
 
     /// The first value of these bytes, without anything behind it, such as a line end.
     private static func firstValue(in bytes: [UInt8]) -> [UInt8]? {
-        guard bytes.count > 1, bytes[0] == 0x30 else { return nil }
-        // From 128 on, the length has bytes of its own.
-        let lengthBytes = bytes[1] < 0x80 ? 0 : Int(bytes[1] & 0x7F)
-        guard lengthBytes <= 4, bytes.count >= 2 + lengthBytes else { return nil }
-        let length = lengthBytes == 0 ? Int(bytes[1]) : bytes[2..<2 + lengthBytes].reduce(0) { $0 << 8 | Int($1) }
-        let end = 2 + lengthBytes + length
-        return end <= bytes.count ? Array(bytes[..<end]) : nil
+        var rest = bytes[...]
+        guard DERValue(takingFrom: &rest)?.tag == .sequence else { return nil }
+        return bytes.dropLast(rest.count)
     }
 
     /// The label that an object in DER would have in a PEM file. Its first two parts tell what it is.
     private static func label(ofDER bytes: [UInt8]) -> String? {
-        guard case .constructed(let children)? = (try? DER.parse(bytes))?.content else { return nil }
-        let parts = Array(children.prefix(2))
-        guard parts.count == 2 else { return nil }
-        return switch (parts[0].identifier, parts[1].identifier) {
+        guard let parts = DERValue(bytes)?.parts, parts.count >= 2 else { return nil }
+        return switch (parts[0].tag, parts[1].tag) {
         case (.sequence, .sequence): certificateLabel
         case (.sequence, .octetString): "ENCRYPTED \(keyLabel)"
         case (.sequence, .bitString): "PUBLIC KEY"
         case (.objectIdentifier, _): "PKCS7"
         // The version is 3 (RFC 7292).
-        case (.integer, .sequence) where parts[0].encodedBytes.last == 3: "PKCS12"
+        case (.integer, .sequence) where parts[0].content.last == 3: "PKCS12"
         case (.integer, .sequence): keyLabel
         case (.integer, .octetString): "EC \(keyLabel)"
         case (.integer, .integer): "RSA \(keyLabel)"
@@ -94,7 +87,7 @@ struct PEMBlock: Equatable {
     // MARK: - PEM
 
     /// The block as it stands in a PEM file. A damaged one is empty.
-    var text: String { PEMDocument(type: label, derBytes: bytes ?? []).pemString + "\n" }
+    var text: String { PEMText.block(label, bytes ?? []) + "\n" }
 
     /// Advice for a file that has no object of the wanted kind; nil if its contents suggest nothing.
     static func hint(for blocks: [PEMBlock], at path: String) -> String? {

@@ -1,16 +1,23 @@
-import StarlingCrypto
 import Foundation
 import InputFiles
-import SwiftASN1
-import X509
+import StarlingCrypto
 
 /// The certificate that browsers get, with its intermediate ones and its private key. It contains a secret.
 public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     /// The server's own certificate, and after each one that of its issuer.
     private let chain: [PEMBlock]
     private let key: PEMBlock
-    /// The server's own certificate; nil if only the TLS library can read it.
+    /// The server's own certificate; nil if one of the certificates cannot be read.
     private let leaf: Certificate?
+    /// Why TLS cannot use the certificates with the key; nil if it can.
+    public let defect: Defect?
+
+    public enum Defect: Equatable, Sendable {
+        case unreadableCertificate
+        /// The key is malformed, too short, or of an unsupported kind.
+        case unusableKey(reason: String)
+        case keyOfAnotherCertificate
+    }
 
     /// Reads two files, which may be the same.
     /// - Throws: an error with the file's name that says what is wrong, and what to do about it.
@@ -41,32 +48,40 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
             throw InputError(place, "certificate \(damaged + 1) of \(found.count) is damaged: copy the file again")
         }
         key = try PEM.key(in: keys, at: keyPath)
-        let (sorted, leaf) = Self.sorted(found, key: try? Certificate.PrivateKey(key))
-        chain = sorted
-        self.leaf = leaf
+        let privateKey = Result { [key] () throws(CryptoError) in try CertificateKey(der: key.bytes ?? []) }
+        (chain, leaf) = Self.sorted(found, key: try? privateKey.get())
+        defect = Self.defect(of: leaf, with: privateKey)
+    }
+
+    private static func defect(of leaf: Certificate?, with key: Result<CertificateKey, CryptoError>) -> Defect? {
+        guard let leaf else { return .unreadableCertificate }
+        return switch key {
+        case .failure(let error): .unusableKey(reason: error.description)
+        case .success(let key): leaf.belongs(to: key) ? nil : .keyOfAnotherCertificate
+        }
     }
 
     private static func suffix(_ hint: String?) -> String { hint.map { ": \($0)" } ?? "" }
 
     /// Finds the server's own certificate, and sorts the others behind it. Authorities deliver them in any order.
-    private static func sorted(_ blocks: [PEMBlock], key: Certificate.PrivateKey?) -> ([PEMBlock], Certificate?) {
+    private static func sorted(_ blocks: [PEMBlock], key: CertificateKey?) -> ([PEMBlock], Certificate?) {
         var rest: [(certificate: Certificate, block: PEMBlock)] = []
         for block in blocks {
-            guard let certificate = try? Certificate(derEncoded: block.bytes ?? []) else { return (blocks, nil) }
+            guard let certificate = try? Certificate(der: block.bytes ?? []) else { return (blocks, nil) }
             rest.append((certificate, block))
         }
         // Without a key that fits, it is the certificate that has issued none of the others.
         let own =
-            rest.firstIndex { $0.certificate.publicKey == key?.publicKey }
+            rest.firstIndex { key.map($0.certificate.belongs) == true }
             ?? rest.firstIndex { own in
-                !rest.contains { $0.certificate != own.certificate && $0.certificate.issuer == own.certificate.subject }
+                !rest.contains { $0.certificate != own.certificate && $0.certificate.namesAsIssuer(own.certificate) }
             }
         var sorted: [(certificate: Certificate, block: PEMBlock)] = []
         var next = own ?? rest.startIndex
         while !rest.isEmpty {
             let found = rest.remove(at: next)
             sorted.append(found)
-            next = rest.firstIndex { $0.certificate.subject == found.certificate.issuer } ?? rest.startIndex
+            next = rest.firstIndex { found.certificate.namesAsIssuer($0.certificate) } ?? rest.startIndex
         }
         return (sorted.map(\.block), sorted.first?.certificate)
     }
@@ -75,6 +90,8 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
 
     /// The certificates in DER, the server's own first.
     public var encodedChain: [[UInt8]] { chain.compactMap(\.bytes) }
+    /// The private key in DER, as PKCS #8, PKCS #1 or SEC 1.
+    public var encodedKey: [UInt8] { key.bytes ?? [] }
     /// The private key as PEM.
     public var keyText: String { key.text }
     /// The key and all certificates as PEM, for one file that is replaced as a whole.
@@ -85,7 +102,7 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     public var notValidBefore: Date { leaf?.notValidBefore ?? .distantPast }
     public var notValidAfter: Date { leaf?.notValidAfter ?? .distantFuture }
     /// Whether no authority has issued the certificate.
-    public var isSelfSigned: Bool { leaf.map { $0.issuer == $0.subject } ?? false }
+    public var isSelfSigned: Bool { leaf.map { $0.namesAsIssuer($0) } ?? false }
 
     /// A description without the secret.
     public var description: String { "certificate of \(hosts.joined(separator: ", "))" }
@@ -97,16 +114,13 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     /// Makes a certificate that no browser trusts, and that has expired already. A server shows it until it has a real one, because it must serve to
     /// get that.
     public static func placeholder(for name: String, now: Date = Date()) throws(InputError) -> PageCertificate {
-        let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
+        let draft = CertificateDraft(
+            .server, named: "a placeholder until the real certificate is there", for: [.host(name)],
+            from: now - 86_400, to: now)
         do {
-            let subject = try DistinguishedName { CommonName("a placeholder until the real certificate is there") }
-            let certificate = try Certificate(
-                version: .v3, serialNumber: Certificate.SerialNumber(), publicKey: key.publicKey,
-                notValidBefore: now - 86_400, notValidAfter: now, issuer: subject, subject: subject,
-                signatureAlgorithm: .ecdsaWithSHA256,
-                extensions: try Certificate.Extensions { SubjectAlternativeNames([GeneralName.dnsName(name)]) },
-                issuerPrivateKey: key)
-            return try PageCertificate(try PEM.text(of: key) + PEM.text(of: [certificate]), place: "placeholder")
+            let key = try P256PrivateKey()
+            return try PageCertificate(
+                CertificateKey(key).pem() + draft.selfSigned(with: key).pem, place: "placeholder")
         } catch {
             throw InputError("certificate of \(name)", "cannot be made: \(error)")
         }

@@ -1,23 +1,19 @@
-import StarlingCrypto
 import Foundation
+import Sodium
+import StarlingCrypto
 
 /// The key of an account at a certificate authority, and the signature of requests with it (RFC 8555, section 6.2). It contains a secret.
 public struct AuthorityAccount: Sendable {
-    private let key: P256.Signing.PrivateKey
+    private let scalar: [UInt8]
 
     /// Derives the key from a server's own secret key, so that the server always has the same account. The authority makes the account when it first
     /// sees the key.
     public init(ofServer secretKey: [UInt8]) {
-        var seed = Data(secretKey)
-        while true {
-            let code = HMAC<SHA256>.authenticationCode(
-                for: Data("starling account at a certificate authority 1".utf8), using: SymmetricKey(data: seed))
-            seed = Data(code)
-            // One in four billion numbers is no key.
-            guard let key = try? P256.Signing.PrivateKey(rawRepresentation: seed) else { continue }
-            self.key = key
-            return
-        }
+        let purpose = Array("starling account at a certificate authority 1".utf8)
+        var scalar = secretKey
+        // One in four billion numbers is no key.
+        repeat { scalar = SHA256.authenticationCode(of: purpose, key: scalar) } while !P256PrivateKey.isScalar(scalar)
+        self.scalar = scalar
     }
 
     private struct PublicKey: Encodable {
@@ -26,18 +22,20 @@ public struct AuthorityAccount: Sendable {
         var kty = "EC"
         var x: String
         var y: String
-    }
 
-    private var publicKey: PublicKey {
-        // The first byte only says that both coordinates follow.
-        let point = key.publicKey.x963Representation.dropFirst()
-        return PublicKey(x: point.prefix(32).base64URL, y: point.suffix(32).base64URL)
+        init(of key: P256PrivateKey) {
+            // The first byte only says that both coordinates follow.
+            let point = Data(key.publicKey.point.dropFirst())
+            (x, y) = (point.prefix(32).base64URL, point.suffix(32).base64URL)
+        }
     }
 
     /// The key's name in answers to challenges (RFC 7638).
     var thumbprint: String {
-        guard let text = try? JSONEncoder.forAuthorities.encode(publicKey) else { return "" }
-        return Data(SHA256.hash(data: text)).base64URL
+        get throws {
+            let text = try JSONEncoder.forAuthorities.encode(PublicKey(of: P256PrivateKey(scalar: scalar)))
+            return Data(SHA256.hash(Array(text))).base64URL
+        }
     }
 
     private struct Header: Encodable {
@@ -58,12 +56,13 @@ public struct AuthorityAccount: Sendable {
     ///   - payload: the JSON text to sign, or nothing to ask for a resource.
     ///   - address: the account's address; nil before the authority has told it.
     func sign(_ payload: Data, to url: String, nonce: String, address: String?) throws -> [UInt8] {
-        let header = Header(jwk: address == nil ? publicKey : nil, kid: address, nonce: nonce, url: url)
+        let key = try P256PrivateKey(scalar: scalar)
+        let header = Header(jwk: address == nil ? PublicKey(of: key) : nil, kid: address, nonce: nonce, url: url)
         let (protected, payload) = (try JSONEncoder.forAuthorities.encode(header).base64URL, payload.base64URL)
-        let signature = try key.signature(for: Data("\(protected).\(payload)".utf8))
+        let signature = Data(try key.webSignature(of: Array("\(protected).\(payload)".utf8)))
         return Array(
             try JSONEncoder.forAuthorities.encode(
-                Message(payload: payload, protected: protected, signature: signature.rawRepresentation.base64URL)))
+                Message(payload: payload, protected: protected, signature: signature.base64URL)))
     }
 }
 

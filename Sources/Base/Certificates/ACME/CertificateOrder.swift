@@ -1,7 +1,5 @@
-import StarlingCrypto
 import Foundation
-import SwiftASN1
-import X509
+import StarlingCrypto
 
 /// Gets one certificate from an authority by ACME (RFC 8555). The authority checks the names over HTTP.
 public struct CertificateOrder {
@@ -86,14 +84,15 @@ public struct CertificateOrder {
         if let problem = refused.first(where: { $0.name == names[0] })?.problem ?? refused.first?.problem {
             return .refused(refused.map(\.name), problem)
         }
-        let key = P256.Signing.PrivateKey()
-        let request = AuthorityMessages.SigningRequest(csr: try Self.signingRequest(for: names, key).base64URL)
+        let key = try P256PrivateKey()
+        let request = AuthorityMessages.SigningRequest(
+            csr: Data(try SigningRequest.der(for: names, key: key)).base64URL)
         _ = try await authority.post(request, to: order.finalize)
         let url = try await issued(at: place)
         let chain = try await authority.post(nil, to: url)
         return .certificate(
             try PageCertificate(
-                key.pemRepresentation + "\n" + String(decoding: chain.body, as: UTF8.self), place: url))
+                CertificateKey(key).pem() + String(decoding: chain.body, as: UTF8.self), place: url))
     }
 
     /// Proves that a name leads here.
@@ -107,7 +106,7 @@ public struct CertificateOrder {
             else {
                 return (name, AuthorityProblem("the authority offers no HTTP challenge for \(name)"))
             }
-            try await answer(token, "\(token).\(authority.account.thumbprint)")
+            try await answer(token, "\(token).\(try authority.account.thumbprint)")
             _ = try await authority.post(AuthorityMessages.Empty(), to: challenge.url)
         }
         for _ in 0..<Self.questions where state.status == "pending" {
@@ -137,18 +136,5 @@ public struct CertificateOrder {
             try await Task.sleep(for: pause)
         }
         throw AuthorityProblem("the authority did not issue the certificate in time")
-    }
-
-    private static func signingRequest(for names: [String], _ key: P256.Signing.PrivateKey) throws -> Data {
-        let extensions = try Certificate.Extensions { SubjectAlternativeNames(names.map { GeneralName.dnsName($0) }) }
-        let request = try CertificateSigningRequest(
-            version: .v1, subject: DistinguishedName(), privateKey: Certificate.PrivateKey(key),
-            attributes: CertificateSigningRequest.Attributes([
-                CertificateSigningRequest.Attribute(ExtensionRequest(extensions: extensions))
-            ]),
-            signatureAlgorithm: .ecdsaWithSHA256)
-        var serializer = DER.Serializer()
-        try serializer.serialize(request)
-        return Data(serializer.serializedBytes)
     }
 }
