@@ -9,7 +9,6 @@ public struct PushReceiver: Sendable {
     /// Whether to use RFC 8291 and 8292. The relays of many apps know only the drafts before them.
     public var isStandard: Bool
 
-    public static let keyBytes = 65
     public static let secretBytes = 16
 
     public init(endpoint: OutgoingURL, key: [UInt8], secret: [UInt8], isStandard: Bool) {

@@ -1,8 +1,7 @@
-import StarlingCrypto
 import Foundation
-import SwiftASN1
+import Sodium
+import StarlingCrypto
 import Synchronization
-import X509
 
 /// A certificate authority that speaks ACME (RFC 8555) in this process's memory. It checks signatures, nonces and answers, as a real one does.
 public final class FakeAuthority: Sendable {
@@ -11,7 +10,7 @@ public final class FakeAuthority: Sendable {
 
     private struct State {
         var nonces: Set<String> = []
-        var account: P256.Signing.PublicKey?
+        var account: P256PublicKey?
         var thumbprint = ""
         /// The names of each order.
         var orders: [[String]] = []
@@ -48,7 +47,6 @@ public final class FakeAuthority: Sendable {
     private static let place = "https://authority.example"
     public static let directory = "\(place)/directory"
 
-    private let key = P256.Signing.PrivateKey()
     private let now: @Sendable () -> Date
     private let fetch: Fetch
     private let state = Mutex(State())
@@ -97,7 +95,7 @@ public final class FakeAuthority: Sendable {
             return reply(200, "{}")
         case "finalize":
             let request = try JSONDecoder().decode(SigningRequest.self, from: Self.data(message.payload))
-            try issue(number, CertificateSigningRequest(derEncoded: Array(Self.data(request.csr))))
+            try issue(number, Array(Self.data(request.csr)))
             return reply(200, order(number))
         default: return reply(200, state.withLock { $0.issued[number] ?? "" })
         }
@@ -124,14 +122,13 @@ public final class FakeAuthority: Sendable {
             let point = Data([4]) + Self.data(jwk.x) + Self.data(jwk.y)
             let text = #"{"crv":"P-256","kty":"EC","x":"\#(jwk.x)","y":"\#(jwk.y)"}"#
             state.withLock { state in
-                state.account = try? P256.Signing.PublicKey(x963Representation: point)
-                state.thumbprint = Self.text(Data(SHA256.hash(data: Data(text.utf8))))
+                state.account = try? P256PublicKey(point: Array(point))
+                state.thumbprint = Self.text(Data(SHA256.hash(text)))
             }
         }
-        let signed = Data("\(message.protected).\(message.payload)".utf8)
+        let signed = Array("\(message.protected).\(message.payload)".utf8)
         guard header.url == url, let account = state.withLock({ $0.account }),
-            let signature = try? P256.Signing.ECDSASignature(rawRepresentation: Self.data(message.signature)),
-            account.isValidSignature(signature, for: signed)
+            account.isValid(webSignature: Array(Self.data(message.signature)), of: signed)
         else { return reply(401, #"{"type":"urn:ietf:params:acme:error:malformed","detail":"not signed"}"#) }
         return nil
     }
@@ -160,16 +157,34 @@ public final class FakeAuthority: Sendable {
 
     // MARK: - Certificates
 
-    private func issue(_ number: Int, _ request: CertificateSigningRequest) throws {
-        let key = Certificate.PrivateKey(key)
-        let (issuer, now) = (try DistinguishedName { CommonName("a fake authority") }, now())
-        guard let names = try request.attributes.extensionRequest?.extensions.subjectAlternativeNames else { return }
-        let certificate = try Certificate(
-            version: .v3, serialNumber: .init(), publicKey: request.publicKey, notValidBefore: now,
-            notValidAfter: now + 90 * 86_400, issuer: issuer, subject: DistinguishedName(),
-            signatureAlgorithm: .ecdsaWithSHA256, extensions: Certificate.Extensions { names }, issuerPrivateKey: key)
-        let text = try certificate.serializeAsPEM().pemString + "\n"
-        state.withLock { $0.issued[number] = text }
+    private struct BadSigningRequest: Error {}
+
+    private func issue(_ number: Int, _ request: [UInt8]) throws {
+        let (key, names) = try Self.read(request)
+        let (ownKey, now) = (try P256PrivateKey(), now())
+        let end = now + 90 * 86_400
+        let issuer = try CertificateDraft(.authority, named: "a fake authority", from: now, to: end).selfSigned(
+            with: ownKey)
+        let certificate = try CertificateDraft(.server, named: "a site", for: names, from: now, to: end)
+            .issued(for: key, by: issuer, with: CertificateKey(ownKey))
+        state.withLock { $0.issued[number] = certificate.pem }
+    }
+
+    /// The key and the hosts of a signing request (RFC 2986), which that key must have signed.
+    private static func read(_ request: [UInt8]) throws -> (P256PublicKey, [AlternativeName]) {
+        /// The value at a path of positions.
+        func part(_ path: Int...) throws -> DERValue {
+            let found = path.reduce(DERValue(request)) { $0?.parts.dropFirst($1).first }
+            guard let found else { throw BadSigningRequest() }
+            return found
+        }
+        let key = try P256PublicKey(der: part(0, 2).encoded)
+        guard try key.isValid(Array(part(2).content.dropFirst()), of: part(0).encoded) else {
+            throw BadSigningRequest()
+        }
+        // The names are in the first extension of the first attribute.
+        let names = try part(0, 3, 0, 1, 0, 0, 1, 0).parts
+        return (key, names.map { .host(String(decoding: $0.content, as: UTF8.self)) })
     }
 
     private static func data(_ text: String) -> Data {

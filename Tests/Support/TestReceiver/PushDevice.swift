@@ -1,22 +1,24 @@
-import StarlingCrypto
 import Foundation
+import Sodium
+import StarlingCrypto
 
 /// Somebody's phone: it reads what was encrypted for it, by the words of RFC 8291 and of the draft before it.
 public struct PushDevice: Sendable {
     public struct Unreadable: Error {}
 
-    private let key: P256.KeyAgreement.PrivateKey
+    private let key: P256PrivateKey
     private let secret: Data
 
     public init() {
-        key = P256.KeyAgreement.PrivateKey()
-        secret = SymmetricKey(size: .bits128).withUnsafeBytes { Data($0) }
+        guard let key = try? P256PrivateKey() else { preconditionFailure("no key could be made") }
+        self.key = key
+        secret = Data(RandomBytes.make(16))
     }
 
     /// As a form has them: `p256dh` and `auth`.
     public var keys: (key: String, secret: String) { (Self.text(ownKey), Self.text(secret)) }
 
-    private var ownKey: Data { key.publicKey.x963Representation }
+    private var ownKey: Data { Data(key.publicKey.point) }
 
     public func read(_ request: Receiver.Request) throws -> String {
         switch request.header("Content-Encoding") {
@@ -47,21 +49,19 @@ public struct PushDevice: Sendable {
         return String(decoding: text.dropFirst(2), as: UTF8.self)
     }
 
-    private func material(_ theirKey: Data, _ info: Data) throws -> SymmetricKey {
-        let other = try P256.KeyAgreement.PublicKey(x963Representation: theirKey)
-        return try key.sharedSecretFromKeyAgreement(with: other).hkdfDerivedSymmetricKey(
-            using: SHA256.self, salt: secret, sharedInfo: info, outputByteCount: 32)
+    private func material(_ theirKey: Data, _ info: Data) throws -> [UInt8] {
+        let shared = try key.sharedSecret(with: P256PublicKey(point: Array(theirKey)))
+        return try HKDF.derive(32, from: shared, salt: Array(secret), info: Array(info))
     }
 
-    private func open(
-        _ sealed: Data, _ material: SymmetricKey, _ salt: Data, _ coding: String, _ context: Data
-    ) throws -> Data {
-        func derive(_ name: String, _ count: Int) -> SymmetricKey {
-            let info = Data("Content-Encoding: \(name)\0".utf8) + context
-            return HKDF<SHA256>.deriveKey(inputKeyMaterial: material, salt: salt, info: info, outputByteCount: count)
+    private func open(_ sealed: Data, _ material: [UInt8], _ salt: Data, _ coding: String, _ context: Data) throws
+        -> [UInt8]
+    {
+        func derive(_ name: String, _ count: Int) throws -> [UInt8] {
+            let info = Array("Content-Encoding: \(name)\0".utf8) + Array(context)
+            return try HKDF.derive(count, from: material, salt: Array(salt), info: info)
         }
-        let nonce = derive("nonce", 12).withUnsafeBytes { Data($0) }
-        return try AES.GCM.open(AES.GCM.SealedBox(combined: nonce + sealed), using: derive(coding, 16))
+        return try AESGCM.open(Array(sealed), key: derive(coding, 16), nonce: derive("nonce", 12))
     }
 
     // MARK: - Base64 as addresses have it

@@ -1,5 +1,4 @@
 import StarlingCrypto
-import Foundation
 
 /// The new credential in the authenticator data of a registration (WebAuthn Level 2, section 6.5.1).
 struct AttestedCredential {
@@ -33,10 +32,10 @@ struct AttestedCredential {
     /// The key as a SubjectPublicKeyInfo in DER; nil if it is invalid, or not for one of `Passkey.algorithms`.
     var publicKey: [UInt8]? {
         if algorithm == -7, let x = parameters[-2], let y = parameters[-3] {
-            return (try? P256.Signing.PublicKey(rawRepresentation: x + y)).map { Array($0.derRepresentation) }
+            return try? P256PublicKey(point: [4] + x + y).der
         }
         if algorithm == -257, let modulus = parameters[-1], let exponent = parameters[-2] {
-            return (try? _RSA.Signing.PublicKey(n: modulus, e: exponent)).map { Array($0.derRepresentation) }
+            return try? RSAPublicKey(modulus: modulus, exponent: exponent).der
         }
         return nil
     }

@@ -1,7 +1,6 @@
-import TupleSpace
 import Sodium
-
 import StarlingCrypto
+import TupleSpace
 
 /// The key that an authenticator app shares with the site (TOTP, RFC 6238). It uses the parameters that all apps support: SHA-1, six digits and 30
 /// seconds.
@@ -14,10 +13,10 @@ package struct AuthenticatorKey: Sendable {
     /// The key as people copy it.
     package var groupedText: String { Base32.groups(of: bytes).joined(separator: " ") }
 
-    /// The code of a time step (RFC 4226, section 5.3); nil in builds without TLS.
+    /// The code of a time step (RFC 4226, section 5.3); nil if OpenSSL fails.
     func code(at step: UInt64) -> String? {
         let counter = withUnsafeBytes(of: step.bigEndian) { Array($0) }
-        let hash = Array(HMAC<Insecure.SHA1>.authenticationCode(for: counter, using: SymmetricKey(data: bytes)))
+        guard let hash = try? HMACSHA1.authenticationCode(of: counter, key: bytes) else { return nil }
         let number = hash.dropFirst(Int(hash[19] & 15)).prefix(4).reduce(0) { $0 << 8 | Int($1) } & 0x7FFF_FFFF
         return String(String(1_000_000 + number % 1_000_000).dropFirst())
     }

@@ -1,10 +1,9 @@
 import Foundation
 import Localization
 import Sodium
+import StarlingCrypto
 import TupleJSON
 import TupleSpace
-
-import StarlingCrypto
 
 /// The public half of a WebAuthn credential.
 package struct Passkey: Equatable, Sendable {
@@ -29,16 +28,9 @@ package struct Passkey: Equatable, Sendable {
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
     var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
-        // A key that one algorithm cannot read belongs to another, and a signature that cannot be read is wrong.
-        if let key = try? P256.Signing.PublicKey(derRepresentation: publicKey) {
-            return { signature, message in
-                guard let parsed = try? P256.Signing.ECDSASignature(derRepresentation: signature) else { return false }
-                return key.isValidSignature(parsed, for: message)
-            }
-        }
-        if let key = try? _RSA.Signing.PublicKey(derRepresentation: publicKey) {
-            return { key.isValidSignature(.init(rawRepresentation: $0), for: $1, padding: .insecurePKCS1v1_5) }
-        }
+        // A key that one algorithm cannot read belongs to another.
+        if let key = try? P256PublicKey(der: publicKey) { return key.isValid }
+        if let key = try? RSAPublicKey(der: publicKey) { return key.isValid }
         return nil
     }
 }
