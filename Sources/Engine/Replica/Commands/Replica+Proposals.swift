@@ -1,5 +1,6 @@
 import ByteCoding
 import Raft
+import StarlingCollections
 import TupleSpace
 
 /// Turns the commands that the leader has collected into log entries.

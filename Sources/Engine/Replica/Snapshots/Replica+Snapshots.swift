@@ -1,5 +1,6 @@
 import ByteCoding
 import Raft
+import StarlingCollections
 import TupleSpace
 
 extension Replica {
