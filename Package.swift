@@ -238,7 +238,7 @@ let baseTests = folder(
         tests("StarlingCollectionsTests", ["StarlingCollections", "ByteCoding"]),
         tests("ServerLoggingTests", ["ServerLogging"]),
         tests("CommandArgumentsTests", ["CommandArguments"]),
-        tests("HTMLTemplatesTests", ["HTMLTemplates"]),
+        tests("HTMLTemplatesTests", ["HTMLTemplates", "ByteCoding"]),
         tests("YAMLNodesTests", ["YAMLNodes"]),
         tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
         tests("StarlingSocketsTests", ["StarlingSockets"]),

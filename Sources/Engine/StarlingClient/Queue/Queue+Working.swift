@@ -1,4 +1,3 @@
-import ServerLogging
 import Queues
 import TupleSpace
 
@@ -13,34 +12,34 @@ extension Queue {
     ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
     ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.
     ///   - backoff: the pauses before the first, second and later retries, for jobs that have none of their own. The last one repeats.
-    ///   - logger: gets a line for each failed attempt.
     ///   - onFailure: is called after each failed attempt, for example to tell an error tracker.
+    ///   - log: gets a message for each failed attempt, and for other trouble, such as a cluster that does not answer. Nil writes the messages
+    ///     to standard error.
     ///   - function: returns the result of a job, which may be empty. If it throws ``PermanentError``, the job is not retried.
     /// - Returns: the number of results.
     @discardableResult
     public func work(
         timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, backoff: [Duration] = [], logger: Logger = Logger(label: "starling"),
-        onFailure: QueueWorker.FailureHook? = nil, _ function: @escaping QueueWorker.Function
+        keep: Duration? = nil, backoff: [Duration] = [], onFailure: QueueWorker.FailureHook? = nil,
+        log: QueueWorker.LogHook? = nil, _ function: @escaping QueueWorker.Function
     ) async throws -> Int {
         try await worker(
             timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep, backoff: backoff,
-            logger: logger, onFailure: onFailure, function
+            onFailure: onFailure, log: log, function
         ).run()
     }
 
     /// Makes a worker with the parameters of `work`, which can be stopped: ``QueueWorker/stop()``.
     public func worker(
         timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, backoff: [Duration] = [], logger: Logger = Logger(label: "starling"),
-        onFailure: QueueWorker.FailureHook? = nil, _ function: @escaping QueueWorker.Function
+        keep: Duration? = nil, backoff: [Duration] = [], onFailure: QueueWorker.FailureHook? = nil,
+        log: QueueWorker.LogHook? = nil, _ function: @escaping QueueWorker.Function
     ) -> QueueWorker {
         QueueWorker(
             self,
             .init(
                 timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep,
-                backoff: backoff,
-                logger: logger, onFailure: onFailure),
+                backoff: backoff, logger: QueueWorker.logger(for: log), onFailure: onFailure),
             function)
     }
 }

@@ -9,10 +9,12 @@ import Glibc
 #endif
 
 /// A worker that does the jobs of a queue until no more come, or until it is stopped. It can do several jobs at the same time.
-/// ``Queue/work(timeout:attempts:concurrency:limit:keep:backoff:logger:onFailure:_:)`` makes and runs one.
+/// ``Queue/work(timeout:attempts:concurrency:limit:keep:backoff:onFailure:log:_:)`` makes and runs one.
 public final class QueueWorker: Sendable {
     public typealias Function = @Sendable (QueueJob) async throws -> String
     public typealias FailureHook = @Sendable (JobFailure) async -> Void
+    /// Runs on the worker's tasks, and so on several threads at once.
+    public typealias LogHook = @Sendable (LogMessage) -> Void
 
     struct Rules: Sendable {
         var timeout: Timeout
