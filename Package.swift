@@ -141,7 +141,7 @@ let web = folder(
             [
                 "WebResources", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib",
                 "Certificates", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPMessages", "ServerLogging",
-                "StarlingSockets",
+                "StarlingSockets", "StarlingCollections", "StarlingCrypto",
             ]),
         module(
             "MicroblogHTTP",
@@ -194,6 +194,7 @@ let web = folder(
                 "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "Queues", "ClusterStatus", "Microblog",
                 "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
                 "OutgoingHTTP", "FederationHTTP", "LinkPreviews", "LegacyClients", "HTTPMessages", "ServerLogging",
+                "StarlingSockets",
             ]),
     ])
 
@@ -307,13 +308,13 @@ let socialTests = folder(
             "MicroblogTests",
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
-                "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium",
+                "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium", "StarlingCrypto",
             ]),
         tests(
             "FederationTests",
             [
                 "TestPlan", "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
-                "Sodium", "ByteCoding",
+                "Sodium", "ByteCoding", "StarlingCrypto",
             ]),
     ])
 
@@ -402,7 +403,9 @@ let otherTests: [Target] = [
     module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
     module("Repository", [], path: "Tests/Support/Repository"),
     module("TestPlan", [], path: "Tests/Support/TestPlan"),
-    module("TestReceiver", ["Sodium", "StarlingCrypto"], path: "Tests/Support/TestReceiver"),
+    .target(
+        name: "CTestTLS", path: "Tests/Support/CTestTLS", linkerSettings: ["ssl", "crypto"].map { .linkedLibrary($0) }),
+    module("TestReceiver", ["CTestTLS", "Sodium", "StarlingCrypto"], path: "Tests/Support/TestReceiver"),
     module(
         "TestGateway",
         [

@@ -1,0 +1,68 @@
+/// Writes the values of views into a page.
+///
+/// In every value, `\r\n` and `\r` become `\n`, and other control characters except tabs become U+FFFD. Escaping also replaces the
+/// characters that end a text or a quoted attribute, and U+FFFE and U+FFFF, which XML does not allow.
+///
+/// This works on bytes. Swift's `Character` would hide a quotation mark that carries an accent.
+enum HTMLEscaping {
+    private static let inHTML: UInt8 = 1
+    private static let inText: UInt8 = 2
+
+    /// For each byte, the kinds of values in which a character that begins with it may need a replacement.
+    private static let suspects: [UInt8] = (0...UInt8.max).map { byte in
+        switch Unicode.Scalar(byte) {
+        case "\n", "\t": 0
+        case "\0"..<" ", "\u{7F}", "\u{C2}": inHTML | inText
+        case "&", "<", ">", "\"", "'", "\u{EF}": inText
+        default: 0
+        }
+    }
+
+    static func append(_ value: String, isEscaped: Bool, to output: inout [UInt8]) {
+        var value = value
+        let kind = isEscaped ? inText : inHTML
+        value.withUTF8 { bytes in
+            // The bytes before `copied` are in the output.
+            var (copied, index) = (0, 0)
+            while let suspect = nextSuspect(in: bytes, from: index, kind) {
+                index = suspect + 1
+                guard let (text, length) = replacement(at: suspect, in: bytes) else { continue }
+                output.append(contentsOf: bytes.extracting(copied..<suspect))
+                output.append(contentsOf: text.utf8)
+                index = suspect + length
+                copied = index
+            }
+            output.append(contentsOf: bytes.extracting(copied...))
+        }
+    }
+
+    private static func nextSuspect(in bytes: UnsafeBufferPointer<UInt8>, from start: Int, _ kind: UInt8) -> Int? {
+        suspects.withUnsafeBufferPointer { suspects in
+            var index = start
+            while index < bytes.count {
+                if suspects[Int(bytes[index])] & kind != 0 { return index }
+                index &+= 1
+            }
+            return nil
+        }
+    }
+
+    /// Returns the text that replaces a suspect character, and the number of bytes that it replaces. A `String` is valid UTF-8, so each
+    /// character has all its bytes.
+    private static func replacement(at index: Int, in bytes: UnsafeBufferPointer<UInt8>) -> (text: String, length: Int)?
+    {
+        switch Unicode.Scalar(bytes[index]) {
+        case "&": ("&amp;", 1)
+        case "<": ("&lt;", 1)
+        case ">": ("&gt;", 1)
+        case "\"": ("&quot;", 1)
+        case "'": ("&#39;", 1)
+        case "\r": ("\n", index + 1 < bytes.count && bytes[index + 1] == UInt8(ascii: "\n") ? 2 : 1)
+        // U+0080 to U+009F are C2 80 to C2 9F.
+        case "\u{C2}": bytes[index + 1] <= 0x9F ? ("\u{FFFD}", 2) : nil
+        // U+FFFE and U+FFFF are EF BF BE and EF BF BF.
+        case "\u{EF}": bytes[index + 1] == 0xBF && bytes[index + 2] >= 0xBE ? ("\u{FFFD}", 3) : nil
+        default: ("\u{FFFD}", 1)
+        }
+    }
+}

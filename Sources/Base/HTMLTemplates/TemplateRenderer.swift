@@ -1,0 +1,59 @@
+/// Runs a compiled template for one view.
+struct TemplateRenderer {
+    private(set) var output: [UInt8] = []
+    /// The view, followed by the values of the open sections.
+    private var scopes: [ViewValue]
+
+    init(view: ViewValue) { scopes = [view] }
+
+    mutating func run(_ instructions: [Instruction]) {
+        for instruction in instructions {
+            switch instruction {
+            case .text(let bytes):
+                output.append(contentsOf: bytes)
+            case .value(let path, let isEscaped):
+                switch value(at: path) {
+                case .text(let text): HTMLEscaping.append(text, isEscaped: isEscaped, to: &output)
+                case .truth(let isTrue): output.append(contentsOf: String(isTrue).utf8)
+                case .list, .fields, nil: break
+                }
+            case .section(let path, let isInverted, let content):
+                section(content, for: value(at: path), isInverted: isInverted)
+            }
+        }
+    }
+
+    private mutating func section(_ content: [Instruction], for value: ViewValue?, isInverted: Bool) {
+        guard let value, !value.skipsSections else {
+            if isInverted { run(content) }
+            return
+        }
+        guard !isInverted else { return }
+        switch value {
+        // A truth value is no scope, so `{{.}}` keeps its meaning inside a condition.
+        case .truth: run(content)
+        case .list(let elements): for element in elements { run(content, in: element) }
+        case .text, .fields: run(content, in: value)
+        }
+    }
+
+    private mutating func run(_ content: [Instruction], in scope: ViewValue) {
+        scopes.append(scope)
+        run(content)
+        scopes.removeLast()
+    }
+
+    /// Only the first word of a path is looked up in the enclosing scopes.
+    private func value(at path: FieldPath) -> ViewValue? {
+        guard let first = path.first else { return scopes.last }
+        for scope in scopes.reversed() {
+            guard var value = scope.field(first) else { continue }
+            for name in path.dropFirst() {
+                guard let inner = value.field(name) else { return nil }
+                value = inner
+            }
+            return value
+        }
+        return nil
+    }
+}

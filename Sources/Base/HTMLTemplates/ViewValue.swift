@@ -1,0 +1,29 @@
+/// A view or a part of it, as templates see it. Fields and elements that are nil are left out.
+enum ViewValue {
+    case truth(Bool)
+    /// A string or a number.
+    case text(String)
+    case list([ViewValue])
+    case fields([Field])
+
+    struct Field {
+        var name: String
+        var value: ViewValue
+    }
+
+    /// An empty text and the number 0 do not skip a section.
+    var skipsSections: Bool {
+        switch self {
+        case .truth(let isTrue): !isTrue
+        case .list(let elements): elements.isEmpty
+        case .text, .fields: false
+        }
+    }
+
+    /// Views have few fields, so searching them is faster than building a dictionary.
+    func field(_ name: String) -> ViewValue? {
+        guard case .fields(let fields) = self else { return nil }
+        for index in fields.indices where fields[index].name == name { return fields[index].value }
+        return nil
+    }
+}
