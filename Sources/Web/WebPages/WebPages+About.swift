@@ -5,7 +5,6 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 import TupleJSON
 
 /// The about page, the web app manifest and `robots.txt`.
@@ -110,12 +109,12 @@ extension WebPages {
             .contentType: Asset.manifest.mediaType, .eTag: tag, .cacheControl: "no-cache",
         ]
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        return Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
+        return Response(status: .ok, headers: headers, body: ResponseBody(bytes: bytes))
     }
 }
 
 /// The site's contact, with a link if it is a user name, a web address or an email address.
-struct ContactView: Sendable {
+struct ContactView: Encodable, Sendable {
     var text: String
     var url: String?
 
@@ -134,7 +133,7 @@ struct ContactView: Sendable {
 }
 
 struct AboutView: FramedView {
-    struct Admin: Sendable {
+    struct Admin: Encodable, Sendable {
         var name: String
         var user: String
         var face: String

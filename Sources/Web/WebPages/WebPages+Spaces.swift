@@ -93,18 +93,18 @@ extension WebPages {
 }
 
 struct SpacesView: FramedView {
-    struct Space: Sendable {
+    struct Space: Encodable, Sendable {
         var name: String
         var url: String?
         var count: String
     }
 
-    struct Shown: Sendable {
+    struct Shown: Encodable, Sendable {
         var id: String
         var text: String
     }
 
-    struct Waiting: Sendable {
+    struct Waiting: Encodable, Sendable {
         var caller: String
         var template: String
         var timeLeft: String

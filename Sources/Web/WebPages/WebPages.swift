@@ -4,7 +4,6 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 import TupleAPI
 import TupleJSON
 import TupleSpace
@@ -100,12 +99,16 @@ package struct WebPages: Sendable {
     }
 
     /// - Parameter status: `seeOther` redirects to the page instead of showing it.
-    func page(_ view: some FramedView, template: String, status: HTTPResponse.Status = .ok) -> Response {
+    func page(_ view: some FramedView, template: String, status: HTTPStatus = .ok) -> Response {
         guard status != .seeOther else { return .redirect(view.frame.path) }
         let language = Languages.named(view.frame.language) ?? Languages.english
-        var html = piece(view, template: template, in: language)
-        html = view.frame.sent?.fill(html) ?? html
-        html = view.frame.notice?.placed(in: html) ?? html
+        var html = Templates.shared.render(view, template, in: language)
+        if view.frame.sent != nil || view.frame.notice != nil {
+            var text = String(decoding: html, as: UTF8.self)
+            text = view.frame.sent?.fill(text) ?? text
+            text = view.frame.notice?.placed(in: text) ?? text
+            html = Array(text.utf8)
+        }
         var response = Self.page(html, in: language, status: status, colours: view.frame.colours)
         // Delete the notice's cookie, so that the notice appears only once.
         let cookies = [view.frame.notice?.end, view.frame.renewedCookie].compactMap { $0 }
@@ -114,7 +117,7 @@ package struct WebPages: Sendable {
     }
 
     static func page(
-        _ html: String, in language: Language, status: HTTPResponse.Status = .ok, colours: Frame.Colours? = nil
+        _ html: [UInt8], in language: Language, status: HTTPStatus = .ok, colours: Frame.Colours? = nil
     ) -> Response {
         Response(
             status: status,
@@ -123,11 +126,11 @@ package struct WebPages: Sendable {
                 .referrerPolicy: "same-origin",
                 .contentSecurityPolicy: colours.map { policy(styles: " 'sha256-\($0.digest)'") } ?? contentPolicy,
             ],
-            body: ResponseBody(byteBuffer: ByteBuffer(string: html)))
+            body: ResponseBody(bytes: html))
     }
 
-    func piece(_ view: some Sendable, template: String, in language: Language) -> String {
-        Templates.shared.render(view, template, in: language)
+    func piece(_ view: some Encodable, template: String, in language: Language) -> String {
+        String(decoding: Templates.shared.render(view, template, in: language), as: UTF8.self)
     }
 
     /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.

@@ -194,7 +194,7 @@ struct ComposerTests {
         let viewer = Viewer(hasAccounts: true)
         var form = PostFormView(back: "/", viewer: viewer)
         form.suffix = "-7"
-        let html = Templates.shared.render(form, "postform", in: viewer.say)
+        let html = String(decoding: Templates.shared.render(form, "postform", in: viewer.say), as: UTF8.self)
         let ids = html.matches(of: #/ (?:id|for|list|aria-describedby)="([^"]+)"/#).map(\.1)
         #expect(ids.count > 20 && ids.allSatisfy { $0.hasSuffix("-7") })
     }

@@ -7,7 +7,7 @@ import TupleSpace
 
 /// A page with one form, such as the one where people sign in.
 struct FormPage: FramedView {
-    struct Field: Sendable {
+    struct Field: Encodable, Sendable {
         var name: String
         var label: String
         var type = "text"
@@ -30,12 +30,12 @@ struct FormPage: FramedView {
     }
 
     /// An answer that the page hides until the viewer opens its question.
-    struct Help: Sendable {
+    struct Help: Encodable, Sendable {
         var question: String
         var html: String
     }
 
-    struct Hidden: Sendable {
+    struct Hidden: Encodable, Sendable {
         var name: String
         var value: String
     }
@@ -57,7 +57,7 @@ struct FormPage: FramedView {
     var help: Help?
     var passkey: PasskeyForm?
 
-    struct Link: Sendable {
+    struct Link: Encodable, Sendable {
         var text: String
         var url: String
         var opensAnew = false
@@ -78,7 +78,7 @@ extension WebPages {
         return page
     }
 
-    func show(_ form: FormPage, status: HTTPResponse.Status = .ok) -> Response {
+    func show(_ form: FormPage, status: HTTPStatus = .ok) -> Response {
         page(form, template: "form", status: status)
     }
 
@@ -96,7 +96,7 @@ extension WebPages {
     }
 
     /// The message on the page of a refused form. Nil for errors about which the user can do nothing there.
-    static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPResponse.Status)? {
+    static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPStatus)? {
         switch error {
         case let problem as BlogError where problem.kind != .signedOut:
             return (say(problem), APIError(problem).status)
@@ -143,7 +143,7 @@ enum FormOutcome: Sendable {
 
     var problem: String? { if case .problem(let text) = self { text } else { nil } }
     /// After success, the browser is redirected to the page instead.
-    var status: HTTPResponse.Status {
+    var status: HTTPStatus {
         switch self {
         case .none: .ok
         case .done: .seeOther

@@ -5,8 +5,8 @@ import TupleJSON
 import TupleSpace
 
 /// The progress of an import, or its result.
-struct ImportState: Sendable {
-    struct Reason: Sendable {
+struct ImportState: Encodable, Sendable {
+    struct Reason: Encodable, Sendable {
         var text: String
         var count: Int
         var examples: String?

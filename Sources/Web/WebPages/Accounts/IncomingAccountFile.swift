@@ -4,7 +4,6 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 
 /// An uploaded file with a user's own data. It is read as it arrives, because archives are much larger than the data that is kept of them.
 struct IncomingAccountFile {
@@ -53,7 +52,7 @@ struct IncomingAccountFile {
     static func read(_ context: RequestContext, for microblog: Microblog, by name: AccountName) async throws -> Content
     {
         try await read(context, incoming(context, to: microblog, by: name)) {
-            Array($0)
+            $0
         } name: {
             context.query.first { $0.name == "name" }?.value ?? ""
         }
@@ -63,19 +62,19 @@ struct IncomingAccountFile {
     ///   - content: extracts the file's bytes from a piece of the body.
     ///   - name: returns the file's name. It is called at the end of the body.
     private static func read(
-        _ context: RequestContext, _ data: IncomingData, _ content: (ByteBufferView) throws -> [UInt8],
+        _ context: RequestContext, _ data: IncomingData, _ content: ([UInt8]) throws -> [UInt8],
         name: () throws -> String
     ) async throws -> Content {
-        try await context.letBodyCome(upTo: GatewayLimits.ownArchiveBytes)
+        try context.checkBodyLength(upTo: GatewayLimits.ownArchiveBytes)
         var data = data
         // Read the rest of a bad file, too. The form's token comes with it, and shows that the form is ours.
         var problem: BlogError?
         var count = 0
-        for try await buffer in context.request.body {
-            count += buffer.readableBytes
+        for try await part in context.request.body {
+            count += part.count
             let limit = data.isPacked ? GatewayLimits.ownArchiveBytes : GatewayLimits.ownDataBytes
             guard count <= limit else { throw APIError.tooLarge(limit) }
-            let bytes = try content(buffer.readableBytesView)
+            let bytes = try content(part)
             guard problem == nil else { continue }
             do throws(BlogError) { try data.add(bytes) } catch { problem = error }
         }

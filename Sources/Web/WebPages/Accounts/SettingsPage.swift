@@ -38,7 +38,7 @@ enum SettingsPage: String, CaseIterable {
 }
 
 /// The head of every settings page.
-struct SettingsHead: Sendable {
+struct SettingsHead: Encodable, Sendable {
     var tabs: [PageTab]
     /// The token for the page's forms.
     var token: String

@@ -68,7 +68,7 @@ extension SettingsPages {
 }
 
 struct DevicesView: FramedView {
-    struct Device: Sendable {
+    struct Device: Encodable, Sendable {
         var id: String
         var name: String
         var access: String

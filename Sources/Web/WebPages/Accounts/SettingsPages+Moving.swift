@@ -88,7 +88,7 @@ extension SettingsPages {
 
 struct MovingView: FramedView {
     /// A remote account that may move here.
-    struct Alias: Sendable {
+    struct Alias: Encodable, Sendable {
         var name: String
         /// Says how many followers have come from there.
         var arrived: String

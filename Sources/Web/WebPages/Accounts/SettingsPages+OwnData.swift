@@ -4,7 +4,6 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 import TupleAPI
 import TupleJSON
 import TupleSpace
@@ -86,8 +85,7 @@ extension SettingsPages {
         ]
         let body = ResponseBody { writer in
             var archive = archive
-            while let piece = try await archive.next() { try await writer.write(ByteBuffer(bytes: piece)) }
-            try await writer.finish(nil)
+            while let piece = try await archive.next() { try await writer.write(piece) }
         }
         return Response(status: .ok, headers: headers, body: body)
     }
@@ -144,15 +142,14 @@ extension SettingsPages {
                 }
             }
             defer { work.cancel() }
-            try await writer.write(ByteBuffer(string: between.0))
+            try await writer.write(Array(between.0.utf8))
             var shown = ContinuousClock.now
             for await (done, total) in steps where .now - shown > .seconds(1) {
                 shown = .now
-                try await writer.write(ByteBuffer(string: text(ImportState(done: done, total: total))))
+                try await writer.write(Array(text(ImportState(done: done, total: total)).utf8))
             }
             let state = ImportState(await work.result, upload.leftOut, say)
-            try await writer.write(ByteBuffer(string: text(state) + between.1))
-            try await writer.finish(nil)
+            try await writer.write(Array((text(state) + between.1).utf8))
         }
         return response
     }

@@ -72,7 +72,7 @@ extension SettingsPages {
 }
 
 struct ProfileView: FramedView {
-    struct Picture: Sendable {
+    struct Picture: Encodable, Sendable {
         var name: String
         var label: String
         /// The address of the current picture, or nil if there is none.
@@ -80,7 +80,7 @@ struct ProfileView: FramedView {
         var isRemovable: Bool
     }
 
-    struct Field: Sendable {
+    struct Field: Encodable, Sendable {
         /// The field's index in the form, from 0.
         var place: Int
         var number: Int

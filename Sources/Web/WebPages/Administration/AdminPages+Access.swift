@@ -34,7 +34,7 @@ extension AdminPages {
 }
 
 struct AccessView: FramedView {
-    struct Option: Sendable {
+    struct Option: Encodable, Sendable {
         var value: String
         var label: String
         var hint: String

@@ -68,7 +68,7 @@ struct ActivityLogView: FramedView {
     var olderURL: String?
 }
 
-struct ActivityLine: Sendable {
+struct ActivityLine: Encodable, Sendable {
     var text: String
     var iso: String
     var relative: String

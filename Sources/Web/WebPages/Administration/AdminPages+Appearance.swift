@@ -77,7 +77,7 @@ extension SitePicture.Kind {
 
 struct AppearanceView: FramedView {
     /// One theme, drawn in SVG, because the content security policy forbids style attributes.
-    struct Sample: Sendable {
+    struct Sample: Encodable, Sendable {
         var label, paper, fill, ink: String
 
         init(_ label: String, _ palette: Theme.Palette) {
@@ -88,7 +88,7 @@ struct AppearanceView: FramedView {
         }
     }
 
-    struct Picture: Sendable {
+    struct Picture: Encodable, Sendable {
         var name, label, hint: String
         var url: String?
     }

@@ -5,7 +5,6 @@ import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP
-import NIOCore
 import TupleSpace
 import WebBasics
 
@@ -132,8 +131,7 @@ extension AdminPages {
         ]
         let body = ResponseBody { writer in
             var archive = archive
-            while let piece = try await archive.next() { try await writer.write(ByteBuffer(bytes: piece)) }
-            try await writer.finish(nil)
+            while let piece = try await archive.next() { try await writer.write(piece) }
         }
         return Response(status: .ok, headers: headers, body: body)
     }
@@ -269,7 +267,7 @@ extension BackupAge {
 
 struct BackupsView: FramedView {
     /// The place of this server's backups, and the plan.
-    struct Store: Sendable {
+    struct Store: Encodable, Sendable {
         var place: String
         var isOnDataDisk: Bool
         var isNightly: Bool
@@ -278,7 +276,7 @@ struct BackupsView: FramedView {
         var maximumKept: Int
     }
 
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var name: String
         var url: String
         var iso: String
@@ -297,7 +295,7 @@ struct BackupsView: FramedView {
         }
     }
 
-    struct Undone: Sendable {
+    struct Undone: Encodable, Sendable {
         var id: String
         var text: String
         var canBeRepeated: Bool

@@ -5,7 +5,6 @@ import InputFiles
 import Localization
 import Microblog
 import MicroblogHTTP
-import NIOCore
 import TupleSpace
 
 /// Files with rules for other instances: import with a preview, and export.
@@ -31,8 +30,7 @@ extension AdminPages {
                     .contentType: "text/csv; charset=utf-8", .cacheControl: "no-store",
                     .contentDisposition: "attachment; filename=\"\(name)\"",
                 ],
-                body: ResponseBody(
-                    byteBuffer: ByteBuffer(string: Blocklist.text(rules, isForAllowed: isForAllowed))))
+                body: ResponseBody(text: Blocklist.text(rules, isForAllowed: isForAllowed)))
         }
     }
 

@@ -94,7 +94,7 @@ extension AdminPages {
 }
 
 struct InvitationsView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var id: String
         /// Nil if the invitation no longer works, or if its code is not known.
         var link: String?

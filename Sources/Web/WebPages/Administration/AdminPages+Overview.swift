@@ -85,7 +85,7 @@ extension AdminPages {
 }
 
 struct OverviewView: FramedView {
-    struct Line: Sendable {
+    struct Line: Encodable, Sendable {
         var url: String
         var name: String
         var value: String

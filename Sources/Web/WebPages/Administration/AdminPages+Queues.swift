@@ -142,7 +142,7 @@ extension AdminPages {
 }
 
 struct QueuesView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var name: String
         var url: String?
         var waiting: String
@@ -167,7 +167,7 @@ struct QueuesView: FramedView {
         }
     }
 
-    struct Job: Sendable {
+    struct Job: Encodable, Sendable {
         var id: String
         var text: String
         /// The job's worker, the time until it is due, or its error.
@@ -175,7 +175,7 @@ struct QueuesView: FramedView {
         var traceback: String?
     }
 
-    struct Queue: Sendable {
+    struct Queue: Encodable, Sendable {
         var path: String
         var isPaused: Bool
         var running: [Job]

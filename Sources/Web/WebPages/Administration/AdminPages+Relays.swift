@@ -42,7 +42,7 @@ extension AdminPages {
 }
 
 struct RelaysView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var inbox: String
         var state: String
     }

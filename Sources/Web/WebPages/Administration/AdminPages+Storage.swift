@@ -93,7 +93,7 @@ struct StorageRoom: Sendable {
 }
 
 struct StorageView: FramedView {
-    struct Person: Sendable {
+    struct Person: Encodable, Sendable {
         var user: String
         /// One cell for each column.
         var cells: [String]

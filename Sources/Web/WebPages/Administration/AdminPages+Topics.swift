@@ -42,7 +42,7 @@ extension AdminPages {
 }
 
 struct AdminTopicsView: FramedView {
-    struct Topic: Sendable {
+    struct Topic: Encodable, Sendable {
         var name: String
         /// Whether this is the form for a topic that has no rights yet.
         var isNew: Bool

@@ -9,21 +9,21 @@ struct FederationView: FramedView {
     /// The largest holders of remote posts that stay for good; nil if there are none.
     var holders: String?
 
-    struct Silent: Sendable {
+    struct Silent: Encodable, Sendable {
         var host: String
         var since: String
         /// Nil if the next try is due.
         var next: String?
     }
 
-    struct Refused: Sendable {
+    struct Refused: Encodable, Sendable {
         var host: String
         var reason: String
         var count: String
         var latest: String
     }
 
-    struct Rule: Sendable {
+    struct Rule: Encodable, Sendable {
         var host: String
         /// The rule in words, such as `Limited · no pictures`.
         var words: String
@@ -32,7 +32,7 @@ struct FederationView: FramedView {
     }
 
     /// The rule in the form.
-    struct Edited: Sendable {
+    struct Edited: Encodable, Sendable {
         var heading: String
         var host: String
         var kinds: [Choice]

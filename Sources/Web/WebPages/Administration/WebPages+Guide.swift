@@ -60,8 +60,8 @@ extension WebPages {
     }
 }
 
-struct GuideView: Sendable {
-    struct Step: Sendable {
+struct GuideView: Encodable, Sendable {
+    struct Step: Encodable, Sendable {
         var id: String
         var title: String
         var text: String

@@ -59,7 +59,7 @@ extension WebPages {
 }
 
 extension Frame {
-    struct Announcements: Sendable {
+    struct Announcements: Encodable, Sendable {
         /// The number of unread announcements, or nil if there are none.
         var unread: String?
         /// The newest unread one, on timelines.
@@ -67,8 +67,8 @@ extension Frame {
     }
 }
 
-struct AnnouncementView: Sendable {
-    struct Reaction: Sendable {
+struct AnnouncementView: Encodable, Sendable {
+    struct Reaction: Encodable, Sendable {
         var name: String
         /// Nil for a suggestion.
         var total: String?

@@ -1,8 +1,8 @@
 import MicroblogHTTP
 
 /// A bar chart of durations in milliseconds as SVG, and the same figures for the table beside it.
-struct BarChart: Sendable {
-    struct Row: Sendable {
+struct BarChart: Encodable, Sendable {
+    struct Row: Encodable, Sendable {
         var name: String
         var value: String
     }

@@ -5,7 +5,7 @@ import Raft
 
 /// All figures of the servers as text, for operators. A dash stands for figures that this server cannot know.
 struct ClusterFiguresView: FramedView {
-    struct Member: Sendable {
+    struct Member: Encodable, Sendable {
         var name: String
         var role: String
         var term: String

@@ -6,7 +6,7 @@ import WebBasics
 
 /// The cluster's state for people: whether all is well, what to do if not, and recent events.
 struct ClusterPageView: FramedView {
-    struct Member: Sendable {
+    struct Member: Encodable, Sendable {
         var name: String
         var isHere: Bool
         var isReachable: Bool
@@ -20,7 +20,7 @@ struct ClusterPageView: FramedView {
         var logEnd: LogEnd?
     }
 
-    struct Action: Sendable {
+    struct Action: Encodable, Sendable {
         var text: String
         var url: String
         /// The label for screen readers, which may read the links alone.
@@ -35,14 +35,14 @@ struct ClusterPageView: FramedView {
     }
 
     /// A server that asks to be added.
-    struct Joiner: Sendable {
+    struct Joiner: Encodable, Sendable {
         var name: String
         var address: String
         var key: String
         var add: Action?
     }
 
-    struct Event: Sendable {
+    struct Event: Encodable, Sendable {
         var text: String
         var iso: String
         var readable: String

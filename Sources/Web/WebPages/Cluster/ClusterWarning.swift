@@ -2,7 +2,7 @@ import ClusterStatus
 import Localization
 
 /// A problem of the site although its servers may all answer, and what to do about it.
-struct ClusterWarning: Sendable {
+struct ClusterWarning: Encodable, Sendable {
     let heading: String
     let text: String
 

@@ -2,7 +2,7 @@ import Localization
 import Microblog
 
 /// A server whose certificate for browsers expires soon, and what to do about it.
-struct ExpiringCertificateView: Sendable {
+struct ExpiringCertificateView: Encodable, Sendable {
     var heading: String
     var text: String
     /// The file to replace; nil if the servers renew the certificate themselves.

@@ -3,7 +3,7 @@ import Localization
 import Raft
 
 /// The end of a server's log, as a row of cells for the same indices on every server.
-struct LogEnd: Sendable {
+struct LogEnd: Encodable, Sendable {
     private static let length: UInt64 = 12
 
     /// Each is `committed`, `appended` or `missing`.

@@ -4,7 +4,7 @@ import Localization
 import Raft
 
 /// Advice for operators about a server that does not answer.
-struct MissingServerView: Sendable {
+struct MissingServerView: Encodable, Sendable {
     var name: String
     var heading: String
     /// The page that removes the server, or nil if the viewer cannot do that now.

@@ -2,7 +2,7 @@ import ClusterStatus
 import Localization
 
 /// Advice for operators about a problem with the object store for pictures.
-struct PictureStoreView: Sendable {
+struct PictureStoreView: Encodable, Sendable {
     var heading: String
     var text: String
     /// The object store's error, or the marks of the other clusters.

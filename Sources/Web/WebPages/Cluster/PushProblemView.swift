@@ -2,7 +2,7 @@ import Localization
 import Microblog
 
 /// A push service that a server cannot use, and what to do about it.
-struct PushProblemView: Sendable {
+struct PushProblemView: Encodable, Sendable {
     var heading: String
     var text: String
 

@@ -4,7 +4,7 @@ import Localization
 import Raft
 
 /// Whether the servers have a majority: a word for it, and sentences that say what to do.
-struct QuorumView: Sendable {
+struct QuorumView: Encodable, Sendable {
     enum State: String, Sendable { case healthy, degraded, electing, lost }
 
     let state: String

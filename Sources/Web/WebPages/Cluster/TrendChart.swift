@@ -2,7 +2,7 @@ import MicroblogHTTP
 import Localization
 
 /// A line chart with one value for each of the last seconds, and a summary for the table beside it.
-struct TrendChart: Sendable {
+struct TrendChart: Encodable, Sendable {
     let title: String
     let unit: String
     let svg: String

@@ -3,7 +3,7 @@ import Localization
 import WebBasics
 
 /// A server whose clock is wrong, and what to do about it.
-struct WrongClockView: Sendable {
+struct WrongClockView: Encodable, Sendable {
     var heading: String
     var text: String
 

@@ -6,7 +6,6 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 import Sodium
 import TupleSpace
 import WebBasics
@@ -122,7 +121,7 @@ struct Feed: Sendable {
         if context.knows(tag) || asked[.ifNoneMatch] == nil && asked[.ifModifiedSince] == date {
             return Response(status: .notModified, headers: headers)
         }
-        return Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+        return Response(status: .ok, headers: headers, body: ResponseBody(text: text))
     }
 }
 

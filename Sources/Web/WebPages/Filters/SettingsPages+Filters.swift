@@ -170,7 +170,7 @@ extension PostFilter.Action {
 }
 
 struct FiltersView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var title: String
         var url: String
         var words: String
@@ -184,7 +184,7 @@ struct FiltersView: FramedView {
 }
 
 struct FilterFormView: FramedView {
-    struct Word: Sendable {
+    struct Word: Encodable, Sendable {
         /// The field's index in the form, from 0.
         var place: Int
         var number: Int

@@ -1,15 +1,14 @@
 import HTTPServer
 import HTTPMessages
-import NIOCore
 
 /// A cached page for viewers who are not signed in. Each of them gets a post form with a key of its own.
 struct CachedPage: Sendable {
     /// The placeholder for that key. It is random, so that no post can contain it.
     static let key = PostFormView.newKey()
 
-    private let status: HTTPResponse.Status
+    private let status: HTTPStatus
     private let headers: HTTPFields
-    private let pieces: [ByteBuffer]
+    private let pieces: [[UInt8]]
     /// The page without a form, which is the same for all; nil for other pages.
     private let whole: SharedBody?
 
@@ -19,7 +18,7 @@ struct CachedPage: Sendable {
         headers[.contentLength] = nil
         status = empty.status
         self.headers = headers
-        pieces = html.split(separator: Self.key, omittingEmptySubsequences: false).map { ByteBuffer(substring: $0) }
+        pieces = html.split(separator: Self.key, omittingEmptySubsequences: false).map { Array($0.utf8) }
         whole = pieces.count == 1 && status == .ok ? SharedBody(pieces[0]) : nil
     }
 
@@ -27,9 +26,9 @@ struct CachedPage: Sendable {
         if let whole { return whole.response(to: context, headers: headers) }
         var body = pieces[0]
         for piece in pieces.dropFirst() {
-            body.writeString(PostFormView.newKey())
-            body.writeImmutableBuffer(piece)
+            body += PostFormView.newKey().utf8
+            body += piece
         }
-        return Response(status: status, headers: headers, body: ResponseBody(byteBuffer: body))
+        return Response(status: status, headers: headers, body: ResponseBody(bytes: body))
     }
 }

@@ -1,12 +1,12 @@
 /// An option of a list in a form.
-struct Choice: Sendable {
+struct Choice: Encodable, Sendable {
     var value: String
     var label: String
     var isChosen = false
 }
 
 /// A tab that links to one of several related pages.
-struct PageTab: Sendable {
+struct PageTab: Encodable, Sendable {
     var url: String
     var label: String
     var isCurrent: Bool

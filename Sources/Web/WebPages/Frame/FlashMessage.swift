@@ -6,10 +6,10 @@ import Sodium
 
 /// The result of a form. The form redirects to a page that shows the notice, so that reloading the page does not repeat the action. A cookie carries
 /// the notice, which is shown once.
-struct FlashMessage: Sendable {
+struct FlashMessage: Encodable, Sendable {
     /// A form with one button, which undoes the action.
-    struct Undo: Sendable {
-        struct Field: Sendable {
+    struct Undo: Encodable, Sendable {
+        struct Field: Encodable, Sendable {
             var name: String
             var value: String
         }

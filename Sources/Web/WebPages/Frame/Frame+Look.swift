@@ -2,7 +2,7 @@ import Microblog
 
 extension Frame {
     /// The site's own colours. The page contains them, so that the first paint needs no further request.
-    struct Colours: Sendable {
+    struct Colours: Encodable, Sendable {
         var style: String
         var digest: String
         /// The backgrounds, for the browser's own bars.
@@ -17,7 +17,7 @@ extension Frame {
     }
 
     /// A picture of the site.
-    struct Picture: Sendable {
+    struct Picture: Encodable, Sendable {
         var url: String
         var smallURL: String
         /// The size in the page's header. With it, the page does not move when the picture arrives.

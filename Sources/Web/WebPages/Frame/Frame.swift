@@ -7,9 +7,9 @@ import TupleSpace
 import WebBasics
 
 /// The frame around every page.
-struct Frame: Sendable {
+struct Frame: Encodable, Sendable {
     /// A link that is on every page.
-    struct Tab: Sendable {
+    struct Tab: Encodable, Sendable {
         var url: String
         var icon: String
         var label: String
@@ -24,7 +24,7 @@ struct Frame: Sendable {
     enum Place: Sendable { case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists }
 
     /// The signed-in user.
-    struct Reader: Sendable {
+    struct Reader: Encodable, Sendable {
         var name: String
         var url: String
         var face: String
@@ -42,10 +42,11 @@ struct Frame: Sendable {
         var missed: String?
     }
 
-    struct Other: Sendable {
+    struct Other: Encodable, Sendable {
         var name: String
         var url: String
         var isReachable: Bool
+        var isLast = false
     }
 
     /// The language's code.
@@ -96,7 +97,7 @@ struct Frame: Sendable {
 }
 
 /// A view that a template shows within the frame.
-protocol FramedView: Sendable {
+protocol FramedView: Encodable, Sendable {
     var frame: Frame { get }
 }
 
@@ -108,11 +109,12 @@ extension WebPages {
         _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
     ) async -> Frame {
         let (status, say) = (await cluster.snapshot(), viewer.say)
-        let others = status.members.filter { $0.name != status.server }.compactMap { member in
+        var others = status.members.filter { $0.name != status.server }.compactMap { member in
             status.address(of: member).map {
                 Frame.Other(name: member.name, url: $0 + path, isReachable: member.isReachable)
             }
         }
+        if !others.isEmpty { others[others.count - 1].isLast = true }
         let tabs = await tabs(viewer, place)
         var frame = Frame(
             language: say.code, title: title, site: microblog.site.current.name,

@@ -4,7 +4,7 @@ import Localization
 import Microblog
 
 /// The preview that other sites show for a link to a page.
-struct LinkPreview: Sendable {
+struct LinkPreview: Encodable, Sendable {
     var url: String
     var title: String
     var description: String

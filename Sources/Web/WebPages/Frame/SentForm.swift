@@ -4,7 +4,7 @@ import MicroblogHTTP
 
 /// A form as it was sent. If it is refused, the next page shows it with everything that its sender typed, except passwords. This works on the finished
 /// page, so that it holds for every form.
-struct SentForm: Sendable {
+struct SentForm: Encodable, Sendable {
     /// The path to which the form was sent.
     var action: String
     var values: [(name: String, value: String)]
@@ -13,6 +13,9 @@ struct SentForm: Sendable {
         self.action = action
         values = form.values
     }
+
+    /// Templates cannot read the form, because it may contain passwords.
+    func encode(to encoder: any Encoder) {}
 
     private subscript(name: String) -> String? { values.last { $0.name == name }?.value }
 

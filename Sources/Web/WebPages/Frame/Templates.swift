@@ -10,32 +10,28 @@ import TupleJSON
 /// and constants such as `[[@name]]` are filled in.
 final class Templates: Sendable {
     static let shared = Templates()
-    private let libraries = Mutex<[String: MustacheLibrary]>([:])
+    private let libraries = Mutex<[String: TemplateLibrary]>([:])
 
-    /// The library's own way of escaping misses a quotation mark that carries an accent.
-    private struct PageText: MustacheContentType {
-        func escapeText(_ text: String) -> String { MessageHTML.escape(text) }
+    private init() {}
+
+    /// Returns the HTML as UTF-8. Templates and views are parts of the program, so a mistake in them is a bug that any test would notice.
+    func render(_ view: some Encodable, _ name: String, in language: Language) -> [UInt8] {
+        do {
+            return try library(language).render(view, with: name)
+        } catch {
+            preconditionFailure("\(error), in the language \(language.code)")
+        }
     }
 
-    private init() { MustacheContentTypes.register(PageText(), named: "PAGE") }
-
-    /// Returns an empty page if the template is missing. Any test would notice that.
-    func render(_ view: some Sendable, _ name: String, in language: Language) -> String {
-        library(language).render(TemplateContext(view), withTemplate: name) ?? ""
-    }
-
-    private func library(_ language: Language) -> MustacheLibrary {
-        libraries.withLock { libraries in
+    private func library(_ language: Language) throws(TemplateError) -> TemplateLibrary {
+        try libraries.withLock { libraries throws(TemplateError) in
             if let known = libraries[language.code] { return known }
-            var library = MustacheLibrary()
+            var sources: [String: String] = [:]
             for name in Resource.templates {
-                let text = Self.fill(String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self), in: language)
-                do {
-                    try library.register("{{% CONTENT_TYPE: PAGE}}\(text)", named: name)
-                } catch {
-                    preconditionFailure("\(name).mustache in \(language.code): \(error)")
-                }
+                sources[name] = Self.fill(
+                    String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self), in: language)
             }
+            let library = try TemplateLibrary(sources)
             libraries[language.code] = library
             return library
         }

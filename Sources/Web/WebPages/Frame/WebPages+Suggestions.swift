@@ -7,8 +7,8 @@ import Pictures
 import TupleSpace
 
 /// People and topics to follow.
-struct Suggestions: Sendable {
-    struct Topic: Sendable {
+struct Suggestions: Encodable, Sendable {
+    struct Topic: Encodable, Sendable {
         var name: String
         var url: String
         /// The number of posts.
@@ -34,9 +34,9 @@ struct Suggestions: Sendable {
 
 /// The help that the home page offers to new users. Without it, their home page is empty and does not say how to change
 /// that.
-struct NewcomerView: Sendable {
+struct NewcomerView: Encodable, Sendable {
     /// The form for an avatar.
-    struct PictureForm: Sendable {
+    struct PictureForm: Encodable, Sendable {
         var face: String
         var types: String
         let bytes = PictureFile.byteLimit
@@ -54,7 +54,7 @@ struct NewcomerView: Sendable {
     /// A step that takes place on another page.
     var step: Step?
 
-    struct Step: Sendable {
+    struct Step: Encodable, Sendable {
         var id: String
         var heading: String
         var text: String

@@ -89,7 +89,7 @@ extension PeopleCollection {
 }
 
 /// The settings of a collection, as fields of a form.
-struct CollectionFields: Sendable {
+struct CollectionFields: Encodable, Sendable {
     var title: String
     var description: String
     var topic: String
@@ -109,7 +109,7 @@ struct CollectionFields: Sendable {
 
 /// A list of collections. On the page of the user's own, there is also the form for a new one.
 struct CollectionsView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var title: String
         var language: String?
         var url: String

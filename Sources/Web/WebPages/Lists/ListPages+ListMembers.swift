@@ -156,7 +156,7 @@ struct ListView: FramedView {
 }
 
 struct PersonListsView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var title: String
         var url: String
         var membership: RelationButton

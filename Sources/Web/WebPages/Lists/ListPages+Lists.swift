@@ -75,7 +75,7 @@ extension ListPages {
 }
 
 /// The settings of a list, as fields of a form.
-struct ListFields: Sendable {
+struct ListFields: Encodable, Sendable {
     var title: String
     var replies: [Choice]
     var isExclusive: Bool
@@ -92,7 +92,7 @@ struct ListFields: Sendable {
 }
 
 struct ListsView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var title: String
         var url: String
         var people: String

@@ -2,7 +2,6 @@ import HTTPServer
 import HTTPMessages
 import Localization
 import Microblog
-import NIOCore
 import TupleAPI
 import TupleJSON
 
@@ -56,12 +55,11 @@ extension WebPages {
                 // Heartbeats repeat the state, because the page's script cannot hear comments. A change that this reader may not see sends nothing.
                 // Otherwise it would reveal that others write to each other.
                 if !text.isEmpty, text != last || signal.contains(.heartbeat) {
-                    try await writer.write(ByteBuffer(string: "data: \(text)\n\n"))
+                    try await writer.write(Array("data: \(text)\n\n".utf8))
                 }
                 last = text
                 try await Task.sleep(for: Self.pause)
             }
-            try await writer.finish(nil)
         }
         return response
     }

@@ -90,7 +90,7 @@ extension AdminPages {
 }
 
 struct MailServerView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var name: String
         var subject: String
         var state: String

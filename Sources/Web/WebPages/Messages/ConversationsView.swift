@@ -6,7 +6,7 @@ import WebBasics
 
 /// The list of a user's private conversations.
 struct ConversationsView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var id: String
         /// The address of the last message.
         var url: String
@@ -67,7 +67,7 @@ struct ConversationsView: FramedView {
 
 /// The messages of one conversation, with a form for the next one.
 struct ConversationView: FramedView {
-    struct Person: Sendable {
+    struct Person: Encodable, Sendable {
         var name: String
         var url: String
     }

@@ -4,8 +4,8 @@ import TupleSpace
 import WebBasics
 
 /// A decision with its appeal, for `decision.mustache`.
-struct DecisionView: Sendable {
-    struct End: Sendable {
+struct DecisionView: Encodable, Sendable {
+    struct End: Encodable, Sendable {
         var label: String
         var iso: String
         var time: String

@@ -7,7 +7,7 @@ import TupleSpace
 import WebBasics
 
 /// A folded form that warns, limits or suspends, for `measures.mustache`.
-struct MeasureForm: Sendable {
+struct MeasureForm: Encodable, Sendable {
     var action: String
     var button: String
     var hint: String

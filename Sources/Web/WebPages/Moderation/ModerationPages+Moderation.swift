@@ -261,7 +261,7 @@ extension Avatar {
 }
 
 struct ModerationView: FramedView {
-    struct Report: Sendable {
+    struct Report: Encodable, Sendable {
         var id: String
         var category: String
         var reporter: String
@@ -273,7 +273,7 @@ struct ModerationView: FramedView {
         var resolution: String?
     }
 
-    struct Applicant: Sendable {
+    struct Applicant: Encodable, Sendable {
         var id: String
         var user: String
         var name: String
@@ -283,7 +283,7 @@ struct ModerationView: FramedView {
         var isChosen: Bool
     }
 
-    struct ReportedPost: Sendable {
+    struct ReportedPost: Encodable, Sendable {
         var id: String
         var html: String
         /// A sentence that says what happened to the post since it was reported.
@@ -292,7 +292,7 @@ struct ModerationView: FramedView {
     }
 
     /// A reported person.
-    struct Person: Sendable {
+    struct Person: Encodable, Sendable {
         var name: String
         var user: String
         var face: String

@@ -94,7 +94,7 @@ extension ModerationPages {
 }
 
 struct AdminPeopleView: FramedView {
-    struct Person: Sendable {
+    struct Person: Encodable, Sendable {
         var name: String
         var user: String
         var face: String

@@ -161,7 +161,7 @@ extension ModerationPages {
 }
 
 struct AdminPersonView: FramedView {
-    struct Note: Sendable {
+    struct Note: Encodable, Sendable {
         var id: String
         var text: String
         var author: String

@@ -7,8 +7,8 @@ import TupleSpace
 import WebBasics
 
 /// A group of notifications in one sentence, with the beginning of its post.
-struct NotificationSummary: Sendable {
-    struct Person: Sendable {
+struct NotificationSummary: Encodable, Sendable {
+    struct Person: Encodable, Sendable {
         var name: String
         var url: String
         var face: String

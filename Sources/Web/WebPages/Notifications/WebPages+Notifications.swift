@@ -157,7 +157,7 @@ extension WebPages {
 
 struct NotificationsView: FramedView {
     /// A row has either a whole post or a summary.
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         /// Whether the notification came after the reader's last visit.
         var isNew: Bool
         var summary: NotificationSummary?

@@ -28,8 +28,8 @@ struct PollDraft: Sendable {
 }
 
 /// The same poll for the post form's template.
-struct PollFormView: Sendable {
-    struct Option: Sendable {
+struct PollFormView: Encodable, Sendable {
+    struct Option: Encodable, Sendable {
         var number: Int
         var text: String
         let limit = Poll.optionLength

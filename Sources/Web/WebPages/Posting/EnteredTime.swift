@@ -3,7 +3,7 @@ import Microblog
 import WebBasics
 
 /// The time for which an author schedules a post, by their own clock.
-struct EnteredTime: Sendable {
+struct EnteredTime: Encodable, Sendable {
     /// The value of a `datetime-local` field, such as `2027-01-31T08:00`. It is empty if the post is not scheduled.
     var time = ""
     /// The offset on that day, such as `UTC+01:00`. The page's script chooses it.

@@ -4,9 +4,9 @@ import Microblog
 import MicroblogHTTP
 import Pictures
 
-struct PostFormView: Sendable {
+struct PostFormView: Encodable, Sendable {
     /// The people to whom a private message goes.
-    struct Recipients: Sendable {
+    struct Recipients: Encodable, Sendable {
         /// Their user names, separated by spaces.
         var names: String
         /// Whether the user cannot change them.
@@ -14,7 +14,7 @@ struct PostFormView: Sendable {
     }
 
     /// A later post of a thread.
-    struct Part: Sendable {
+    struct Part: Encodable, Sendable {
         var number: Int
         var text: String
 
@@ -176,14 +176,14 @@ extension Visibility {
 }
 
 /// A picture that the server has already. It becomes part of the post, unless the user clears its checkbox.
-struct PictureView: Sendable {
+struct PictureView: Encodable, Sendable {
     var id: String
     var url: String?
     var description: String
 }
 
 /// A field in which people choose a picture, and one for its description.
-struct PictureField: Sendable {
+struct PictureField: Encodable, Sendable {
     var number: Int
     /// The description that the user typed before, for a picture that was refused.
     var description: String

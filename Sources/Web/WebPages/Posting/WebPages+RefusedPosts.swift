@@ -11,7 +11,7 @@ extension WebPages {
     func refused(
         _ entered: EnteredPost, _ problems: [PostError], pictures: [String] = [], others: [String] = [],
         _ viewer: Viewer,
-        status: HTTPResponse.Status = .unprocessableContent
+        status: HTTPStatus = .unprocessableContent
     ) async -> Response {
         var form = form(entered, key: entered.key, viewer)
         form.problems = problems.map { viewer.say($0) } + pictures + others
@@ -121,7 +121,7 @@ extension WebPages {
     }
 
     private func page(
-        _ form: PostFormView, status: HTTPResponse.Status, _ viewer: Viewer
+        _ form: PostFormView, status: HTTPStatus, _ viewer: Viewer
     ) async -> Response {
         var form = form
         form.hasProblems = true

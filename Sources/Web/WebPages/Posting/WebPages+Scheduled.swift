@@ -64,7 +64,7 @@ extension WebPages {
 }
 
 struct ScheduledView: FramedView {
-    struct Post: Sendable {
+    struct Post: Encodable, Sendable {
         var id: String
         var iso: String
         var readable: String

@@ -9,7 +9,7 @@ import WebBasics
 
 /// A post as a page shows it, with the actions that its reader can take.
 struct PostView: Sendable {
-    struct Link: Sendable {
+    struct Link: Encodable, Sendable {
         var name: String
         var url: String?
         /// The pictures for the codes in a person's name.
@@ -18,7 +18,7 @@ struct PostView: Sendable {
         var nameHTML: String { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
     }
 
-    struct Picture: Sendable {
+    struct Picture: Encodable, Sendable {
         var url: String
         /// The address of the version that lists show.
         var smallURL: String

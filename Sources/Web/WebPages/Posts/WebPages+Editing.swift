@@ -108,7 +108,7 @@ extension WebPages {
         return form
     }
 
-    private func editPage(_ form: PostFormView, _ status: Status, _ viewer: Viewer, _ code: HTTPResponse.Status = .ok)
+    private func editPage(_ form: PostFormView, _ status: Status, _ viewer: Viewer, _ code: HTTPStatus = .ok)
         async -> Response
     {
         let heading = viewer.say("Edit post")
@@ -163,7 +163,7 @@ extension WebPages {
 }
 
 struct HistoryView: FramedView {
-    struct Version: Sendable {
+    struct Version: Encodable, Sendable {
         var label: String
         var iso: String
         var readable: String

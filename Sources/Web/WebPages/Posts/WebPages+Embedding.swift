@@ -30,7 +30,7 @@ extension WebPages {
             url: status.map(Self.path) ?? "/",
             post: status.map { PostView($0, microblog.clock, back: "/", viewer: viewer, in: nil).html })
         var response = Self.page(
-            piece(view, template: "embed", in: say), in: say, status: status == nil ? .notFound : .ok,
+            Templates.shared.render(view, "embed", in: say), in: say, status: status == nil ? .notFound : .ok,
             colours: view.colours)
         response.headers[.contentSecurityPolicy] = response.headers[.contentSecurityPolicy]?.replacing(
             "frame-ancestors 'none'", with: "frame-ancestors *")
@@ -39,7 +39,7 @@ extension WebPages {
 }
 
 /// A post in a frame of another site.
-struct EmbedView: Sendable {
+struct EmbedView: Encodable, Sendable {
     var colours: Frame.Colours?
     var site: String
     var url: String

@@ -46,7 +46,7 @@ extension WebPages {
 }
 
 /// The quoted post in the form for a new one.
-struct QuotedView: Sendable {
+struct QuotedView: Encodable, Sendable {
     var id: String
     var html: String
 }

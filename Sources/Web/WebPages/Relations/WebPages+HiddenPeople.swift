@@ -145,7 +145,7 @@ extension WebPages {
 }
 
 struct HiddenView: FramedView {
-    struct Conversation: Sendable {
+    struct Conversation: Encodable, Sendable {
         /// The author of the first post. This and the address are nil if the post is gone.
         var name: String?
         var url: String?
@@ -154,7 +154,7 @@ struct HiddenView: FramedView {
         var unmute: RelationButton
     }
 
-    struct Server: Sendable {
+    struct Server: Encodable, Sendable {
         var host: String
         var unblock: RelationButton
     }

@@ -6,7 +6,7 @@ import MicroblogHTTP
 import WebBasics
 
 /// The two buttons that accept or reject somebody who wants to follow the viewer.
-struct FollowRequestView: Sendable {
+struct FollowRequestView: Encodable, Sendable {
     /// The person's name, for screen readers.
     var name: String
     /// The path to which the buttons add `/accept` and `/refuse`.

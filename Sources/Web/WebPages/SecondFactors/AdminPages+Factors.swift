@@ -48,7 +48,7 @@ extension AdminPages {
 }
 
 struct AdminFactorsView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var name: String
         var role: String
         var hasFactor: Bool

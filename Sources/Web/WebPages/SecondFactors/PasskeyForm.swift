@@ -6,7 +6,7 @@ import TupleSpace
 import WebBasics
 
 /// A form that `passkeys.js` shows if the browser can use passkeys. It sends the hidden fields of its page, too.
-struct PasskeyForm: Sendable {
+struct PasskeyForm: Encodable, Sendable {
     var action: String
     var button: String
     /// WebAuthn's options in JSON, without the challenge. Bytes are in URL-safe Base64.

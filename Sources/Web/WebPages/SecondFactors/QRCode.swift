@@ -1,7 +1,7 @@
 import CQREncode
 
 /// A QR code as the path of an SVG picture, in which each module is one unit wide.
-struct QRCode: Sendable {
+struct QRCode: Encodable, Sendable {
     /// Scanners need this many light modules around the code.
     private static let margin = 4
 

@@ -160,7 +160,7 @@ extension SettingsPages {
 }
 
 struct SecurityView: FramedView {
-    struct Row: Sendable {
+    struct Row: Encodable, Sendable {
         var id: String
         var label: String
         var host: String

@@ -20,7 +20,7 @@ enum SpamPage: String, CaseIterable {
 }
 
 /// The view for `spamhead.mustache`, with which these pages begin.
-struct SpamHead: Sendable {
+struct SpamHead: Encodable, Sendable {
     var tabs: [PageTab]
     var parts: [PageTab]
     var problem: String?

@@ -79,12 +79,12 @@ extension SpamPages {
 }
 
 struct BlocklistsView: FramedView {
-    struct Change: Sendable {
+    struct Change: Encodable, Sendable {
         var text: String
         var examples: String?
     }
 
-    struct Subscription: Sendable {
+    struct Subscription: Encodable, Sendable {
         var host, address, details: String
         var failure: String?
         /// The id of the version that waits for an admin.

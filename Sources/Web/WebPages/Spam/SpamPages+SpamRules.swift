@@ -77,12 +77,12 @@ extension SpamPages {
 }
 
 struct SpamRulesView: FramedView {
-    struct Refused: Sendable {
+    struct Refused: Encodable, Sendable {
         var author, time, reason: String
         var excerpt: String?
     }
 
-    struct Question: Sendable {
+    struct Question: Encodable, Sendable {
         var warnings: [String]
         var examples: [Refused]
     }

@@ -37,13 +37,13 @@ struct SpamSearch: Sendable {
 
 /// The view for `spam.mustache`.
 struct SpamWaveView: FramedView {
-    struct Excerpt: Sendable {
+    struct Excerpt: Encodable, Sendable {
         var id: String
         var text: String
         var time: String
     }
 
-    struct Author: Sendable {
+    struct Author: Encodable, Sendable {
         var key: String
         var handle: String
         var url: String
@@ -51,7 +51,7 @@ struct SpamWaveView: FramedView {
         var posts: [Excerpt]
     }
 
-    struct Instance: Sendable {
+    struct Instance: Encodable, Sendable {
         var host: String
         var accounts: String
         var url: String

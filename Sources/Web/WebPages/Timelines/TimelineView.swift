@@ -1,12 +1,12 @@
 struct TimelineView: FramedView {
-    struct Entry: Sendable {
+    struct Entry: Encodable, Sendable {
         var name: String
         var url: String
         var count: Int
         var isCurrent: Bool
     }
 
-    struct Scopes: Sendable {
+    struct Scopes: Encodable, Sendable {
         var tabs: [PageTab]
     }
 
@@ -73,7 +73,7 @@ extension TimelineView {
 }
 
 /// The site's introduction for visitors.
-struct WelcomeView: Sendable {
+struct WelcomeView: Encodable, Sendable {
     var site: String
     var description: String
     /// Nil if people need an invitation, or cannot sign up at all.

@@ -90,7 +90,7 @@ extension WebPages {
 }
 
 struct FollowsView: FramedView {
-    struct Person: Sendable {
+    struct Person: Encodable, Sendable {
         var name: String
         var user: String
         var url: String

@@ -8,15 +8,15 @@ import TupleSpace
 import WebBasics
 
 /// The head of a person's page, with the buttons for its reader.
-struct PersonView: Sendable {
-    struct Field: Sendable {
+struct PersonView: Encodable, Sendable {
+    struct Field: Encodable, Sendable {
         var nameHTML: String
         var html: String
         var isVerified: Bool
     }
 
     /// A number with its label, and the address of the page that lists these items.
-    struct Figure: Sendable {
+    struct Figure: Encodable, Sendable {
         var text: String
         var url: String
     }
@@ -53,7 +53,7 @@ struct PersonView: Sendable {
 }
 
 /// A button that starts or ends a relation, such as following a person or a topic.
-struct RelationButton: Sendable {
+struct RelationButton: Encodable, Sendable {
     var action: String
     var label: String
     var isSet: Bool

@@ -147,7 +147,7 @@ extension WebPages {
 
 struct SearchView: FramedView {
     /// A condition of the search.
-    struct Condition: Sendable {
+    struct Condition: Encodable, Sendable {
         var text: String
         /// The address of the search without this condition.
         var url: String
@@ -155,7 +155,7 @@ struct SearchView: FramedView {
     }
 
     /// Why a condition finds nothing.
-    struct Hint: Sendable {
+    struct Hint: Encodable, Sendable {
         var text: String
         /// The address of the search that the person probably meant.
         var url: String?

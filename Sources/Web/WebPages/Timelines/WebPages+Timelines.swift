@@ -60,7 +60,7 @@ extension WebPages {
             shared.form?.key = CachedPage.key
             let made = CachedPage(
                 piece(shared, template: "timeline", in: say),
-                of: Self.page("", in: say, status: status, colours: shared.frame.colours))
+                of: Self.page([], in: say, status: status, colours: shared.frame.colours))
             kept.keep(made, at: address, revision: revision)
             return made.response(to: context)
         }
@@ -69,7 +69,7 @@ extension WebPages {
     private func timelineView(
         _ timeline: Timeline, _ wanted: StatusPage, _ tab: PersonTab?, banner: String?, _ context: RequestContext,
         _ viewer: Viewer
-    ) async throws -> (view: TimelineView, status: HTTPResponse.Status) {
+    ) async throws -> (view: TimelineView, status: HTTPStatus) {
         let (reader, say) = (viewer.user?.reader, viewer.say)
         let timeline = microblog.timelines.timeline(timeline, for: reader?.name)
         // If the person has no account, the page has no tabs and shows all posts.
