@@ -1,0 +1,52 @@
+/// The name, the help and the subcommands of a command.
+public struct CommandConfiguration: Sendable {
+    public let commandName: String?
+    public let abstract: String
+    public let discussion: String
+    let usage: String?
+    let version: String?
+    let shouldDisplay: Bool
+    /// The first group has no name. It holds the subcommands that were declared outside of any group.
+    let groups: [CommandGroup]
+    let defaultSubcommand: (any ParsableCommand.Type)?
+
+    /// All subcommands, including those in groups.
+    public var subcommands: [any ParsableCommand.Type] { groups.flatMap(\.subcommands) }
+
+    /// - Parameters:
+    ///   - commandName: nil turns the type's name, such as `TakeAll`, into `take-all`. The root of an interactive shell
+    ///     has an empty name.
+    ///   - abstract: one sentence, which the parent's help shows, too.
+    ///   - usage: replaces the generated usage line.
+    ///   - discussion: the help's text after the abstract.
+    ///   - version: the answer of every command to `--version`. Only the root's is used.
+    ///   - shouldDisplay: whether the parent's help and completions list the command.
+    ///   - subcommands: listed under the heading "Subcommands".
+    ///   - groupedSubcommands: listed under the groups' names.
+    ///   - defaultSubcommand: runs if the next word names no subcommand.
+    public init(
+        commandName: String? = nil, abstract: String, usage: String? = nil, discussion: String = "",
+        version: String? = nil, shouldDisplay: Bool = true, subcommands: [any ParsableCommand.Type] = [],
+        groupedSubcommands: [CommandGroup] = [], defaultSubcommand: (any ParsableCommand.Type)? = nil
+    ) {
+        self.commandName = commandName
+        self.abstract = abstract
+        self.usage = usage
+        self.discussion = discussion
+        self.version = version
+        self.shouldDisplay = shouldDisplay
+        groups = [CommandGroup(name: "", subcommands: subcommands)] + groupedSubcommands
+        self.defaultSubcommand = defaultSubcommand
+    }
+}
+
+/// Subcommands that share a heading in the help.
+public struct CommandGroup: Sendable {
+    let name: String
+    let subcommands: [any ParsableCommand.Type]
+
+    public init(name: String, subcommands: [any ParsableCommand.Type]) {
+        self.name = name
+        self.subcommands = subcommands
+    }
+}
