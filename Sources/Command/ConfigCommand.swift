@@ -26,7 +26,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
     func run() async throws {
         let path = file.map(DemoCommand.absolute)
         // In a config file, `servers` is a list of plain addresses. In a file for `starling up`, it is a list of mappings.
-        if let path, try YAMLFile.read(path).contains(where: { $0.string == "servers" && Self.hasMappings($1) }) {
+        if let path, try YAMLFile.read(path).contains(where: { $0.key == "servers" && Self.hasMappings($0.value) }) {
             return try await Self.check(try UpFile(path: path))
         }
         let settings = try Settings(flags: [:], config: path)
@@ -77,7 +77,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
         }
     }
 
-    private static func hasMappings(_ node: Node) -> Bool { node.sequence?.contains { $0.mapping != nil } ?? false }
+    private static func hasMappings(_ node: YAMLNode) -> Bool { node.sequence?.contains { $0.mapping != nil } ?? false }
 
     /// The settings file of a unit of the package.
     private static func service(_ name: String) -> String { SetupPlan.Paths().settings(of: name) }

@@ -42,9 +42,10 @@ struct AdaptorFile {
     init(path: String) throws(CLIError) {
         let root = try YAMLFile.read(path)
         self.init(origin: path, name: "", host: "127.0.0.1", port: 0)
-        var adapter: Node?
-        for (key, value) in root {
-            switch key.string {
+        var adapter: YAMLNode?
+        for entry in root {
+            let value = entry.value
+            switch entry.key {
             case "name": name = try Self.text(value, "name", path)
             case "uri":
                 let text = try Self.text(value, "uri", path)
@@ -54,8 +55,8 @@ struct AdaptorFile {
             case "adapter": adapter = value
             default:
                 throw YAMLFile.failure(
-                    path, key,
-                    "\"\(key.string ?? "?")\" is not known here; the keys are name, uri, notify, filters and adapter")
+                    path, entry.line,
+                    "\"\(entry.key)\" is not known here; the keys are name, uri, notify, filters and adapter")
             }
         }
         guard !name.isEmpty else { throw CLIError(.wrongUsage, "\(path): name is missing: the adaptor's user") }
@@ -65,63 +66,66 @@ struct AdaptorFile {
         guard let adapter, let mapping = adapter.mapping else {
             throw CLIError(.wrongUsage, "\(path): adapter is missing: a mapping with host and port")
         }
-        for (key, value) in mapping { try read(key, value, path) }
-        guard port > 0 else { throw YAMLFile.failure(path, adapter, "adapter has no port") }
+        for entry in mapping { try read(entry, path) }
+        guard port > 0 else { throw YAMLFile.failure(path, adapter.line, "adapter has no port") }
     }
 
-    private mutating func read(_ key: Node, _ value: Node, _ path: String) throws(CLIError) {
-        switch key.string {
+    private mutating func read(_ entry: YAMLNode.Entry, _ path: String) throws(CLIError) {
+        let value = entry.value
+        switch entry.key {
         case "host": host = try Self.text(value, "host", path)
         case "port": port = try Self.port(value, path)
         case "max_clients":
-            guard let clients = value.int, Self.clientRange.contains(clients) else {
+            guard let clients = value.scalar?.int, Self.clientRange.contains(clients) else {
                 throw YAMLFile.failure(
-                    path, value, "max_clients must be \(Self.clientRange.lowerBound) to \(Self.clientRange.upperBound)")
+                    path, value.line,
+                    "max_clients must be \(Self.clientRange.lowerBound) to \(Self.clientRange.upperBound)")
             }
             self.clients = clients
         default:
             throw YAMLFile.failure(
-                path, key, "\"\(key.string ?? "?")\" is not known in adapter; the keys are host, port and max_clients")
+                path, entry.line, "\"\(entry.key)\" is not known in adapter; the keys are host, port and max_clients")
         }
     }
 
-    private static func port(_ node: Node, _ path: String) throws(CLIError) -> UInt16 {
-        guard let port = node.int.flatMap(UInt16.init(exactly:)), port > 0 else {
-            throw YAMLFile.failure(path, node, "port must be 1 to 65535")
+    private static func port(_ node: YAMLNode, _ path: String) throws(CLIError) -> UInt16 {
+        guard let port = node.scalar?.int.flatMap(UInt16.init(exactly:)), port > 0 else {
+            throw YAMLFile.failure(path, node.line, "port must be 1 to 65535")
         }
         return port
     }
 
     /// Reads one address or a list. With an empty list, the adaptor notifies nobody.
-    private static func addresses(_ node: Node, _ path: String) throws(CLIError) -> [(host: String, port: Int)] {
+    private static func addresses(_ node: YAMLNode, _ path: String) throws(CLIError) -> [(host: String, port: Int)] {
         var addresses: [(host: String, port: Int)] = []
-        for entry in node.sequence.map(Array.init) ?? [node] {
-            guard let mapping = entry.mapping, let address = mapping["address"], let port = mapping["port"],
-                mapping.count == 2
-            else { throw YAMLFile.failure(path, entry, "notify is a list of addresses, each with address and port") }
+        for entry in node.sequence ?? [node] {
+            guard let address = entry["address"], let port = entry["port"], entry.mapping?.count == 2
+            else {
+                throw YAMLFile.failure(path, entry.line, "notify is a list of addresses, each with address and port")
+            }
             addresses.append((try text(address, "address", path), Int(try Self.port(port, path))))
         }
         return addresses
     }
 
-    private static func templates(_ node: Node, _ path: String) throws(CLIError) -> [Template] {
+    private static func templates(_ node: YAMLNode, _ path: String) throws(CLIError) -> [Template] {
         guard let sequence = node.sequence else {
-            throw YAMLFile.failure(path, node, "filters is a list of templates, each a list of fields")
+            throw YAMLFile.failure(path, node.line, "filters is a list of templates, each a list of fields")
         }
         var templates: [Template] = []
         for entry in sequence {
             do throws(JSONText.Invalid) {
                 templates.append(try NotifierFilter.template(YAMLFile.json(entry)))
             } catch {
-                throw YAMLFile.failure(path, entry, "a filter: \(error)")
+                throw YAMLFile.failure(path, entry.line, "a filter: \(error)")
             }
         }
         return templates
     }
 
-    private static func text(_ node: Node, _ key: String, _ path: String) throws(CLIError) -> String {
-        guard let text = node.scalar?.string else {
-            throw YAMLFile.failure(path, node, "\(key) must be a plain value")
+    private static func text(_ node: YAMLNode, _ key: String, _ path: String) throws(CLIError) -> String {
+        guard let text = node.scalar?.text else {
+            throw YAMLFile.failure(path, node.line, "\(key) must be a plain value")
         }
         return text
     }

@@ -12,34 +12,34 @@ struct ConfigFile {
 
     init(path: String) throws(CLIError) {
         let directory = UserFile.directory(of: path)
-        for (key, value) in try YAMLFile.read(path) { try add(key, value, path, directory) }
+        for entry in try YAMLFile.read(path) { try add(entry, path, directory) }
     }
 
-    private mutating func add(_ key: Node, _ value: Node, _ path: String, _ directory: String) throws(CLIError) {
-        let name = key.string ?? "?"
+    private mutating func add(_ entry: YAMLNode.Entry, _ path: String, _ directory: String) throws(CLIError) {
+        let name = entry.key
         guard let setting = Setting(rawValue: name) else {
             let hint = SettingName.hint(for: name, among: Setting.allCases)
-            throw YAMLFile.failure(path, key, "\"\(name)\" is not a setting. \(hint)")
+            throw YAMLFile.failure(path, entry.line, "\"\(name)\" is not a setting. \(hint)")
         }
-        try set(setting, to: value, key, path, directory)
+        try set(setting, from: entry, path, directory)
     }
 
-    /// Sets a setting to a value in a YAML file.
+    /// Sets a setting to the value of an entry in a YAML file.
     mutating func set(
-        _ setting: Setting, to value: Node, _ key: Node, _ path: String, _ directory: String
+        _ setting: Setting, from entry: YAMLNode.Entry, _ path: String, _ directory: String
     ) throws(CLIError) {
         let text: String
-        if let scalar = value.scalar {
-            text = setting.isPath ? YAMLFile.path(scalar.string, in: directory) : scalar.string
-        } else if let items = value.sequence, setting.isList, items.allSatisfy({ $0.scalar != nil }) {
-            text = items.compactMap { $0.scalar?.string }.joined(separator: ",")
+        if let scalar = entry.value.scalar {
+            text = setting.isPath ? YAMLFile.path(scalar.text, in: directory) : scalar.text
+        } else if let items = entry.value.sequence, setting.isList, items.allSatisfy({ $0.scalar != nil }) {
+            text = items.compactMap { $0.scalar?.text }.joined(separator: ",")
         } else {
             let more = setting.isList ? " or a list of them" : ""
-            throw YAMLFile.failure(path, key, "\(setting.key) must be a plain value\(more)")
+            throw YAMLFile.failure(path, entry.line, "\(setting.key) must be a plain value\(more)")
         }
         guard !text.isEmpty else { return }
         values[setting] = text
-        lines[setting] = key.mark?.line
+        lines[setting] = entry.line
     }
 
     /// Takes another file's settings that this one does not have.

@@ -2,33 +2,24 @@ import YAMLNodes
 
 /// Explains why a file is not YAML. The parser's own messages do not name the usual mistakes, such as an address that needs quotes.
 enum YAMLMistake {
-    /// - Returns: the line of the mistake if it is known, and a sentence with the remedy.
-    static func explain(_ error: any Error, in text: String) -> (line: Int?, problem: String) {
+    /// - Returns: the line of the mistake, and a sentence with the remedy.
+    static func explain(_ error: YAMLError, in text: String) -> (line: Int, problem: String) {
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        switch error {
-        case YamlError.duplicatedKeysInMapping(let keys, let context):
-            return explain(repeated: keys.first ?? "?", in: lines, from: context.mark.line)
-        case YamlError.scanner(let context?, let problem, _, _) where context.text.contains("quoted scalar"):
-            let isOpen = problem.contains("end of stream")
+        switch error.problem {
+        case .syntax(let problem, let context?) where context.text.contains("quoted scalar"):
+            let isOpen = problem.contains("end of stream") || problem.contains("document indicator")
             return (
-                context.mark.line,
+                context.line,
                 isOpen ? "the quotes are not closed" : "between double quotes, a backslash must be written twice"
             )
-        case YamlError.scanner(_, let problem, let mark, _), YamlError.parser(_, let problem, let mark, _),
-            YamlError.composer(_, let problem, let mark, _):
+        case .syntax, .unknownAlias:
             // The parser often notices a mistake only at the beginning of the next line.
-            for number in [mark.line, mark.line - 1] where lines.indices.contains(number - 1) {
+            for number in [error.line, error.line - 1] where lines.indices.contains(number - 1) {
                 if let mistake = Self.mistake(in: lines[number - 1]) { return (number, mistake) }
             }
-            return (mark.line, "this is not YAML: \(problem)")
-        default: return (nil, "this is not YAML: \(error)")
+        default: break
         }
-    }
-
-    private static func explain(repeated key: String, in lines: [Substring], from first: Int) -> (Int?, String) {
-        let places = lines.indices.filter { $0 + 1 >= first && parts(of: lines[$0]).key == key[...] }.map { $0 + 1 }
-        guard places.count > 1 else { return (first, "\(key) appears twice") }
-        return (places[1], "\(key) appears twice, first in line \(places[0])")
+        return (error.line, error.description)
     }
 
     /// One of the usual mistakes in a line; nil if there is none.

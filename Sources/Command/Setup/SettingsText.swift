@@ -26,7 +26,7 @@ enum SettingsText {
         return lines
     }
 
-    /// Quotes a value for YAML if necessary. In double quotes, only double quotes and backslashes need escapes.
+    /// Quotes a value for YAML if necessary.
     private static func quoted(_ text: String) -> String {
         let isPlain =
             text.first.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "/") } ?? false
@@ -35,6 +35,18 @@ enum SettingsText {
                 return byte < 0x80 && (scalar.isLetter || scalar.isNumber || "/.:-_@=,+".contains(scalar))
             } && !text.hasSuffix(":")
         guard !isPlain else { return text }
-        return "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+        return "\"" + text.unicodeScalars.map(escaped).joined() + "\""
+    }
+
+    /// Between double quotes, YAML turns a line break into a space, and it forbids most control characters.
+    private static func escaped(_ scalar: Unicode.Scalar) -> String {
+        switch scalar {
+        case "\"", "\\": return "\\\(scalar)"
+        case "\n": return "\\n"
+        case "\0"..."\u{1F}", "\u{7F}"..."\u{9F}", "\u{2028}", "\u{2029}", "\u{FEFF}", "\u{FFFE}", "\u{FFFF}":
+            let digits = String(scalar.value, radix: 16, uppercase: true)
+            return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+        default: return String(scalar)
+        }
     }
 }

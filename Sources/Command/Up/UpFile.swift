@@ -54,24 +54,26 @@ struct UpFile {
         logs = ProcessInfo.processInfo.environment["LOGS_DIRECTORY"] ?? paths.logs
         logLocation = "\(path.inOneLine): logs"
         var defaults = ConfigFile()
-        var list: [Node] = []
-        for (key, value) in root {
-            switch key.string {
+        var list: [YAMLNode] = []
+        for entry in root {
+            let value = entry.value
+            switch entry.key {
             case "logs":
-                guard let text = value.scalar?.string else {
-                    throw YAMLFile.failure(path, value, "logs is the name of a directory")
+                guard let text = value.scalar?.text else {
+                    throw YAMLFile.failure(path, value.line, "logs is the name of a directory")
                 }
                 if !text.isEmpty { logs = YAMLFile.path(text, in: directory) }
-                logLocation = "\(YAMLFile.place(path, key)): logs"
+                logLocation = "\(YAMLFile.place(path, entry.line)): logs"
             case "defaults": defaults = try Self.settings(value, path, directory, isServer: false)
             case "servers":
                 guard let items = value.sequence, !items.isEmpty else {
-                    throw YAMLFile.failure(path, value, "servers is a list of at least one server, as in `- name: a`")
+                    throw YAMLFile.failure(
+                        path, value.line, "servers is a list of at least one server, as in `- name: a`")
                 }
-                list = Array(items)
+                list = items
             default:
                 throw YAMLFile.failure(
-                    path, key, "\"\(key.string ?? "?")\" is not known here; the keys are logs, defaults and servers")
+                    path, entry.line, "\"\(entry.key)\" is not known here; the keys are logs, defaults and servers")
             }
         }
         guard !list.isEmpty else {
@@ -80,17 +82,17 @@ struct UpFile {
         for item in list { try add(item, defaults, directory) }
     }
 
-    private mutating func add(_ item: Node, _ defaults: ConfigFile, _ directory: String) throws(CLIError) {
+    private mutating func add(_ item: YAMLNode, _ defaults: ConfigFile, _ directory: String) throws(CLIError) {
         var own = try Self.settings(item, path, directory, isServer: true)
-        guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item, "each server needs a name") }
+        guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item.line, "each server needs a name") }
         own.complete(by: defaults)
         let data = own.values[.data] ?? "\(paths.data)/\(name)"
         if servers.contains(where: { $0.name == name }) {
-            throw YAMLFile.failure(path, item, "server \(name) appears twice")
+            throw YAMLFile.failure(path, item.line, "server \(name) appears twice")
         }
         if let other = servers.first(where: { $0.settings[.data] == data }) {
             throw YAMLFile.failure(
-                path, item, "servers \(other.name) and \(name) have the same data directory, \(data)")
+                path, item.line, "servers \(other.name) and \(name) have the same data directory, \(data)")
         }
         let settings = own.values.merging([.data: data]) { own, _ in own }
         servers.append(Server(name: name, settings: settings, lines: own.lines))
@@ -110,22 +112,22 @@ struct UpFile {
     }
 
     private static func settings(
-        _ node: Node, _ path: String, _ directory: String, isServer: Bool
+        _ node: YAMLNode, _ path: String, _ directory: String, isServer: Bool
     ) throws(CLIError) -> ConfigFile {
         guard let mapping = node.mapping else {
-            throw YAMLFile.failure(path, node, "expected settings, as in `data: data/a`")
+            throw YAMLFile.failure(path, node.line, "expected settings, as in `data: data/a`")
         }
         var settings = ConfigFile()
-        for (key, value) in mapping {
+        for entry in mapping {
             let allowed = Setting.allCases.filter { $0.isOfServer && (isServer || $0 != .name) }
-            let name = key.string ?? "?"
+            let name = entry.key
             guard let setting = Setting(rawValue: name), allowed.contains(setting) else {
                 throw YAMLFile.failure(
-                    path, key,
+                    path, entry.line,
                     "\"\(name)\" is not a setting of \(isServer ? "a server" : "all servers"). "
                         + SettingName.hint(for: name, among: allowed))
             }
-            try settings.set(setting, to: value, key, path, directory)
+            try settings.set(setting, from: entry, path, directory)
         }
         return settings
     }

@@ -23,12 +23,28 @@ import Testing
             ("open: yes\nhtpt: 127.0.0.1:7480\n", 2, "\"htpt\" is not a setting. Did you mean http?"),
             ("colour: red\n", 1, "\"colour\" is not a setting. The settings are servers, client-file,"),
             ("user: [a, b]\n", 1, "user must be a plain value"),
+            ("open: yes\nhttp: *nowhere\n", 2, "this value needs quotes: `http: \"*nowhere\"`"),
+            ("open: yes\nservers: [*nowhere]\n", 2, "the alias *nowhere needs an earlier value"),
+            ("open: yes\nuser: a\u{1}\n", 2, "control characters are not allowed"),
+            ("open: yes\n---\nuser: a\n", 2, "a second document begins here"),
+            ("open: yes\nservers: " + String(repeating: "[", count: 100), 2, "nested at most 64 deep"),
         ])
     func mistakes(text: String, line: Int, words: String) throws {
         let path = try directory.write(text, to: "a.yaml")
         let problem = #expect(throws: CLIError.self) { try ConfigFile(path: path) }
         #expect(problem?.text.hasPrefix("\(path), line \(line): ") == true, "\(problem?.text ?? "")")
         #expect(problem?.text.contains(words) == true, "\(problem?.text ?? "")")
+    }
+
+    @Test(
+        "The values that setup writes are read back unchanged",
+        arguments: [
+            "plain", "*:7480", "a: b #c", "\"\u{301}\\\u{301}", "a\nb\n", "a\r\n\tb", "\0\u{1B}\u{7F}",
+            "a\u{85} b\u{2028} c\u{2029} d", "\u{FEFF}\u{FFFE}\u{FFFF}", " Zoë 😀 ",
+        ])
+    func writtenValues(value: String) throws {
+        let path = try directory.write(SettingsText.make(for: "a", [.objectStoreRegion: value]), to: "a.yaml")
+        #expect(try ConfigFile(path: path).values == [.objectStoreRegion: value])
     }
 
     @Test("Line ends that only the parser counts do no harm")
