@@ -10,20 +10,8 @@ struct CompletionsCommand: ParsableCommand {
             fish:  starling completions fish > ~/.config/fish/completions/starling.fish
             """)
 
-    enum Shell: String, ExpressibleByArgument, CaseIterable {
-        case bash, zsh, fish
-    }
-
     @Argument(help: "The shell: bash, zsh or fish.")
-    var shell: Shell
+    var shell: CompletionShell
 
-    func run() {
-        let script =
-            switch shell {
-            case .bash: StarlingCommand.completionScript(for: .bash)
-            case .zsh: StarlingCommand.completionScript(for: .zsh)
-            case .fish: StarlingCommand.completionScript(for: .fish)
-            }
-        Terminal.lines(script)
-    }
+    func run() { Terminal.lines(StarlingCommand.completionScript(for: shell)) }
 }

@@ -33,13 +33,10 @@ struct CLIError: Error, CustomStringConvertible {
                 self.init(.unavailable, failure.description)
             }
         default:
-            let text = root.fullMessage(for: error)
-            // ArgumentParser uses the exit code 64 and the prefix "Error:". Ours are 2 and the name of the program.
-            let sentence = text.hasPrefix("Error: ") ? String(text.dropFirst("Error: ".count)) : text
-            switch root.exitCode(for: error) {
-            case .success: self.init(.done, text)
-            case .validationFailure: self.init(.wrongUsage, sentence)
-            default: self.init(.failed, sentence)
+            switch root.explain(error) {
+            case .answer(let text): self.init(.done, text)
+            case .wrongUsage(let text): self.init(.wrongUsage, text)
+            case .failure(let text): self.init(.failed, text)
             }
         }
     }

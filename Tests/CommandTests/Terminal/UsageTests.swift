@@ -109,7 +109,24 @@ import Testing
     func completions(shell: String) async throws {
         let result = try await Program.run(["completions", shell], in: try TemporaryDirectory())
         #expect(result.code == 0)
-        #expect(result.output.contains("starling") && result.output.contains("timeline"))
+        #expect(result.output.contains("starling") && result.output.contains("--complete"))
+    }
+
+    @Test("The program completes its own commands, but not the hidden ones") func completing() async throws {
+        let result = try await Program.run(["--complete", ""], in: try TemporaryDirectory())
+        let words = result.output.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
+        #expect(result.code == 0 && words.contains("timeline") && !words.contains("picture"), "\(result.output)")
+    }
+
+    @Test("No command has two options with the same name") func namesAreUnique() {
+        func check(_ command: any ParsableCommand.Type) {
+            let help = StarlingCommand.helpMessage(for: command, columns: 1000)
+            let options = help.split(separator: "\nUSAGE: ").last ?? ""
+            let names = options.matches(of: /(?m)^  (?:-\w, )?(--[a-z-]+)/).map(\.output.1)
+            #expect(names.contains("--help") && Set(names).count == names.count, "\(command)")
+            command.configuration.subcommands.forEach(check)
+        }
+        check(StarlingCommand.self)
     }
 
     @Test("A seed is simulated the same twice") func aSeedIsSimulatedTheSameTwice() async throws {

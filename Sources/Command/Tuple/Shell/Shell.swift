@@ -52,10 +52,7 @@ final class Shell {
             if let command = command as? any ShellCommand { try await command.run(in: self) } else { try command.run() }
             return CLIError(.done, "")
         } catch {
-            var end = CLIError(explaining: error, root: ShellRoot.self)
-            // The argument parser prints the name of a program and a space before each command. The shell has no such name.
-            for place in ["USAGE: ", "Usage: ", "See '"] { end.text = end.text.replacing(place + " ", with: place) }
-            return end
+            return CLIError(explaining: error, root: ShellRoot.self)
         }
     }
 
