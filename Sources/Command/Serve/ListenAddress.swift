@@ -1,5 +1,5 @@
 import Glibc
-import NIOCore
+import StarlingSockets
 import WebBasics
 import ZeroMQ
 
@@ -70,13 +70,12 @@ struct ListenAddress: CustomStringConvertible {
     /// The error of an attempt to take the address, or 0.
     private var bindError: Int32 {
         // A host name is resolved only when the server listens.
-        guard let address = try? SocketAddress(ipAddress: host, port: Int(port)) else { return 0 }
-        let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
-        guard descriptor >= 0 else { return errno }
-        defer { close(descriptor) }
-        // Servers set this option, too: it lets them use a port in TIME_WAIT.
-        var one: Int32 = 1
-        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
-        return address.withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0 ? 0 : errno
+        guard let address = SocketAddress(ip: host, port: port) else { return 0 }
+        do {
+            close(try ListeningSocket(at: address).descriptor)
+            return 0
+        } catch {
+            return error.code
+        }
     }
 }
