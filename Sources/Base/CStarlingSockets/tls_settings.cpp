@@ -1,0 +1,101 @@
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <memory>
+#include <optional>
+
+#include "stream.hpp"
+
+namespace {
+
+/// By default, OpenSSL frees its tables in `exit`, while the loops still use them. Only its first call can prevent that.
+__attribute__((constructor)) void keep_openssl_until_the_end() { OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr); }
+
+int choose_protocol(SSL *, const unsigned char **chosen, unsigned char *chosen_count, const unsigned char *offers,
+                    unsigned offers_count, void *) {
+    // Each name follows its length. OpenSSL has checked the lengths.
+    for (unsigned index = 0; index < offers_count; index += 1 + offers[index]) {
+        if (std::string_view(reinterpret_cast<const char *>(offers + index + 1), offers[index]) != "http/1.1") continue;
+        *chosen = offers + index + 1;
+        *chosen_count = offers[index];
+        return SSL_TLSEXT_ERR_OK;
+    }
+    // A client that offers only http/1.0 must still be served.
+    return SSL_TLSEXT_ERR_NOACK;
+}
+
+/// Sets versions, ciphers and groups explicitly, so that the machine's openssl.cnf does not change them.
+bool configure(SSL_CTX *context, starling_tls_role role) {
+    // Debian's level 2 would refuse to load RSA keys of 1,024 bits.
+    SSL_CTX_set_security_level(context, 1);
+    SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
+    SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
+    // Browsers resume sessions with tickets, which need no memory here.
+    SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    if (role == STARLING_TLS_WEB_SERVER) {
+        SSL_CTX_set_alpn_select_cb(context, choose_protocol, nullptr);
+    } else {
+        // A resumed session shows no certificate, so the owner could not judge it.
+        SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
+        SSL_CTX_set_num_tickets(context, 0);
+        SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+        SSL_CTX_set_cert_verify_callback(context, starling_verify_peer, nullptr);
+    }
+    // OpenSSL knows the post-quantum group from version 3.5 on.
+    bool has_groups = SSL_CTX_set1_groups_list(context, "X25519MLKEM768:X25519:P-256:P-384:P-521") ||
+                      SSL_CTX_set1_groups_list(context, "X25519:P-256:P-384:P-521");
+    return has_groups &&
+           SSL_CTX_set_min_proto_version(context, role == STARLING_TLS_WEB_SERVER ? TLS1_2_VERSION : TLS1_3_VERSION) &&
+           SSL_CTX_set_max_proto_version(context, TLS1_3_VERSION) &&
+           SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") &&
+           SSL_CTX_set_cipher_list(context,
+                                   "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"
+                                   "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:"
+                                   "ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305");
+}
+
+bool add_certificate(SSL_CTX *context, starling_bytes der, bool is_own) {
+    if (der.count == 0) return false;
+    auto cursor = static_cast<const unsigned char *>(der.start);
+    X509 *certificate = d2i_X509(nullptr, &cursor, static_cast<long>(der.count));
+    bool is_added = certificate && (is_own ? SSL_CTX_use_certificate(context, certificate)
+                                           : SSL_CTX_add1_chain_cert(context, certificate)) == 1;
+    X509_free(certificate);
+    return is_added;
+}
+
+std::optional<starling_tls_problem> add_identity(SSL_CTX *context, const starling_bytes *chain, size_t count,
+                                                 starling_bytes der) {
+    if (count == 0) return STARLING_TLS_BAD_CERTIFICATE;
+    for (size_t index = 0; index < count; index++) {
+        if (!add_certificate(context, chain[index], index == 0)) return STARLING_TLS_BAD_CERTIFICATE;
+    }
+    if (der.count == 0) return STARLING_TLS_BAD_KEY;
+    auto cursor = static_cast<const unsigned char *>(der.start);
+    std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
+        d2i_AutoPrivateKey(nullptr, &cursor, static_cast<long>(der.count)), EVP_PKEY_free);
+    if (!key) return STARLING_TLS_BAD_KEY;
+    // `SSL_CTX_use_PrivateKey` alone accepts a key of another kind than the certificate's.
+    if (X509_check_private_key(SSL_CTX_get0_certificate(context), key.get()) != 1) return STARLING_TLS_OTHER_KEY;
+    if (SSL_CTX_use_PrivateKey(context, key.get()) != 1) return STARLING_TLS_BAD_KEY;
+    return std::nullopt;
+}
+
+}  // namespace
+
+starling_tls *starling_tls_new(starling_tls_role role, const starling_bytes *chain, size_t count, starling_bytes key,
+                               starling_tls_problem *problem) {
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    std::optional<starling_tls_problem> found = STARLING_TLS_BAD_CERTIFICATE;
+    if (context && configure(context, role)) found = add_identity(context, chain, count, key);
+    ERR_clear_error();
+    if (!found) return new starling_tls{context, role == STARLING_TLS_PEER_CLIENT};
+    SSL_CTX_free(context);
+    *problem = *found;
+    return nullptr;
+}
+
+void starling_tls_free(starling_tls *tls) {
+    SSL_CTX_free(tls->context);
+    delete tls;
+}

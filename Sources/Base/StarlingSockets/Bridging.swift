@@ -1,0 +1,22 @@
+internal import CStarlingSockets
+import Glibc
+
+extension Unmanaged {
+    /// The object behind the context of a callback. Every registration passes an object, so the context is never nil.
+    static func object(at context: UnsafeMutableRawPointer?) -> Instance { fromOpaque(context!).takeUnretainedValue() }
+}
+
+extension Array<UInt8> {
+    init(_ bytes: starling_bytes) { self.init(UnsafeRawBufferPointer(start: bytes.start, count: bytes.count)) }
+
+    /// The closure must not keep the pointer.
+    func withCBytes<Result>(_ body: (starling_bytes) -> Result) -> Result {
+        withUnsafeBytes { body(starling_bytes(start: $0.baseAddress, count: $0.count)) }
+    }
+}
+
+/// Ignores errors: the options in use fail only on a broken socket, whose next use reports that.
+func setOption(_ name: CInt, at level: some BinaryInteger, of descriptor: CInt, to value: CInt) {
+    var value = value
+    setsockopt(descriptor, CInt(level), name, &value, socklen_t(MemoryLayout<CInt>.size))
+}
