@@ -394,6 +394,7 @@ let verificationTests = folder(
                 "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
                 "Federation", "Microblog", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
+                "StarlingCrypto",
             ]),
     ])
 

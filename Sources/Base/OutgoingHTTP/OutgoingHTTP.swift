@@ -37,10 +37,17 @@ public final class OutgoingHTTP: Sendable {
     let lookup: NameLookup
     let proxy: OutgoingProxy?
     let hosts = Mutex(RecentEntries<String, KnownHost>(limit: 1_000))
+    let turns: HostTurns
+    let pool = TransferPool()
 
     /// - Parameter agent: tells other servers who sends the requests.
     public convenience init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling") {
         self.init(reach: reach, limits: limits, agent: agent, authority: nil)
+    }
+
+    /// A client for the server that a command names. It uses no proxy.
+    package static func direct(limits: Limits, agent: String) -> OutgoingHTTP {
+        OutgoingHTTP(reach: .anywhere, limits: limits, agent: agent, authority: nil, proxy: nil)
     }
 
     /// - Parameter authority: an authority in PEM that may sign certificates, in addition to those that this machine trusts. It is only for tests.
@@ -49,13 +56,17 @@ public final class OutgoingHTTP: Sendable {
         proxy: OutgoingProxy? = .ofProcess, lookup: NameLookup? = nil
     ) {
         self.proxy = proxy
-        // A proxy may reach address families that this machine lacks.
-        self.lookup = lookup ?? NameLookup { NameLookup.askSystem($0, inAllFamilies: proxy != nil) }
+        // A proxy may reach address families that this machine lacks. The operator's hosts are tried at all their addresses.
+        let wantsAllFamilies = if case .anywhere = reach { true } else { proxy != nil }
+        self.lookup = lookup ?? NameLookup { NameLookup.askSystem($0, inAllFamilies: wantsAllFamilies) }
         self.reach = reach
         self.limits = limits
         self.agent = agent
-        authorities = TrustedAuthorities(and: authority)
+        authorities = authority.map { TrustedAuthorities(and: $0) } ?? .ofSystem
+        turns = HostTurns(perHost: limits.connections, inAll: .max)
     }
+
+    deinit { pool.close() }
 
     /// The reason why requests never go to this address if a stranger names it. Nil if the text of the address shows no reason.
     public static func problem(with url: OutgoingURL) -> String? {
@@ -86,6 +97,14 @@ public final class OutgoingHTTP: Sendable {
     public func send(
         _ request: OutgoingRequest, within timeout: Duration? = nil, silence: Duration? = nil, replyBytes: Int? = nil
     ) async throws(OutgoingFailure) -> OutgoingReply {
+        try await send(request, streams: OutgoingStreams(), within: timeout, silence: silence, replyBytes: replyBytes)
+    }
+
+    /// Sends one request whose body or response is streamed. The other parameters are as above.
+    package func send(
+        _ request: OutgoingRequest, streams: OutgoingStreams, within timeout: Duration? = nil, silence: Duration? = nil,
+        replyBytes: Int? = nil
+    ) async throws(OutgoingFailure) -> OutgoingReply {
         var request = request
         if !request.headers.contains(where: { $0.name.lowercased() == "user-agent" }) {
             request.headers.append((name: "User-Agent", value: agent))
@@ -94,6 +113,6 @@ public final class OutgoingHTTP: Sendable {
         limits.inAll = min(timeout ?? limits.inAll, limits.inAll)
         limits.silence = silence ?? limits.silence
         limits.replyBytes = replyBytes ?? limits.replyBytes
-        return try await send(request, limits)
+        return try await send(request, limits, streams)
     }
 }

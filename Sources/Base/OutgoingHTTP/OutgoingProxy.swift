@@ -1,3 +1,4 @@
+import Foundation
 import Synchronization
 import WebBasics
 
@@ -36,4 +37,22 @@ public struct OutgoingProxy: Sendable, CustomStringConvertible {
 
     /// The address without the password.
     public var description: String { url.origin }
+
+    /// The headers of a `CONNECT` request. libcurl's options for credentials would decode percent signs a second time.
+    var headerLines: String {
+        guard let (user, password) = credentials else { return "" }
+        return "Proxy-Authorization: Basic " + Data("\(user):\(password)".utf8).base64EncodedString()
+    }
+
+    /// Explains why a request through this proxy got no response. The failure is temporary, so that deliveries wait until the proxy is repaired.
+    func failure(_ failure: TransferFailure, reaching url: OutgoingURL) -> OutgoingFailure {
+        let reason: String
+        switch failure.stage {
+        case .handshake, .certificate: return OutgoingFailure(failure, of: url.host)
+        case .tunnel(407): reason = "it asks for a user name and password. Check the setting outgoing-proxy"
+        case .tunnel: reason = "it refused or failed to CONNECT to port \(url.port). Its log has the reason"
+        default: reason = failure.reason
+        }
+        return OutgoingFailure(.unanswered, "\(url.host) cannot be reached through the proxy \(self): \(reason)")
+    }
 }

@@ -40,9 +40,24 @@ public struct OutgoingFailure: Error, Equatable, Sendable, CustomStringConvertib
 
     public var kind: Kind
     public var description: String
+    /// The details of a failed transfer, for callers that word their own message. Comparisons ignore them.
+    package private(set) var transfer: TransferFailure?
 
     public init(_ kind: Kind, _ description: String) {
         self.kind = kind
         self.description = description
+    }
+
+    init(_ failure: TransferFailure, of host: String) {
+        switch failure.stage {
+        case .certificate: self.init(.untrusted, "\(host) cannot be used: \(failure.reason)")
+        case .handshake: self.init(.unanswered, "\(host) cannot be used: \(failure.reason)")
+        default: self.init(.unanswered, "\(host) does not answer: \(failure.reason)")
+        }
+        transfer = failure
+    }
+
+    public static func == (left: Self, right: Self) -> Bool {
+        left.kind == right.kind && left.description == right.description
     }
 }

@@ -1,46 +1,56 @@
+import CCurl
 import Glibc
 import InputFiles
-import NIOSSL
 import Synchronization
 
 /// The certificates of the authorities that this machine trusts.
 ///
-/// Each host has its own client with its own TLS context, because a client knows only one address for a name. Almost all memory and time of a
-/// context go into these certificates, so all contexts share them.
+/// Reading them takes about 30 ms and 900 KB, so all connections share them.
 final class TrustedAuthorities: Sendable {
-    /// The lists of Debian and Fedora.
-    private static let lists = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
-    /// A folder in which the TLS library finds single certificates when it needs them.
-    private static let folder = "/etc/ssl/certs"
+    /// The authorities at one time.
+    /// It is `Sendable` because the pointer never changes, and OpenSSL locks the store behind it.
+    final class Store: @unchecked Sendable {
+        let pointer: OpaquePointer
+        let hasList: Bool
 
-    private let known = Mutex<(stamp: FileStamp, certificates: [NIOSSLCertificate])?>(nil)
-    /// An authority in PEM that is trusted, too. It is only for tests.
-    private let extra: [NIOSSLCertificate]
-
-    init(and extra: [UInt8]?) { self.extra = extra.flatMap { try? NIOSSLCertificate.fromPEMBytes($0) } ?? [] }
-
-    /// The settings of a client that checks certificates.
-    var configuration: TLSConfiguration {
-        var configuration = TLSConfiguration.makeClientConfiguration()
-        configuration.minimumTLSVersion = .tlsv12
-        // Without a list, the TLS library looks by itself, and fails with an error that `TLSFailure` explains.
-        if let list, access(Self.folder, R_OK | X_OK) == 0 {
-            configuration.trustRoots = .file(Self.folder)
-            configuration.additionalTrustRoots = [.certificates(list)]
+        fileprivate init?(list: String?, folder: String, extra: String) {
+            guard let pointer = starling_trust_make(list ?? "", folder, extra) else { return nil }
+            self.pointer = pointer
+            hasList = list != nil
         }
-        if !extra.isEmpty { configuration.additionalTrustRoots.append(.certificates(extra)) }
-        return configuration
+
+        deinit { starling_trust_release(pointer) }
     }
 
-    /// The machine's list. It is read again after a change, so that a new authority counts without a restart.
-    private var list: [NIOSSLCertificate]? {
-        guard let file = Self.lists.first(where: { access($0, R_OK) == 0 }) else { return nil }
-        let stamp = FileStamp(of: file)
+    static let ofSystem = TrustedAuthorities()
+
+    private let lists: [String]
+    private let folder: String
+    private let extra: String
+    private let known = Mutex<(stamp: FileStamp, store: Store)?>(nil)
+
+    /// - Parameters:
+    ///   - lists: the first readable file counts. The defaults are those of Debian and Fedora.
+    ///   - folder: a folder in which OpenSSL finds single certificates when it needs them.
+    ///   - extra: an authority in PEM that is trusted, too. It is only for tests.
+    init(
+        lists: [String] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"],
+        folder: String = "/etc/ssl/certs", and extra: [UInt8] = []
+    ) {
+        self.lists = lists
+        self.folder = folder
+        self.extra = String(decoding: extra, as: UTF8.self)
+    }
+
+    /// The machine's list is read again after a change, so that a new authority counts without a restart. Nil if memory is short.
+    var current: Store? {
+        let list = lists.first { access($0, R_OK) == 0 }
+        let stamp = FileStamp(of: list ?? "")
         return known.withLock { known in
-            if let (last, certificates) = known, last == stamp { return certificates }
-            guard let certificates = try? NIOSSLCertificate.fromPEMFile(file), !certificates.isEmpty else { return nil }
-            known = (stamp, certificates)
-            return certificates
+            if let (last, store) = known, last == stamp { return store }
+            guard let store = Store(list: list, folder: folder, extra: extra) else { return nil }
+            known = (stamp, store)
+            return store
         }
     }
 }

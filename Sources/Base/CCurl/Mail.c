@@ -1,0 +1,70 @@
+#include "CCurl.h"
+#include "Library.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static size_t read_message(char *buffer, size_t size, size_t count, void *context) {
+    const char **rest = context;
+    size_t length = strnlen(*rest, size * count);
+    memcpy(buffer, *rest, length);
+    *rest += length;
+    return length;
+}
+
+static size_t note_reply(char *line, size_t size, size_t count, void *context) {
+    starling_smtp_failure *failure = context;
+    size_t length = size * count;
+    if (length >= 3 && (line[0] == '4' || line[0] == '5'))
+        snprintf(failure->refusal, sizeof failure->refusal, "%.*s", (int)length, line);
+    return length;
+}
+
+static int check_cancellation(void *context, int64_t to_receive, int64_t received, int64_t to_send, int64_t sent) {
+    const starling_smtp_request *request = context;
+    return request->is_cancelled(request->context);
+}
+
+static int perform(void *handle, const starling_smtp_request *request, starling_smtp_failure *failure) {
+    const char *rest = request->message;
+    struct curl_list recipients = {request->recipient, NULL};
+    struct curl_blob authority = {request->authority, strlen(request->authority), 0};
+    int code = 0;
+    SET(CURLOPT_ERRORBUFFER, failure->error);
+    SET(CURLOPT_URL, request->url);
+    // Otherwise libcurl would take a proxy from the environment.
+    SET(CURLOPT_PROXY, "");
+    SET(CURLOPT_NOSIGNAL, 1L);
+    SET(CURLOPT_TIMEOUT, request->timeout_seconds);
+    SET(CURLOPT_SERVER_RESPONSE_TIMEOUT, request->timeout_seconds);
+    // libcurl verifies the certificate and its name by default.
+    SET(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
+    if (request->requires_tls) SET(CURLOPT_USE_SSL, CURLUSESSL_ALL);
+    if (authority.count) SET(CURLOPT_CAINFO_BLOB, &authority);
+    if (*request->user) {
+        SET(CURLOPT_USERNAME, request->user);
+        SET(CURLOPT_PASSWORD, request->password);
+    }
+    SET(CURLOPT_MAIL_FROM, request->sender);
+    SET(CURLOPT_MAIL_RCPT, &recipients);
+    SET(CURLOPT_UPLOAD, 1L);
+    SET(CURLOPT_READFUNCTION, read_message);
+    SET(CURLOPT_READDATA, &rest);
+    SET(CURLOPT_HEADERFUNCTION, note_reply);
+    SET(CURLOPT_HEADERDATA, failure);
+    SET(CURLOPT_XFERINFOFUNCTION, check_cancellation);
+    SET(CURLOPT_XFERINFODATA, request);
+    SET(CURLOPT_NOPROGRESS, 0L);
+    return code ? code : starling_curl.easy_perform(handle);
+}
+
+int starling_smtp_send(const starling_smtp_request *request, starling_smtp_failure *failure) {
+    memset(failure, 0, sizeof *failure);
+    void *handle = starling_curl_load() ? starling_curl.easy_init() : NULL;
+    if (!handle) return starling_curl_missing;
+    starling_block_sigpipe();
+    int code = perform(handle, request, failure);
+    starling_curl.easy_cleanup(handle);
+    if (code && !*failure->error) snprintf(failure->error, sizeof failure->error, "%s", starling_curl.easy_strerror(code));
+    return code;
+}
