@@ -1,11 +1,7 @@
-import NIOCore
-import NIOHTTP1
-import NIOPosix
+import Foundation
 import Synchronization
 
-import NIOSSL
-
-/// An HTTP server on loopback that answers as a test says, and remembers what came.
+/// An HTTP server on loopback that responds as a test says, and records the requests.
 public final class Receiver: Sendable {
     public struct Request: Sendable {
         public var method: String
@@ -22,7 +18,7 @@ public final class Receiver: Sendable {
         public var status: Int
         public var headers: [(name: String, value: String)]
         public var body: [UInt8]
-        /// Before it is sent.
+        /// The delay before the reply is sent.
         public var pause: Duration
 
         public init(
@@ -33,11 +29,10 @@ public final class Receiver: Sendable {
         }
     }
 
-    /// - number: how many came before it.
+    /// `number` counts the earlier requests. Each connection calls this on its own thread.
     public typealias Answer = @Sendable (_ request: Request, _ number: Int) -> Reply
 
-    public let port: Int
-    private let channel: any Channel
+    private let listener: LoopbackListener
     private let log: Log
 
     private final class Log: Sendable {
@@ -55,83 +50,38 @@ public final class Receiver: Sendable {
         }
     }
 
+    public var port: Int { listener.port }
+    public var connectionCount: Int { listener.connectionCount }
     public var requests: [Request] { log.requests.withLock { $0 } }
 
-    private init(_ channel: any Channel, _ log: Log) {
-        (self.channel, self.log, port) = (channel, log, channel.localAddress?.port ?? 0)
+    private init(tls: (certificate: [UInt8], key: [UInt8])?, _ answer: @escaping Answer) throws {
+        let log = Log(answer)
+        self.log = log
+        listener = try LoopbackListener(tls: tls) { Self.serve($0, log) }
     }
 
     /// Listens as long as it is held.
     public static func start(_ answer: @escaping Answer = { _, _ in Reply() }) async throws -> Receiver {
-        let log = Log(answer)
-        return Receiver(try await listen(log) { _ in }, log)
+        try Receiver(tls: nil, answer)
     }
 
-    /// - certificate, key: PEM.
+    /// Listens with TLS. The certificate chain and its key are PEM.
     public static func start(
         certificate: [UInt8], key: [UInt8], _ answer: @escaping Answer = { _, _ in Reply() }
     ) async throws -> Receiver {
-        let chain = try NIOSSLCertificate.fromPEMBytes(certificate).map { NIOSSLCertificateSource.certificate($0) }
-        let configuration = TLSConfiguration.makeServerConfiguration(
-            certificateChain: chain, privateKey: .privateKey(try NIOSSLPrivateKey(bytes: key, format: .pem)))
-        let context = try NIOSSLContext(configuration: configuration)
-        let log = Log(answer)
-        let channel = try await listen(log) { channel in
-            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
-        }
-        return Receiver(channel, log)
+        try Receiver(tls: (certificate, key), answer)
     }
 
-    private static func listen(
-        _ log: Log, _ prepare: @escaping @Sendable (any Channel) throws -> Void
-    ) async throws -> any Channel {
-        try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try prepare(channel)
-                    try channel.pipeline.syncOperations.configureHTTPServerPipeline()
-                    try channel.pipeline.syncOperations.addHandler(Reader(log))
-                }
-            }
-            .bind(host: "127.0.0.1", port: 0).get()
-    }
-
-    deinit { channel.close(promise: nil) }
-
-    private final class Reader: ChannelInboundHandler {
-        typealias InboundIn = HTTPServerRequestPart
-
-        private let log: Log
-        private var head: HTTPRequestHead?
-        private var body: [UInt8] = []
-
-        init(_ log: Log) { self.log = log }
-
-        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            switch unwrapInboundIn(data) {
-            case .head(let head): (self.head, body) = (head, [])
-            case .body(let bytes): body += bytes.readableBytesView
-            case .end:
-                guard let head else { return }
-                let request = Request(
-                    method: head.method.rawValue, target: head.uri, headers: head.headers.map { ($0.name, $0.value) },
-                    body: body)
-                let reply = log.take(request)
-                Self.send(reply, to: context.channel)
-            }
+    private static func serve(_ connection: LoopbackConnection, _ log: Log) {
+        while let request = connection.readRequest() {
+            let reply = log.take(request)
+            if reply.pause > .zero, connection.waitForClose(within: reply.pause) { return }
+            var head = "HTTP/1.1 \(reply.status) Status\r\n"
+            for (name, value) in reply.headers { head += "\(name): \(value)\r\n" }
+            let allowsBody = ![204, 304].contains(reply.status)
+            head += allowsBody ? "Content-Length: \(reply.body.count)\r\n\r\n" : "\r\n"
+            let body = allowsBody && request.method != "HEAD" ? reply.body : []
+            guard connection.write(Array(head.utf8) + body), request.header("Connection") != "close" else { return }
         }
-
-        private static func send(_ reply: Reply, to channel: any Channel) {
-            channel.eventLoop.scheduleTask(in: TimeAmount(reply.pause)) {
-                var head = HTTPResponseHead(version: .http1_1, status: .init(statusCode: reply.status))
-                head.headers = HTTPHeaders(reply.headers.map { ($0.name, $0.value) })
-                head.headers.add(name: "Content-Length", value: String(reply.body.count))
-                channel.write(HTTPServerResponsePart.head(head), promise: nil)
-                channel.write(HTTPServerResponsePart.body(.byteBuffer(ByteBuffer(bytes: reply.body))), promise: nil)
-                channel.writeAndFlush(HTTPServerResponsePart.end(nil), promise: nil)
-            }
-        }
-
-        func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
     }
 }
