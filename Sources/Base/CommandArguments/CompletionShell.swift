@@ -70,7 +70,8 @@ private func fishScript(for program: String) -> String {
         if test -n "$offers"
             printf '%s\n' $offers
         else
-            __fish_complete_path (string replace --regex -- '^-[^=]*=' '' "$unfinished")
+            set -l parts (string match --regex -- '^(-[^=]*=|)(.*)' "$unfinished")
+            printf '%s\n' "$parts[2]"(__fish_complete_path "$parts[3]")
         end
     end
     complete --command \#(program) --no-files --arguments '(__\#(program)_offers)'
