@@ -421,7 +421,7 @@ let otherTests: [Target] = [
         [
             "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
             "TupleJSON", "Blobs", "Microblog", "WriteAheadLog", "HTTPServer", "Gateways", "Raft", "TupleSpace",
-            "WebBasics", "ServerLogging", "CommandArguments",
+            "WebBasics", "ServerLogging", "CommandArguments", "OutgoingHTTP",
         ],
         exclude: [
             "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",

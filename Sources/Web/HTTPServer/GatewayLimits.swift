@@ -18,9 +18,15 @@ package enum GatewayLimits {
     package static let leastBytesSeconds = 120
     /// Bytes of responses that stay in memory until the clients of one address read them.
     package static let unreadBytes = 128 << 20
+    /// Bytes of a request that a connection keeps for its handler before it stops reading. This exceeds `headerListBytes`, or a long head would never
+    /// be complete.
+    package static let bufferedBytes = 64 << 10
+    /// Bytes and seconds for which the rest of a request is read and dropped after an early response, such as 413. Then the connection is closed.
+    package static let droppedBytes = 256 << 20
+    package static let droppingSeconds = 30
     /// Seconds after which a connection without a request is closed.
     package static let idleSeconds = 75
-    /// The same for a connection over which a browser loads our pages. See `BrowserWatch`.
+    /// The same for a connection over which a browser loads our pages. See `Deadlines.browserIdleEnd`.
     package static let browserIdleSeconds = 2
     /// Requests of browsers whose ids the server remembers at the same time.
     package static let arrivedRequests = 65_536

@@ -1,6 +1,5 @@
 import HTTPServer
 import HTTPMessages
-import NIOCore
 import Synchronization
 import TupleJSON
 import TupleSpace
@@ -9,8 +8,8 @@ import TupleSpace
 /// most one heartbeat. So a slow client slows down the store's stream, which is bounded, and does not fill the memory here.
 final class EventQueue: Sendable {
     private enum Block: Sendable {
-        case text(ByteBuffer)
-        case events(ByteBuffer, upTo: Position)
+        case text([UInt8])
+        case events([UInt8], upTo: Position)
         case heartbeat
     }
 
@@ -42,7 +41,7 @@ final class EventQueue: Sendable {
     func pump(
         _ stream: EventStream, heartbeat: Duration, while isWelcome: @escaping @Sendable () async -> Bool = { true }
     ) async throws {
-        blockSource.yield(.text(ByteBuffer(string: "retry: 1000\n: starling\n\n")))
+        blockSource.yield(.text(Array("retry: 1000\n: starling\n\n".utf8)))
         let beat = Task {
             while true {
                 // Proxies close a stream that stays silent.
@@ -77,7 +76,7 @@ final class EventQueue: Sendable {
     }
 
     /// Writes the blocks from `pump` until they end. An error is sent as an event, because the status was sent long ago.
-    func drain(into writer: inout any ResponseBodyWriter) async throws {
+    func drain(into writer: any ResponseBodyWriter) async throws {
         defer { writtenSource.finish() }
         do {
             for try await block in blocks {
@@ -95,7 +94,7 @@ final class EventQueue: Sendable {
                     }
                     // Browsers do not dispatch an event without data, but remember its id.
                     let id = position.map { "id: \($0)\n" } ?? ""
-                    try await writer.write(ByteBuffer(string: "\(heartbeat)\n\(id)\n"))
+                    try await writer.write(Array("\(heartbeat)\n\(id)\n".utf8))
                 }
             }
         } catch let failure as Failure {
@@ -107,8 +106,8 @@ final class EventQueue: Sendable {
         }
     }
 
-    private static func block(_ batch: EventBatch) -> ByteBuffer {
-        var buffer = ByteBuffer()
+    private static func block(_ batch: EventBatch) -> [UInt8] {
+        var buffer = [UInt8]()
         for event in batch.events {
             let kind = event.kind.word
             let json = JSON.object([
@@ -116,17 +115,17 @@ final class EventQueue: Sendable {
                 .init("id", .string(event.tuple.id.description)), .init("tuple", TupleJSON.json(event.tuple.tuple)),
                 .init("caller", .string(event.caller)), .init("position", .string(event.position.description)),
             ])
-            buffer.writeString("id: \(event.position)\nevent: \(kind)\ndata: ")
-            buffer.writeBytes(json.bytes)
-            buffer.writeString("\n\n")
+            buffer += "id: \(event.position)\nevent: \(kind)\ndata: ".utf8
+            buffer += json.bytes
+            buffer += "\n\n".utf8
         }
         return buffer
     }
 
-    private static func block(_ error: APIError) -> ByteBuffer {
-        var buffer = ByteBuffer(string: "event: error\ndata: ")
-        buffer.writeBytes(error.json.bytes)
-        buffer.writeString("\n\n")
+    private static func block(_ error: APIError) -> [UInt8] {
+        var buffer = Array("event: error\ndata: ".utf8)
+        buffer += error.json.bytes
+        buffer += "\n\n".utf8
         return buffer
     }
 }

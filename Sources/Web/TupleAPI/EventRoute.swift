@@ -1,6 +1,5 @@
 import HTTPServer
 import HTTPMessages
-import NIOCore
 import TupleJSON
 import TupleSpace
 
@@ -40,8 +39,7 @@ extension TupleRoutes {
                 } catch { queue.fail(error) }
             }
             defer { pump.cancel() }
-            try await queue.drain(into: &writer)
-            try await writer.finish(nil)
+            try await queue.drain(into: writer)
         }
         return response
     }

@@ -46,7 +46,7 @@ extension TupleRoutes {
         // Without an idempotency key, the client cannot ask again for a lost response and learn the reservation's id.
         // So release the tuple.
         if key == nil {
-            await context.connection.expectReply(
+            context.connection.expectReply(
                 delivered: {}, lost: { [store] in Task { try? await store.release(reserved.reservation) } })
         }
         return response

@@ -209,7 +209,7 @@ package struct TupleRoutes: Sendable {
         let response = respond(TupleJSON.json(held.stored), position: held.position)
         // The tuple belongs to the client once its machine has acknowledged the response. If the response is lost, the
         // tuple goes back.
-        await context.connection.expectReply(
+        context.connection.expectReply(
             delivered: { Task { await held.acknowledge() } }, lost: { Task { await held.release() } })
         return response
     }
@@ -275,7 +275,7 @@ package struct TupleRoutes: Sendable {
         return try await context.body(upTo: GatewayLimits.bodyBytes)
     }
 
-    func respond(_ json: JSON, status: HTTPResponse.Status = .ok, position: Position) -> Response {
+    func respond(_ json: JSON, status: HTTPStatus = .ok, position: Position) -> Response {
         positions.advance(to: position)
         var response = Response.json(json, status: status)
         response.headers[.starlingPosition] = position.description

@@ -1,13 +1,8 @@
-import NIOCore
+import StarlingSockets
 
 extension SocketAddress {
-    /// The socket address of a host and a port. Only names are looked up. By default, `getaddrinfo` refuses even a literal address such as `::` if no
-    /// interface has an address of that family (AI_ADDRCONFIG). Then a server could not listen on a machine whose IPv6 is switched off.
-    /// - Parameter lookUp: finds the first address of a name.
-    package static func of(
-        _ host: String, port: Int,
-        lookUp: (String, Int) throws -> SocketAddress = { try makeAddressResolvingHost($0, port: $1) }
-    ) throws -> SocketAddress {
-        try (try? SocketAddress(ipAddress: host, port: port)) ?? lookUp(host, port)
+    /// The preferred socket address of a host and a port. This blocks while it looks up a name. An IP address needs no lookup.
+    package static func of(_ host: String, port: Int) throws(SocketError) -> SocketAddress {
+        try resolve(host, port: UInt16(clamping: port))[0]
     }
 }

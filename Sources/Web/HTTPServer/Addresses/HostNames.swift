@@ -61,7 +61,7 @@ package struct HostNames: Sendable {
         guard let publicAddress, let called = request.authority.flatMap({ Authority($0) }),
             called.host != publicAddress.name, called.address == nil, !called.isLoopback,
             !Self.isForwarded(request, from: publicAddress),
-            [.get, .head].contains(request.method), let target = request.path, target.hasPrefix("/"),
+            [.get, .head].contains(request.method), case let target = request.path, target.hasPrefix("/"),
             !routes.match(request.method, String(target.prefix { $0 != "?" })).options.isForPrograms,
             await formerAddresses().contains(where: { $0.name == called.host })
         else { return nil }
@@ -84,7 +84,7 @@ package struct HostNames: Sendable {
     }
 
     private static func isMonitoring(_ request: HTTPRequest) -> Bool {
-        ["/livez", "/readyz", "/writez", "/health", "/metrics"].contains(request.path?.prefix { $0 != "?" })
+        ["/livez", "/readyz", "/writez", "/health", "/metrics"].contains(request.path.prefix { $0 != "?" })
     }
 
     private func isPlanned(_ name: Authority) async -> Bool {

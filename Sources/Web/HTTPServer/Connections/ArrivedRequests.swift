@@ -1,33 +1,55 @@
 import HTTPMessages
-import NIOCore
+import StarlingCollections
 import Synchronization
 
 /// The ids of the browsers' requests that this server is answering, or has just answered. A page repeats a slow request only if it is not among them.
 final class ArrivedRequests: Sendable {
     /// How long an id stays after its response, which may still be on its way.
-    static let memory = TimeAmount.seconds(5)
+    static let memory = Duration.seconds(5)
 
-    /// The number of requests with each id.
-    private let counts = Mutex<[String: Int]>([:])
+    private struct Table {
+        /// The number of requests with each id.
+        var counts: [String: Int] = [:]
+        var total = 0
+        /// The answered requests, the oldest first.
+        var answered = Deque<(id: String, end: ContinuousClock.Instant)>()
+
+        mutating func forget(until now: ContinuousClock.Instant) {
+            while let (id, end) = answered.first, end <= now {
+                _ = answered.popFirst()
+                counts[id] = counts[id].flatMap { $0 > 1 ? $0 - 1 : nil }
+                total -= 1
+            }
+        }
+    }
+
+    private let table = Mutex(Table())
     private let limit: Int
 
     init(limit: Int = GatewayLimits.arrivedRequests) { self.limit = limit }
 
-    /// Returns false if the table is full. Otherwise, call `remove` later.
-    func add(_ id: String) -> Bool {
-        counts.withLock { counts in
-            guard counts.count < limit else { return false }
-            counts[id, default: 0] += 1
+    /// Returns false if the table is full. Otherwise, call `noteAnswer` later.
+    func add(_ id: String, at now: ContinuousClock.Instant) -> Bool {
+        table.withLock { table in
+            table.forget(until: now)
+            guard table.total < limit else { return false }
+            table.counts[id, default: 0] += 1
+            table.total += 1
             return true
         }
     }
 
-    func remove(_ id: String) {
-        counts.withLock { counts in counts[id] = counts[id].flatMap { $0 > 1 ? $0 - 1 : nil } }
+    func noteAnswer(to id: String, at now: ContinuousClock.Instant) {
+        table.withLock { $0.answered.append((id, now + Self.memory)) }
     }
 
     /// False while the table is full, because the server is overloaded then, and may have failed to note the id.
-    func lacks(_ id: String) -> Bool { counts.withLock { $0.count < limit && $0[id] == nil } }
+    func lacks(_ id: String, at now: ContinuousClock.Instant) -> Bool {
+        table.withLock { table in
+            table.forget(until: now)
+            return table.total < limit && table.counts[id] == nil
+        }
+    }
 }
 
 extension RequestContext {

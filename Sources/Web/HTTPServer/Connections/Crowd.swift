@@ -1,5 +1,3 @@
-import NIOCore
-
 /// A set of connections, of which one may have to end. Every operation takes the same short time, so that a flood of connections does not make the
 /// server search through thousands for each new one.
 struct Crowd {
@@ -27,7 +25,7 @@ struct Crowd {
     }
 
     /// The connection whose end does the least harm; nil if none may end.
-    func leastMissed(but one: OpenConnection, at now: NIODeadline) -> OpenConnection? {
+    func leastMissed(but one: OpenConnection, at now: ContinuousClock.Instant) -> OpenConnection? {
         let looked =
             count <= Self.sample
             ? members : ContiguousArray((0..<Self.sample).map { _ in members.randomElement() ?? one })

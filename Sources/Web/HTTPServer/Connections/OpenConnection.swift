@@ -1,41 +1,35 @@
-import NIOCore
 import Synchronization
 
-/// The state of one connection that others need to know. Usable from any thread. `ClientWatch` updates it on the connection's event loop.
+/// The state of one connection that others need to know. Usable from any thread. `HTTPConnection` updates it.
 final class OpenConnection: Sendable {
     enum Phase: Equatable {
         /// The server answers a request, and does not wait for the client.
         case served
         /// There is no request.
-        case idle(since: NIODeadline)
+        case idle(since: ContinuousClock.Instant)
         /// The server waits for the client, which has begun to send a request or to read a response.
-        case awaited(since: NIODeadline)
+        case awaited(since: ContinuousClock.Instant)
     }
 
-    let channel: any Channel
+    /// Ends the connection, from any thread.
+    let close: @Sendable () -> Void
     /// Whether the peer is a trusted proxy.
     let isProxy: Bool
     private struct State {
-        var phase = Phase.idle(since: .now())
+        var phase = Phase.idle(since: .now)
         var address: String?
         var unread = 0
         var isExtra = false
-        var isEncrypted = false
     }
 
     private let state = Mutex(State())
 
-    init(_ channel: any Channel, isProxy: Bool) {
-        self.channel = channel
+    init(isProxy: Bool, close: @escaping @Sendable () -> Void) {
         self.isProxy = isProxy
+        self.close = close
     }
 
-    var id: ObjectIdentifier { ObjectIdentifier(channel) }
-
-    func close() {
-        if unread > 0 { SocketWatch.forget(channel) }
-        channel.close(promise: nil)
-    }
+    var id: ObjectIdentifier { ObjectIdentifier(self) }
 
     var phase: Phase {
         get { state.withLock { $0.phase } }
@@ -59,21 +53,15 @@ final class OpenConnection: Sendable {
         get { state.withLock { $0.isExtra } }
         set { state.withLock { $0.isExtra = newValue } }
     }
-
-    /// Whether the client uses TLS with this server.
-    var isEncrypted: Bool {
-        get { state.withLock { $0.isEncrypted } }
-        set { state.withLock { $0.isEncrypted = newValue } }
-    }
 }
 
 extension OpenConnection.Phase {
     /// A client that has just connected or been answered may send a request at any moment. After this time, its connection counts as idle.
-    private static let pause = TimeAmount.seconds(5)
+    private static let pause = Duration.seconds(5)
 
     /// The order in which connections can end, the smallest first: those that are idle for a while, then those that keep the server waiting, then
     /// those that were active a moment ago. Nil for a connection that must stay.
-    func dispensability(at now: NIODeadline) -> (Int, NIODeadline)? {
+    func dispensability(at now: ContinuousClock.Instant) -> (Int, ContinuousClock.Instant)? {
         switch self {
         case .idle(let since): (now - since > Self.pause ? 0 : 2, since)
         case .awaited(let since): (1, since)

@@ -1,5 +1,3 @@
-import NIOCore
-import NIOPosix
 import Synchronization
 import WebBasics
 
@@ -17,10 +15,9 @@ package final class OpenConnections: Sendable {
     private let proxies: TrustedProxies
     /// The maximum bytes of responses that the clients of one address have not read.
     private let unreadBytes: Int
-    private let now: @Sendable () -> NIODeadline
+    private let now: @Sendable () -> ContinuousClock.Instant
 
     private struct State {
-        var isEnding = false
         var all = Crowd()
         var byAddress: [String: Crowd] = [:]
 
@@ -44,7 +41,7 @@ package final class OpenConnections: Sendable {
     /// - Parameter share: nil for half of the limit.
     package init(
         limit: Int, share: Int? = nil, proxies: TrustedProxies = TrustedProxies(),
-        unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> NIODeadline = { .now() }
+        unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
     ) {
         self.limit = limit
         self.share = share ?? max(1, limit / 2)
@@ -58,9 +55,11 @@ package final class OpenConnections: Sendable {
 
     // MARK: - Coming and going
 
-    func add(_ channel: any Channel) -> OpenConnection {
-        let peer = IPAddress(channel.remoteAddress)
-        let connection = OpenConnection(channel, isProxy: peer.map(proxies.trust) ?? false)
+    func isProxy(_ peer: IPAddress?) -> Bool { peer.map(proxies.trust) ?? false }
+
+    /// - Parameter close: ends the connection. Any thread may call it.
+    func add(from peer: IPAddress?, close: @escaping @Sendable () -> Void) -> OpenConnection {
+        let connection = OpenConnection(isProxy: isProxy(peer), close: close)
         place(connection, at: connection.isProxy ? nil : peer?.network ?? "")
         return connection
     }
@@ -69,9 +68,7 @@ package final class OpenConnections: Sendable {
         state.withLock { $0.remove(connection) }
     }
 
-    func connection(of channel: any Channel) -> OpenConnection? {
-        state.withLock { $0.all[ObjectIdentifier(channel)] }
-    }
+    var count: Int { state.withLock { $0.all.count } }
 
     /// Counts a proxy's connection as the client's while it carries the client's request.
     /// - Parameter client: nil once the request is answered.
@@ -82,19 +79,18 @@ package final class OpenConnections: Sendable {
     }
 
     private func place(_ connection: OpenConnection, at address: String?, isNew: Bool = true) {
-        let (least, isEnding) = state.withLock { state -> (OpenConnection?, Bool) in
+        let least: OpenConnection? = state.withLock { state in
             // A connection may end during its request. It must not come back when the request is over, because nothing would remove it again.
-            guard isNew || state.all[connection.id] != nil else { return (nil, false) }
+            guard isNew || state.all[connection.id] != nil else { return nil }
             state.all.add(connection)
             state.move(connection, to: address)
             let crowd = crowd(around: address, in: state)
             let least = crowd?.leastMissed(but: connection, at: now())
             if let least { state.remove(least) }
             connection.isExtra = crowd != nil && least == nil
-            return (least, state.isEnding)
+            return least
         }
         least?.close()
-        if isEnding { end(connection.channel) }
     }
 
     /// The connections of which one must end to admit a new one; nil if the limit is not reached.
@@ -119,25 +115,5 @@ package final class OpenConnections: Sendable {
             return oldest
         }
         least?.close()
-    }
-
-    // MARK: - The end of the server
-
-    /// How long the server still answers clients that have just connected or are about to ask. A handshake on a busy machine takes a while.
-    private static let grace = TimeAmount.seconds(1)
-
-    func endSoon() {
-        MultiThreadedEventLoopGroup.singleton.next().scheduleTask(in: Self.grace) { [self] in
-            let connections = state.withLock { state in
-                state.isEnding = true
-                return state.all.all
-            }
-            for connection in connections { end(connection.channel) }
-        }
-    }
-
-    /// Closes the connection once no request is being answered on it.
-    private func end(_ channel: any Channel) {
-        channel.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
     }
 }

@@ -1,8 +1,6 @@
-import HTTPMessages
 import InputFiles
 import ServerLogging
-import NIOCore
-import NIOSSL
+import StarlingSockets
 import Synchronization
 
 /// The certificate for browsers. It is read again when its files change, and new connections then use the new one.
@@ -31,15 +29,15 @@ package final class WebCertificate: Sendable {
         [files.certificate, files.key].map(FileStamp.init(of:))
     }
 
-    /// The TLS context for a new connection. The files are checked at most once a second.
-    package var context: NIOSSLContext {
+    /// The TLS settings for a new connection. The files are checked at most once a second.
+    package var settings: TLSSettings {
         inForce.withLock { state in
             let now = ContinuousClock.now
             if now > state.lookedAt + .seconds(1) {
                 state.lookedAt = now
                 renew(&state)
             }
-            return state.loaded.context
+            return state.loaded.settings
         }
     }
 
@@ -80,23 +78,4 @@ package final class WebCertificate: Sendable {
             return state.loaded.isEnding(at: now)
         }
     }
-
-    /// Puts the channel behind TLS.
-    func secure(_ channel: HTTP1Channel) -> any ServerChildChannel { SecureChannel(base: channel, certificate: self) }
-}
-
-/// A channel behind TLS, with the certificate that is valid when the connection is made.
-private struct SecureChannel<Base: ServerChildChannel>: ServerChildChannel {
-    typealias Value = Base.Value
-
-    let base: Base
-    let certificate: WebCertificate
-
-    func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
-        channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: certificate.context))
-        }.flatMap { base.setup(channel: channel, logger: logger) }
-    }
-
-    func handle(value: Value, logger: Logger) async { await base.handle(value: value, logger: logger) }
 }

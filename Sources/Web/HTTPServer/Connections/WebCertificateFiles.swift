@@ -1,8 +1,8 @@
 import Certificates
+import Foundation
 import InputFiles
+import StarlingSockets
 import WebBasics
-
-import NIOSSL
 
 /// The files of the certificate and the key that a server shows to browsers.
 package struct WebCertificateFiles: Sendable {
@@ -23,7 +23,7 @@ package struct WebCertificateFiles: Sendable {
 
     /// The certificate in the files, as the TLS library uses it.
     struct Loaded: Sendable {
-        var context: NIOSSLContext
+        var settings: TLSSettings
         /// Seconds since 1970.
         var notValidBefore: UInt64
         var notValidAfter: UInt64
@@ -35,13 +35,6 @@ package struct WebCertificateFiles: Sendable {
             notValidAfter < now + min(14 * 86_400, (notValidAfter - min(notValidBefore, notValidAfter)) / 4)
         }
     }
-
-    /// The cipher suites of TLS 1.2 that have authenticated encryption. Those of TLS 1.3 all have it.
-    private static let ciphers: [NIOTLSCipher] = [
-        .TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, .TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
-        .TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, .TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
-        .TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, .TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
-    ]
 
     /// - Throws: an error that says which file cannot be used, why, and how to fix it.
     package func check() throws(GatewayError) { _ = try load() }
@@ -56,40 +49,28 @@ package struct WebCertificateFiles: Sendable {
             pair = placeholder
             isPlaceholder = true
         }
-        let chain = try chain(pair)
-        guard let privateKey = try? NIOSSLPrivateKey(bytes: Array(pair.keyText.utf8), format: .pem) else {
-            throw .certificate(
-                "\(key): the private key is of a kind that browsers do not use: make an RSA or P-256 key")
+        func seconds(_ date: Date) -> UInt64 { UInt64(max(0, date.timeIntervalSince1970)) }
+        return Loaded(
+            settings: try settings(of: pair), notValidBefore: seconds(pair.notValidBefore),
+            notValidAfter: seconds(pair.notValidAfter), isSelfSigned: pair.isSelfSigned, isPlaceholder: isPlaceholder)
+    }
+
+    private func settings(of pair: PageCertificate) throws(GatewayError) -> TLSSettings {
+        let unreadable = "\(certificate) holds a certificate that cannot be read: copy the file again"
+        let unusable = "\(key): the private key is of a kind that browsers do not use: make an RSA or P-256 key"
+        let foreign =
+            "\(key) is the key of another certificate, and does not belong to \(certificate): name the key with which that was requested"
+        switch pair.defect {
+        case .unreadableCertificate: throw .certificate(unreadable)
+        case .unusableKey(let reason): throw .certificate("\(unusable) (\(reason))")
+        case .keyOfAnotherCertificate: throw .certificate(foreign)
+        case nil: break
         }
-        var configuration = TLSConfiguration.makeServerConfiguration(
-            certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(privateKey))
-        configuration.minimumTLSVersion = .tlsv12
-        configuration.cipherSuiteValues = Self.ciphers
-        configuration.applicationProtocols = ["http/1.1"]
         do {
-            return Loaded(
-                context: try NIOSSLContext(configuration: configuration),
-                notValidBefore: UInt64(clamping: chain[0].notValidBefore),
-                notValidAfter: UInt64(clamping: chain[0].notValidAfter), isSelfSigned: pair.isSelfSigned,
-                isPlaceholder: isPlaceholder)
-        } catch NIOSSLError.failedToLoadPrivateKey {
-            throw .certificate(
-                "\(key) is the key of another certificate, and does not belong to \(certificate): name the key with which that was requested"
-            )
+            return try TLSSettings(.webServer, chain: pair.encodedChain, key: pair.encodedKey)
         } catch {
             throw .certificate("the certificate \(certificate) with the key \(key) cannot be used: \(error)")
         }
-    }
-
-    private func chain(_ pair: PageCertificate) throws(GatewayError) -> [NIOSSLCertificate] {
-        var chain: [NIOSSLCertificate] = []
-        for bytes in pair.encodedChain {
-            guard let read = try? NIOSSLCertificate(bytes: bytes, format: .der) else {
-                throw .certificate("\(certificate) holds a certificate that cannot be read: copy the file again")
-            }
-            chain.append(read)
-        }
-        return chain
     }
 
     // MARK: - Its dates

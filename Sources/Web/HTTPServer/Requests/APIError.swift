@@ -1,19 +1,18 @@
 import HTTPMessages
 import Localization
-import NIOCore
 import TupleJSON
 import TupleSpace
 
 /// An error response, with a code for programs and a message for people.
 package struct APIError: Error, Equatable {
-    package var status: HTTPResponse.Status
+    package var status: HTTPStatus
     package var code: String
     package var message: String
     /// The message in a form that can be translated. If nil, there is only `message`.
     package var phrase: Phrase?
     package var headers: HTTPFields = [:]
 
-    package init(_ status: HTTPResponse.Status, _ code: String, _ message: String, headers: HTTPFields = [:]) {
+    package init(_ status: HTTPStatus, _ code: String, _ message: String, headers: HTTPFields = [:]) {
         self.status = status
         self.code = code
         self.message = message
@@ -35,7 +34,7 @@ package struct APIError: Error, Equatable {
         self.init(status, failure.code.rawValue, failure.message, headers: headers)
     }
 
-    private static func status(_ code: Failure.Code) -> HTTPResponse.Status {
+    private static func status(_ code: Failure.Code) -> HTTPStatus {
         switch code {
         case .malformed, .invalidTuple, .invalidTemplate, .invalidSpace, .templateTooBroad: .badRequest
         case .tupleTooLarge: .contentTooLarge
@@ -73,25 +72,25 @@ package protocol ConvertibleToAPIError: Error {
 }
 
 extension Response {
-    package static func json(_ json: JSON, status: HTTPResponse.Status = .ok) -> Response {
+    package static func json(_ json: JSON, status: HTTPStatus = .ok) -> Response {
         var bytes = json.bytes
         bytes.append(UInt8(ascii: "\n"))
         return Response.json(bytes, status: status)
     }
 
-    package static func json(_ bytes: [UInt8], status: HTTPResponse.Status = .ok) -> Response {
+    package static func json(_ bytes: [UInt8], status: HTTPStatus = .ok) -> Response {
         Response(
             status: status, headers: [.contentType: "application/json", .cacheControl: "no-store"],
-            body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
+            body: ResponseBody(bytes: bytes))
     }
 
     package static func text(
-        _ text: String, status: HTTPResponse.Status = .ok, type: String = "text/plain; charset=utf-8"
+        _ text: String, status: HTTPStatus = .ok, type: String = "text/plain; charset=utf-8"
     )
         -> Response
     {
         Response(
             status: status, headers: [.contentType: type, .cacheControl: "no-store"],
-            body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+            body: ResponseBody(text: text))
     }
 }

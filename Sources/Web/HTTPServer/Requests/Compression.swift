@@ -1,5 +1,5 @@
 import HTTPMessages
-import NIOCore
+import Synchronization
 import Zlib
 
 /// Compresses responses for clients that support it. A timeline shrinks to a tenth, which matters on phones.
@@ -11,14 +11,14 @@ enum Compression {
     fileprivate static let fetchSite = HTTPField.Name("Sec-Fetch-Site") ?? .origin
     /// A shorter response fits into one packet anyway. A longer one would take too much time.
     private static let bytes = 1_000...(2 << 20)
-    private static let vary = CollectionOfOne(HTTPField(name: .vary, value: "Accept-Encoding"))
+    private static let vary = HTTPField(name: .vary, value: "Accept-Encoding")
     private static let types = [
         "application/json", "text/javascript", "image/svg+xml", "text/html", "text/css", "application/atom+xml",
         "application/rss+xml", "application/activity+json",
     ]
 
     private static func isPackable(_ response: Response) -> Bool {
-        guard !response.headers.contains(.contentEncoding), let type = response.headers.single(.contentType) else {
+        guard !response.headers.contains(.contentEncoding), let type = response.headers[.contentType] else {
             return false
         }
         return types.contains { type.hasPrefix($0) }
@@ -28,7 +28,7 @@ enum Compression {
     /// headers as 200 (RFC 9110, 15.4.5) without any content.
     static func addCacheHeaders(to response: inout Response) {
         guard [.ok, .notModified].contains(response.status), isPackable(response) else { return }
-        response.headers.add(vary)
+        response.headers.append(vary)
         // Different bytes need a different strong tag (RFC 9110, 8.8.1). A weak tag stands for all forms of the same content.
         if let tag = response.headers[.eTag], tag.hasPrefix("\"") { response.headers[.eTag] = "W/" + tag }
     }
@@ -42,13 +42,20 @@ enum Compression {
     }
 
     static func packed(_ response: Response) async throws -> Response {
-        let body = Collector.Body()
-        try await response.body.write(Collector(body: body))
-        var headers = response.headers
-        headers[.contentLength] = nil
-        headers[.contentEncoding] = "gzip"
-        let packed = gzipped(Array(body.bytes.readableBytesView))
-        return Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(bytes: packed)))
+        var packed = response
+        packed.headers[.contentEncoding] = "gzip"
+        packed.body = ResponseBody(bytes: gzipped(try await bytes(of: response.body)))
+        return packed
+    }
+
+    private static func bytes(of body: ResponseBody) async throws -> [UInt8] {
+        switch body.content {
+        case .bytes(let bytes): return bytes
+        case .parts(let produce):
+            let collector = Collector()
+            try await produce(collector)
+            return collector.bytes.withLock { $0 }
+        }
     }
 
     /// - Parameter codings: the value of `Accept-Encoding`, such as `gzip;q=1.0, br`.
@@ -61,15 +68,10 @@ enum Compression {
     }
 
     /// Collects the body that would be sent.
-    private struct Collector: ResponseBodyWriter {
-        final class Body {
-            var bytes = ByteBuffer()
-        }
+    private final class Collector: ResponseBodyWriter {
+        let bytes = Mutex<[UInt8]>([])
 
-        let body: Body
-
-        mutating func write(_ buffer: ByteBuffer) { body.bytes.writeImmutableBuffer(buffer) }
-        consuming func finish(_ trailingHeaders: HTTPFields?) {}
+        func write(_ part: [UInt8]) { bytes.withLock { $0 += part } }
     }
 }
 

@@ -1,7 +1,5 @@
 import HTTPMessages
 import ServerLogging
-import NIOCore
-import NIOHTTP1
 import Synchronization
 import TupleJSON
 import TupleSpace
@@ -50,7 +48,7 @@ package struct GatewayResponder: Sendable {
     package func respond(to request: Request, on connection: Connection) async throws -> Response {
         let started = ContinuousClock.now
         let id = RequestID.of(request)
-        let peer = IPAddress(connection.channel.remoteAddress)
+        let peer = connection.peer
         let origin = originResolver.origin(request.head, from: peer)
         proxyWarning.check(request.headers, from: peer, originResolver.proxies, at: started, logger)
         connection.note(client: origin.client)
@@ -68,8 +66,6 @@ package struct GatewayResponder: Sendable {
             } else {
                 response = try await answer(&context, match, route: &route)
             }
-        } catch let error as HTTPParserError {
-            throw error
         } catch let instead as ResponseInstead {
             response = instead.response
         } catch {
@@ -87,7 +83,7 @@ package struct GatewayResponder: Sendable {
             response.headers[.starlingPosition] =
                 positions.value(atLeast: request.headers[.starlingPosition]).description
         }
-        if let sharing { response.headers.add(sharing) }
+        if let sharing { response.headers.append(contentsOf: sharing) }
         if match.options.otherSites == .all || !isForPrograms { response = try await packed(response, context) }
         if origin.demandsTLS { response.headers[.strictTransportSecurity] = "max-age=31536000" }
         response.headers[.contentTypeOptions] = "nosniff"
@@ -97,12 +93,12 @@ package struct GatewayResponder: Sendable {
         metrics.record(
             method: request.method.rawValue, route: route, status: response.status.code, seconds: duration / .seconds(1)
         )
-        return request.method == .head ? response.createHeadResponse() : response
+        return response
     }
 
     /// Logs every request at level debug, and unexpected errors at level error. A server that has no leader or is busy logs this itself.
     private func note(
-        _ request: Request, _ id: String, _ route: String, _ status: HTTPResponse.Status, _ duration: Duration,
+        _ request: Request, _ id: String, _ route: String, _ status: HTTPStatus, _ duration: Duration,
         _ logger: Logger
     ) {
         logger.log(
@@ -115,7 +111,7 @@ package struct GatewayResponder: Sendable {
     }
 
     /// Whether the client may not do this, which people who run the site want to see in the log. Other errors and limits are not refusals.
-    private static func isRefusal(_ status: HTTPResponse.Status) -> Bool {
+    private static func isRefusal(_ status: HTTPStatus) -> Bool {
         [.unauthorized, .forbidden, .misdirectedRequest].contains(status)
     }
 
@@ -177,11 +173,6 @@ package struct GatewayResponder: Sendable {
         case let failure as Failure: return APIError(failure)
         case let error as any ConvertibleToAPIError: return error.apiError
         case let error as MalformedJSON: return .malformed(error.description)
-        case is ClientWatch.SlowBody:
-            return APIError(
-                .requestTimeout, "too-slow",
-                "a request's body must arrive at a rate of at least \(GatewayLimits.leastBytes) bytes in \(GatewayLimits.leastBytesSeconds) seconds"
-            )
         // The client hung up, so nobody reads this response.
         case is CancellationError: return .busy("the request was cancelled")
         default:

@@ -1,6 +1,6 @@
 import Foundation
 import HTTPMessages
-import NIOCore
+import StarlingCollections
 import Synchronization
 
 /// Threads that make the responses for readers: pages, feeds, searches, drawn pictures. Writes, health checks and
@@ -11,7 +11,7 @@ package final class ReadThreads: Sendable {
     /// The steps of one address's requests that are ready to run. This is an executor, so that each step of a task arrives here.
     private final class Line: TaskExecutor {
         struct State {
-            var steps = CircularBuffer<UnownedJob>()
+            var steps = Deque<UnownedJob>()
             /// Whether this line is in the queue of lines.
             var isQueued = false
         }
@@ -46,7 +46,7 @@ package final class ReadThreads: Sendable {
 
     /// The lines that have steps, each once. The next one is at the front.
     private final class Queue: Sendable {
-        private let lines = Mutex(CircularBuffer<Line>())
+        private let lines = Mutex(Deque<Line>())
         private let available = DispatchSemaphore(value: 0)
 
         func add(_ line: Line) {

@@ -1,12 +1,11 @@
 import HTTPMessages
-import NIOCore
 
 /// One request, as a handler sees it.
 package struct RequestContext: Sendable {
     package let request: Request
     package let connection: Connection
     package let origin: RequestOrigin
-    /// The path without the query, and without repeated slashes. It is stored, because Hummingbird makes it anew each time.
+    /// The path without the query, and without repeated slashes.
     package let path: String
     /// The options of the request's route.
     package var options = RouteOptions.page
@@ -64,13 +63,9 @@ package struct RequestContext: Sendable {
     /// Reads the whole body.
     /// - Throws: 413 if it is longer than `limit` bytes.
     package func body(upTo limit: Int) async throws -> [UInt8] {
-        try await letBodyCome(upTo: limit)
-        do {
-            let buffer = try await request.body.collect(upTo: limit)
-            return Array(buffer.readableBytesView)
-        } catch is NIOTooManyBytesError {
-            throw APIError.tooLarge(limit)
-        }
+        try checkBodyLength(upTo: limit)
+        guard let body = try await request.body.collect(upTo: limit) else { throw APIError.tooLarge(limit) }
+        return body
     }
 
     /// Some apps name this type in all their requests, also in those without a body.
@@ -79,13 +74,12 @@ package struct RequestContext: Sendable {
             && mediaType == "application/json"
     }
 
-    /// Lets the client send its body. Call this before you read the body.
+    /// Call this before you read the body. The first read tells a client that sent `Expect: 100-continue` to send it.
     /// - Throws: 413 if the client announces more than `limit` bytes, so that it need not send them in vain.
-    package func letBodyCome(upTo limit: Int) async throws(APIError) {
-        if let length = request.headers.single(.contentLength).flatMap({ Int($0) }), length > limit {
+    package func checkBodyLength(upTo limit: Int) throws(APIError) {
+        if let length = request.headers[.contentLength].flatMap({ Int($0) }), length > limit {
             throw .tooLarge(limit)
         }
-        if request.head.expectsContinue { await connection.sayContinue() }
     }
 
     /// The media type of the body, without parameters, in lower case.
@@ -104,9 +98,4 @@ extension APIError {
     package static func tooLarge(_ limit: Int) -> APIError {
         APIError(.contentTooLarge, "too-large", "the body is larger than \(limit) bytes")
     }
-}
-
-extension HTTPRequest {
-    /// Whether the client waits for the permission to send its body (RFC 9110, 10.1.1).
-    var expectsContinue: Bool { headerFields[.expect]?.lowercased() == "100-continue" }
 }

@@ -62,11 +62,9 @@ package final class RequestLimits: Sendable {
         }
 
         package func add(to headers: inout HTTPFields) {
-            headers.add([
-                HTTPField(name: .rateLimit, value: String(limit)),
-                HTTPField(name: .rateRemaining, value: String(remaining)),
-                HTTPField(name: .rateReset, value: Timestamp.precise(milliseconds: resets)),
-            ])
+            headers.append(HTTPField(name: .rateLimit, value: String(limit)))
+            headers.append(HTTPField(name: .rateRemaining, value: String(remaining)))
+            headers.append(HTTPField(name: .rateReset, value: Timestamp.precise(milliseconds: resets)))
         }
     }
 

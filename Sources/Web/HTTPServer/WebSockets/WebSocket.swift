@@ -1,40 +1,29 @@
 import HTTPMessages
-import NIOCore
-import NIOHTTP1
-import NIOWebSocket
+import StarlingCrypto
+import TupleJSON
 
 /// A connection that speaks WebSocket (RFC 6455), with text in both directions. Usable from any task.
 package struct WebSocket: Sendable {
     /// The client's messages, until it hangs up or the connection is closed.
     package let messages: AsyncStream<String>
-    private let channel: any Channel
+    fileprivate let line: HandlerLine
 
     /// Returns when the socket has taken the text.
     /// - Throws: if the client has gone.
-    package func send(_ text: ByteBuffer) async throws { try await order(.text(text)) }
+    package func send(_ text: [UInt8]) async throws { try await line.write(text) }
 
     /// Asks the client for a sign of life. A client that did not answer the last times loses its connection.
-    package func ping() async throws { try await order(.ping) }
+    package func ping() { line.send(.input(.ping)) }
 
     /// Tells the client that the connection ends, and closes it after the client's response, or a second later. Text
     /// that is still being sent then fails.
     /// - Parameter isStopping: whether this server stops or is cut off, so that the client connects to another.
     package func close(isStopping: Bool = false) {
-        channel.triggerUserOutboundEvent(
-            WebSocketHandler.Order.close(isStopping ? .goingAway : .normalClosure), promise: nil)
+        line.send(.input(.closeWebSocket(isStopping ? .goingAway : .normal)))
     }
 
     /// Ends the connection without telling the client, because it does not read.
-    package func hangUp() { channel.close(promise: nil) }
-
-    private func order(_ order: WebSocketHandler.Order) async throws {
-        try await channel.triggerUserOutboundEvent(order).get()
-    }
-
-    fileprivate init(_ messages: AsyncStream<String>, on channel: any Channel) {
-        self.messages = messages
-        self.channel = channel
-    }
+    package func hangUp() { line.send(.input(.abort)) }
 }
 
 extension RequestContext {
@@ -46,43 +35,28 @@ extension RequestContext {
 
     /// The response that switches to WebSocket. The connection is a WebSocket while the closure runs, and is closed when it returns.
     /// - Throws: 400 if the client's request is not as the protocol demands.
-    package func webSocket(_ body: @escaping @Sendable (WebSocket) async -> Void) async throws -> Response {
-        let headers = try await webSocketHeaders()
+    package func webSocket(_ body: @escaping @Sendable (WebSocket) async -> Void) throws -> Response {
+        let headers = try webSocketHeaders()
         let (messages, source) = AsyncStream.makeStream(
             of: String.self, bufferingPolicy: .bufferingOldest(GatewayLimits.unreadMessages))
-        let channel = connection.channel
-        try await channel.eventLoop.submit {
-            let pipeline = channel.pipeline.syncOperations
-            let watch = try pipeline.handler(type: ConnectionWatch.self)
-            try pipeline.addHandler(WebSocketSwitch(to: WebSocketHandler(source)), position: .before(watch))
-        }.get()
-        return Response(
-            status: .switchingProtocols, headers: headers,
-            body: ResponseBody { _ in
-                let socket = WebSocket(messages, on: channel)
-                await body(socket)
-                socket.close()
-            })
+        connection.line.send(.listen(source))
+        let socket = WebSocket(messages: messages, line: connection.line)
+        return Response(status: .switchingProtocols, headers: headers, body: ResponseBody { _ in await body(socket) })
     }
 
-    private func webSocketHeaders() async throws -> HTTPFields {
-        let upgrader = NIOWebSocketServerUpgrader(
-            shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
-            upgradePipelineHandler: { channel, _ in channel.eventLoop.makeSucceededVoidFuture() })
-        let names = [HTTPField.Name.secWebSocketKey, .secWebSocketVersion]
-        let asked = names.flatMap { name in request.headers[values: name].map { (name.rawName, $0) } }
-        let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/", headers: HTTPHeaders(asked))
-        guard
-            let answer = try? await upgrader.buildUpgradeResponse(
-                channel: connection.channel, upgradeRequest: head, initialResponseHeaders: [:]
-            ).get()
-        else {
+    /// RFC 6455, 4.2.2.
+    private func webSocketHeaders() throws -> HTTPFields {
+        let keys = request.headers[values: .secWebSocketKey]
+        guard keys.count == 1, request.headers[.secWebSocketVersion] == "13" else {
             throw APIError(
                 .badRequest, "malformed", "a WebSocket begins with one Sec-WebSocket-Key and Sec-WebSocket-Version: 13",
                 headers: [.secWebSocketVersion: "13"])
         }
-        var headers = HTTPFields()
-        for (name, value) in answer { if let name = HTTPField.Name(name) { headers[name] = value } }
+        guard request.headers[.contentLength] ?? "0" == "0", !request.headers.contains(.transferEncoding) else {
+            throw APIError.malformed("the request that begins a WebSocket has no body")
+        }
+        let proof = try SHA1.hash(Array((keys[0] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8))
+        var headers: HTTPFields = [.upgrade: "websocket", .secWebSocketAccept: Base64.encode(proof)]
         // Browsers hang up if the response names none of their protocols.
         headers[.secWebSocketProtocol] = webSocketProtocol
         return headers

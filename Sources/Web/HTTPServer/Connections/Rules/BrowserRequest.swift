@@ -14,7 +14,8 @@ struct BrowserRequest {
 
     /// Nil for requests of programs, of apps, and of other sites' pages.
     init?(_ request: HTTPRequest) {
-        guard let path = request.path?.utf8, !path.starts(with: "/v1/".utf8), !path.starts(with: "/api/".utf8) else {
+        let path = request.path.utf8
+        guard !path.starts(with: "/v1/".utf8), !path.starts(with: "/api/".utf8) else {
             return nil
         }
         let fields = request.headerFields
@@ -53,7 +54,6 @@ struct BrowserRequest {
 
 extension HTTPField.Name {
     // The names are valid tokens, so none of these is nil.
-    static let keepAlive = HTTPField.Name("Keep-Alive")!
     fileprivate static let secFetchDest = HTTPField.Name("Sec-Fetch-Dest")!
     fileprivate static let secCHUA = HTTPField.Name("Sec-CH-UA")!
     fileprivate static let realIP = HTTPField.Name("X-Real-IP")!

@@ -1,0 +1,54 @@
+import HTTPMessages
+import StarlingSockets
+
+extension HTTPConnectionState {
+    /// The connection switches with the response's head, because the client's first message may follow at once.
+    mutating func switchToWebSocket(_ response: Response) {
+        guard exchange?.isReceiving == false else { return abort() }
+        exchange?.answer = .begun(.none)
+        var session = WebSocketSession()
+        session.receive(parser.takeUnused())
+        webSocket = session
+        emit(.write(response.head(.none, .upgrade, date: date())))
+    }
+
+    mutating func parseFrames() {
+        // Answer only the latest ping of a client that sends several and does not read.
+        let mayPong = unsent == 0
+        while !isAwaitingAnswer, let step = webSocket?.next(mayPong: mayPong) {
+            switch step {
+            case .message(let text): emit(.message(text))
+            case .send(let frame): write(frame)
+            case .close(let closure): closeWebSocket(closure)
+            case .closedByClient(let answer):
+                if let answer { write(answer) }
+                endWebSocket()
+            }
+        }
+        if !isAwaitingAnswer, isInputEnded { endWebSocket() }
+    }
+
+    mutating func send(message: [UInt8]) {
+        if webSocket?.isClosing == false { write(WebSocketFrame(.text, message)) }
+    }
+
+    /// A client that did not answer the last pings loses its connection.
+    mutating func ping() {
+        guard webSocket?.isClosing == false else { return }
+        if let ping = webSocket?.ping() { write(ping) } else { abort() }
+    }
+
+    /// Tells the client the reason. The connection ends when the client has answered, or takes too long.
+    mutating func closeWebSocket(_ closure: WebSocketSession.Closure) {
+        guard let frame = webSocket?.close(closure) else { return }
+        emit(.endMessages)
+        write(frame)
+        deadlines.abort = now + Deadlines.webSocketClosure
+    }
+
+    private mutating func endWebSocket() {
+        if unsent == 0 { end() } else { abort() }
+    }
+
+    private mutating func write(_ frame: WebSocketFrame) { emit(.write(frame.head, frame.payload)) }
+}

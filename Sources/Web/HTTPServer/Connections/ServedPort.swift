@@ -1,0 +1,127 @@
+import HTTPMessages
+import ServerLogging
+import StarlingSockets
+import Synchronization
+import WebBasics
+
+/// A listener while it runs: accepts connections, starts their handlers, and ends them when the server stops.
+final class ServedPort: Sendable {
+    /// How long a stopping server still answers clients that have just connected or are about to ask. A handshake on a busy machine takes a while.
+    private static let grace = Duration.seconds(1)
+    /// The time between two log lines about connections that cannot be accepted.
+    private static let complaintPause = Duration.seconds(60)
+
+    private struct State {
+        /// A connection stays here until its socket has closed and its handler has returned.
+        var connections: [ObjectIdentifier: HTTPConnection] = [:]
+        var accepted = 0
+        var onEmpty: CheckedContinuation<Void, Never>?
+        var hasReportedTLS = false
+        var complainedAt: ContinuousClock.Instant?
+    }
+
+    let listener: HTTPListener
+    private let socket: ListeningSocket
+    private let loops: [ServerLoop]
+    private let state = Mutex(State())
+
+    /// - Parameter loops: at least one.
+    init(_ listener: HTTPListener, at socket: ListeningSocket, on loops: [ServerLoop]) {
+        self.listener = listener
+        self.socket = socket
+        self.loops = loops
+    }
+
+    // MARK: - Connections
+
+    func open() -> TCPListener {
+        TCPListener(socket, on: loops[0].events, limit: listener.connections.limit) { [self] result in
+            switch result {
+            case .success(let accepted): serve(accepted)
+            case .failure(let error): complain(error)
+            }
+        }
+    }
+
+    private func serve(_ accepted: AcceptedSocket) {
+        let peer = accepted.peer.flatMap { IPAddress(bytes: $0.bytes) }
+        let connection = state.withLock { state in
+            state.accepted &+= 1
+            let connection = HTTPConnection(from: peer, at: self, on: loops[state.accepted % loops.count])
+            state.connections[ObjectIdentifier(connection)] = connection
+            return connection
+        }
+        connection.post { $0.open(accepted) }
+    }
+
+    func remove(_ connection: HTTPConnection) {
+        state.withLock { state in
+            state.connections[ObjectIdentifier(connection)] = nil
+            return state.connections.isEmpty ? state.onEmpty.take() : nil
+        }?.resume()
+    }
+
+    /// Closes the port, and returns when all connections have ended.
+    func close(_ accepting: TCPListener) async {
+        await withCheckedContinuation { done in accepting.close { done.resume() } }
+        let stopping = Task {
+            try await Task.sleep(for: min(Self.grace, listener.stopTimeout))
+            for connection in connections { connection.post { $0.stop() } }
+            try await Task.sleep(for: listener.stopTimeout - Self.grace)
+            for connection in connections { connection.post { $0.cancel() } }
+        }
+        defer { stopping.cancel() }
+        await withCheckedContinuation { done in
+            state.withLock { state in
+                if state.connections.isEmpty { done.resume() } else { state.onEmpty = done }
+            }
+        }
+    }
+
+    private var connections: [HTTPConnection] { state.withLock { Array($0.connections.values) } }
+
+    // MARK: - Handlers
+
+    /// - Parameter body: nil if the handler must fetch it from the connection.
+    func startHandler(
+        _ head: HTTPRequest, body: [UInt8]?, on connection: Connection, executor: LoopTasks?
+    ) -> Task<Void, Never> {
+        Task(executorPreference: executor) { [self] in
+            let body = body.map(RequestBody.init(bytes:)) ?? RequestBody(source: connection.line.read)
+            let last = (try? await answer(Request(head: head, body: body), on: connection)) ?? .abort
+            connection.note(client: nil)
+            connection.line.send(.last(last))
+        }
+    }
+
+    /// Returns the input that completes the response.
+    private func answer(_ request: Request, on connection: Connection) async throws -> HTTPConnectionState.Input {
+        let isPlain = listener.certificate != nil && !connection.isEncrypted
+        var response = try await (isPlain ? listener.plainResponder : listener.responder)(request, connection)
+        // The connection ends if the server stops, if the client's address has too many, or if the client should have used TLS.
+        if listener.openRequests.isStopping || connection.isExtra || isPlain { response.headers[.connection] = "close" }
+        guard case .parts(let produce) = response.body.content else { return .respond(response) }
+        connection.line.send(.input(.respond(response)))
+        if request.method != .head { try await produce(connection.line) }
+        return .endResponse
+    }
+
+    // MARK: - The log
+
+    /// Reports only the first client, because strangers try TLS at every port that they can reach.
+    func reportTLSWithoutCertificate() {
+        guard !state.withLock({ exchange(&$0.hasReportedTLS, with: true) }) else { return }
+        listener.logger.notice(
+            "a client used https:// at port \(socket.address.port), which has no certificate: only http:// works there")
+    }
+
+    private func complain(_ error: SocketError) {
+        let now = ContinuousClock.now
+        let isDue = state.withLock { state in
+            guard state.complainedAt.map({ now >= $0 + Self.complaintPause }) ?? true else { return false }
+            state.complainedAt = now
+            return true
+        }
+        if isDue { listener.logger.warning("new connections wait at port \(socket.address.port): \(error)") }
+    }
+}
