@@ -2,6 +2,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Microblog
+import OutgoingHTTP
 import Synchronization
 
 /// The servers of a demo. Each one is a process of this very program.
@@ -139,8 +140,8 @@ final class DemoCluster: Sendable {
     ///   - body: JSON for a POST request, or nil for a GET request.
     static func ask(
         _ address: String, _ path: String, body: String? = nil, within time: Duration = .seconds(5)
-    ) async throws -> HTTPClient.Response {
-        try await HTTPClient("http://\(address)").send(path, body: body, within: time)
+    ) async throws -> OutgoingReply {
+        try await PageServer("http://\(address)").send(path, body: body, within: time)
     }
 
     /// The cluster's status as one server sees it, or nil if that server does not answer.

@@ -1,4 +1,5 @@
 import Cluster
+import OutgoingHTTP
 import TupleSpace
 
 /// The posts that a demo loads.

@@ -2,7 +2,6 @@ import CommandArguments
 import Foundation
 import InputFiles
 import Microblog
-import NIOHTTP1
 import Synchronization
 import TupleJSON
 
@@ -87,7 +86,7 @@ struct ImportAccountCommand: AsyncParsableCommand {
         var query = [("name", URL(fileURLWithPath: file).lastPathComponent)]
         if let visibility { query.append(("visibility", visibility)) }
         let bar = Mutex<ProgressBar?>(nil)
-        let answer = try await options.client().ask("/api/starling/data", query, .POST, file: bytes, packed: packed) {
+        let answer = try await options.client().ask("/api/starling/data", query, "POST", file: bytes, packed: packed) {
             line in
             guard let done = line["done"]?.integer, let total = line["total"]?.integer else { return }
             bar.withLock { bar in

@@ -1,7 +1,6 @@
 import Microblog
 import CommandArguments
 import Foundation
-import NIOHTTP1
 import StarlingClient
 import TupleJSON
 
@@ -59,7 +58,7 @@ struct LoginCommand: AsyncParsableCommand {
 
     private func requestKey(_ client: WebClient, password: String, code: String?) async throws -> JSON {
         try await client.ask(
-            "/api/starling/keys", [], .POST,
+            "/api/starling/keys", [], "POST",
             fields: [
                 "name": .string(name), "password": .string(password), "code": .string(code ?? ""),
                 "application": .string("starling login on \(ProcessInfo.processInfo.hostName)"),
@@ -85,7 +84,7 @@ struct LogoutCommand: AsyncParsableCommand {
         }
         do {
             let client = try await WebClient.find(options.connection, options.web ?? login.web, token: login.token)
-            _ = try await client.ask("/api/starling/keys", [], .DELETE, fields: nil)
+            _ = try await client.ask("/api/starling/keys", [], "DELETE", fields: nil)
         } catch let failure as CLIError where failure.exitCode == .notPermitted {
             // Somebody has already revoked the token.
         }

@@ -1,4 +1,3 @@
-import NIOHTTP1
 import CommandArguments
 import Certificates
 import Foundation
@@ -87,7 +86,7 @@ struct PostCommand: AsyncParsableCommand {
             let fields: JSON = [
                 "status": .string(message), "topic": .string(topic), "visibility": "public", "local_only": true,
             ]
-            let id = try await web.ask("/api/v1/statuses", [], .POST, fields: fields).member("id") ?? ""
+            let id = try await web.ask("/api/v1/statuses", [], "POST", fields: fields).member("id") ?? ""
             if json {
                 Terminal.json(["id": .string(id), "user": .string(author), "topic": .string(topic), "local_only": true])
             } else {

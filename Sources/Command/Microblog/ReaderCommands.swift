@@ -1,6 +1,5 @@
 import CommandArguments
 import Microblog
-import NIOHTTP1
 import StarlingClient
 import TupleJSON
 import TupleSpace
@@ -27,10 +26,10 @@ struct FollowCommand: AsyncParsableCommand {
         let answer: JSON
         if whom.hasPrefix("#") {
             answer = try await client.ask(
-                "/api/v1/tags/\(PercentCoding.encode(String(whom.dropFirst())))/\(verb)", [], .POST)
+                "/api/v1/tags/\(PercentCoding.encode(String(whom.dropFirst())))/\(verb)", [], "POST")
         } else {
             let account = try await client.ask("/api/v1/accounts/lookup", [("acct", whom)])
-            answer = try await client.ask("/api/v1/accounts/\(account.member("id") ?? "")/\(verb)", [], .POST)
+            answer = try await client.ask("/api/v1/accounts/\(account.member("id") ?? "")/\(verb)", [], "POST")
         }
         Terminal.line(options.json ? answer.text : "you \(undo ? "no longer" : "now") follow \(whom)")
     }
@@ -89,7 +88,7 @@ struct NotificationsCommand: AsyncParsableCommand {
     func run() async throws {
         let client = try await options.client()
         if clear {
-            _ = try await client.ask("/api/v1/notifications/clear", [], .POST)
+            _ = try await client.ask("/api/v1/notifications/clear", [], "POST")
             return Terminal.line(options.json ? "{}" : "there are no notifications now")
         }
         let found = try await client.ask("/api/v1/notifications", [("limit", String(limit))])

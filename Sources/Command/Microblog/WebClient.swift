@@ -1,7 +1,7 @@
 import ClusterStatus
 import Foundation
 import Microblog
-import NIOHTTP1
+import OutgoingHTTP
 import StarlingClient
 import TupleJSON
 import TupleSpace
@@ -9,11 +9,11 @@ import WebBasics
 
 /// Uses the Mastodon API of one server, as apps do.
 struct WebClient: Sendable {
-    private let client: HTTPClient
+    private let client: PageServer
     private let token: String
 
     init(_ address: String, token: String) throws(CLIError) {
-        client = try HTTPClient(address)
+        client = try PageServer(address)
         self.token = token
     }
 
@@ -45,28 +45,28 @@ struct WebClient: Sendable {
     ///   - sink: receives the answer piece by piece, unless the server refuses the request.
     /// - Throws: a `CLIError` with the server's message if it refuses the request.
     func ask(
-        _ path: String, _ query: [(String, String)] = [], _ method: HTTPMethod = .GET, fields: JSON? = nil,
+        _ path: String, _ query: [(String, String)] = [], _ method: String = "GET", fields: JSON? = nil,
         file: [UInt8]? = nil, packed: PackedFile? = nil,
         progress: @escaping @Sendable (JSON) -> Void = { _ in }, sink: (@Sendable ([UInt8]) -> Void)? = nil
     ) async throws -> JSON {
         let isLong = file != nil || packed != nil || sink != nil
         let pairs = query.map { "\($0.0)=\(PercentCoding.encode($0.1))" }
         let uri = path + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
-        let response: HTTPClient.Response
-        do {
+        let streams = OutgoingStreams(
+            upload: packed?.upload, sink: sink,
+            progress: { soFar in if isLong, let line = Self.lastLine(soFar) { progress(line) } })
+        let response: OutgoingReply
+        do throws(CLIError) {
             response = try await client.send(
-                uri, method, body: fields?.text, file: file, packed: packed, token: token,
-                within: .seconds(isLong ? 86_400 : 30), sink: sink
-            ) { soFar in
-                if isLong, let line = Self.lastLine(soFar) { progress(line) }
-            }
-        } catch let error as CLIError {
+                uri, method, body: fields?.text, file: file, token: token,
+                within: isLong ? PageServer.longestTime : .seconds(30), streams: streams)
+        } catch {
             // Certificates are usually valid for names, and the cluster lists addresses.
             let hint = client.isSecure ? "use --web with the host name in its certificate" : "name another with --web"
             throw CLIError(error.exitCode, "\(error); \(hint)")
         }
         if sink != nil, response.status == 200 { return .null }
-        guard let json = Self.lastLine(response) else {
+        guard let json = Self.lastLine(response.body) else {
             throw CLIError(.failed, "\(client.address) does not answer as a Starling server does; is --web right?")
         }
         guard (200..<300).contains(response.status) else {
@@ -77,8 +77,8 @@ struct WebClient: Sendable {
         return json
     }
 
-    private static func lastLine(_ response: HTTPClient.Response) -> JSON? {
-        response.body.split(separator: UInt8(ascii: "\n")).last.flatMap {
+    private static func lastLine(_ body: [UInt8]) -> JSON? {
+        body.split(separator: UInt8(ascii: "\n")).last.flatMap {
             try? JSONText.parse(String(decoding: $0, as: UTF8.self))
         }
     }

@@ -3,6 +3,7 @@ import Foundation
 import HTTPServer
 import InputFiles
 import Microblog
+import OutgoingHTTP
 import ZeroMQ
 
 /// Hooks for certbot.
@@ -59,7 +60,7 @@ struct AcmeAnswerCommand: AsyncParsableCommand {
         try NewFile.replace(file, Array(answer.utf8), mode: 0o644, forSameReaders: false)
         // The server passes the answer on to the other servers when somebody requests it.
         let own = Endpoint(host: port.isWildcard ? "127.0.0.1" : port.host, port: port.port)
-        let client = try HTTPClient("http://\(own)")
+        let client = try PageServer("http://\(own)")
         for _ in 0..<50 {
             if let response = try? await client.send(PlainPort.challengePath + UserDirectories.name(file)),
                 response.status == 200, response.body == Array(answer.utf8)

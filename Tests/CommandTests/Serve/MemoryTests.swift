@@ -1,4 +1,5 @@
 import Foundation
+import OutgoingHTTP
 import Replica
 import Testing
 
@@ -32,10 +33,10 @@ import Testing
     }
 
     private static func write(_ cluster: TestCluster, to space: String, as token: String) async throws
-        -> HTTPClient.Response
+        -> OutgoingReply
     {
         let text = String(repeating: "z", count: 1_000_000)
-        return try await HTTPClient("http://" + cluster.httpAddress("a")).send(
+        return try await PageServer("http://" + cluster.httpAddress("a")).send(
             "/v1/spaces/\(space)/tuples", body: #"{"tuple": ["x", "\#(text)"]}"#, token: token)
     }
 

@@ -2,6 +2,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Microblog
+import OutgoingHTTP
 import Raft
 
 /// Compares the data of all servers. Each server answers from its local data.

@@ -3,6 +3,7 @@ import ClusterStatus
 import Foundation
 import Glibc
 import Microblog
+import OutgoingHTTP
 import Raft
 import StarlingClient
 import TupleSpace
@@ -113,7 +114,7 @@ struct DemoStory {
     }
 
     /// Repeats a request while there is no leader. A busy machine may have an election at any time, and a refused request has no effect.
-    private func ask(_ address: String, _ what: String, _ body: String) async throws -> HTTPClient.Response {
+    private func ask(_ address: String, _ what: String, _ body: String) async throws -> OutgoingReply {
         try await cluster.wait(for: "\(address) knows a leader") {
             let response = try await DemoCluster.ask(
                 address, "/v1/spaces/blog/\(what)", body: body, within: .seconds(20))
@@ -121,7 +122,7 @@ struct DemoStory {
         }
     }
 
-    static func unexpected(_ what: String, _ response: HTTPClient.Response) -> CLIError {
+    static func unexpected(_ what: String, _ response: OutgoingReply) -> CLIError {
         CLIError(
             .failed, "\(what): HTTP \(response.status), \(String(decoding: response.body.prefix(500), as: UTF8.self))")
     }
