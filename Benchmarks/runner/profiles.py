@@ -20,7 +20,7 @@ Prints the shares of its threads and of the code that they run. With --keep, `pe
 allow perf, which it does for root. Takes a minute."""
 IDLE, OTHER = "idle second", "other"
 # By the beginning of the name that perf reports.
-THREADS = {"oot.default-qos": "handlers", "NIO": "HTTP", "replica": "replica", "ZMQ": "ZeroMQ", "storage": "log", "segments": "log"}
+THREADS = {"oot.default-qos": "handlers", "http-": "HTTP", "replica": "replica", "ZMQ": "ZeroMQ", "storage": "log", "segments": "log"}
 CODE = {
     "[kernel": "kernel",
     "libswift": "Swift's runtime",

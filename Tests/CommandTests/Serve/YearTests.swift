@@ -14,7 +14,7 @@ import Waiting
         .thorough, .timeLimit(.minutes(10)),
         .enabled(
             if: FileManager.default.isExecutableFile(atPath: release),
-            "Tests/Compatibility/released-program aa2d04d7 builds the program with which the year begins"))
+            "Tests/Compatibility/released-program aa2d04d7 unpacks the program with which the year begins"))
     func year() async throws {
         let site = try await Site(program: Self.release)
         defer { site.cluster.end() }
