@@ -16,7 +16,7 @@ README = """Starling {version} for Linux on {machine}, with the C library glibc 
   share/doc/starling      the manual; begin with README.md
 
 It runs from any folder. To install it, copy bin, lib and share to /usr/local.
-To send e-mail, it needs your system's libcurl.
+To reach other hosts with TLS, it needs your system's package ca-certificates.
 """
 
 

@@ -26,6 +26,8 @@ starling serve --name a --data /tmp/data --plan /tmp/own/a.plan.json >/server.lo
 running=$!
 $as_user starling post --user ada 'at the server' --request-timeout 20
 $as_user starling timeline | grep 'at the server'
+# The program loads libcurl only now, and gets as far as the handshake only if both use the same OpenSSL.
+$as_user starling follow ada --web https://127.0.0.1:7480 2>&1 | grep 'cannot be used: .*TLS'
 if $as_user starling cluster invite b 2>/tmp/refused; then false; fi
 grep '/etc/starling/operator.json.*sudo' /tmp/refused
 starling cluster invite b 2>&1 | grep 'starling setup --join'

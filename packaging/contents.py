@@ -1,6 +1,7 @@
 """The contents of every form of a release: the program, libraries, completions, manual pages and the manual."""
 
 import json
+import re
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -13,6 +14,12 @@ import manual
 
 # The files of the C library, which every system has in its own version.
 C_LIBRARY = ("ld-linux", "libc.so", "libm.so", "libdl.so", "libpthread.so", "librt.so", "libresolv.so", "libutil.so", "libanl.so")
+# The program loads it at run time. Another system's libcurl may need a newer OpenSSL than the one that comes along.
+CURL = "libcurl.so.4"
+# Boost.Beast has only headers, so it is part of the program.
+BEAST = Path("/usr/include/boost/beast/version.hpp")
+# Debian's copyright files refer to this folder for the text of common licences.
+COMMON_LICENCES = Path("/usr/share/common-licenses")
 
 
 def output(*words: str | Path) -> str:
@@ -48,11 +55,26 @@ def libraries(file: Path) -> dict[str, Path]:
     return found
 
 
-def licence(library: Path) -> Path | None:
-    """Returns the licence of a library that Debian packages. It must be distributed with the library."""
-    owner = subprocess.run(["dpkg", "-S", library.resolve()], capture_output=True, text=True, check=False).stdout.partition(":")[0]
-    file = Path("/usr/share/doc", owner, "copyright")
-    return file if owner and file.is_file() else None
+def system_library(name: str) -> Path:
+    """Returns the file that the loader takes for a library of this name."""
+    found = re.search(rf"^\s*{re.escape(name)} .* => (.+)$", output("/sbin/ldconfig", "-p"), flags=re.MULTILINE)
+    if not found:
+        raise SystemExit(f"{name} is missing. Run script/bootstrap package.")
+    return Path(found[1])
+
+
+def install_licence(file: Path, folder: Path) -> None:
+    """Installs the licence of a file from Swift or from a Debian package. It must be distributed with the file."""
+    # /lib is a link to /usr/lib, and dpkg knows each file under only one of the two.
+    pattern = "*" + str(file.resolve()).removeprefix("/usr")
+    owner = subprocess.run(["dpkg", "-S", pattern], capture_output=True, text=True, check=False).stdout.partition(":")[0]
+    licence = Path("/usr/share/doc", owner, "copyright")
+    if owner and licence.is_file():
+        install(licence, folder / owner)
+    elif "/swift/" in str(file):
+        install(file.parents[3] / "share/swift/LICENSE.txt", folder / "swift")
+    else:
+        raise SystemExit(f"the licence of {file} cannot be found. Build with Debian's packages, and keep /usr/share/doc/*/copyright.")
 
 
 def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[[str, Path], bool]) -> None:
@@ -65,7 +87,11 @@ def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[
     subprocess.run(["strip", "--strip-unneeded", beside / "starling"], check=True)
     papers = tree / "share/doc/starling"
     documents.write(papers)
-    needed = libraries(program.path)
+    install_licence(BEAST, papers / "licences")
+    for text in COMMON_LICENCES.iterdir():
+        install(text, papers / "licences" / COMMON_LICENCES.name / text.name)
+    curl = system_library(CURL)
+    needed = libraries(program.path) | {CURL: curl} | libraries(curl)
     if pictures:
         install(pictures, beside / libvips.NAME)
         install(pictures.with_name("copyright"), papers / "licences/libvips")
@@ -74,10 +100,7 @@ def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[
         if not carries(name, path):
             continue
         install(path, beside / name)
-        if found := licence(path):
-            install(found, papers / "licences" / found.parent.name)
-        elif "/swift/" in str(path):
-            install(path.parents[3] / "share/swift/LICENSE.txt", papers / "licences/swift")
+        install_licence(path, papers / "licences")
     (tree / "bin").mkdir(parents=True)
     (tree / "bin/starling").symlink_to("../lib/starling/starling")
     for shell, place in (

@@ -11,11 +11,13 @@ from pathlib import Path
 import libvips
 from contents import Program, fill, install, output
 
-LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libqrencode4, libmd4c0, libsqlite3-0, zlib1g, libxml2, libcurl4"
+LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libqrencode4, libmd4c0, libsqlite3-0, zlib1g, libxml2, libyaml-0-2"
+# The program loads libcurl at run time, so `ldd` does not show it.
+NETWORK = "libssl3, libuv1, libcurl4"
 # For libvips.
 FORMATS = "libpng16-16, libwebp7, libwebpdemux2, libwebpmux3, libheif1, libcgif0"
 PICTURES = f"{FORMATS}, libglib2.0-0, libexpat1, libexif12, liblcms2-2, libimagequant0"
-DEPENDS = f"libc6 (>= 2.36), {LIBRARIES}, {PICTURES}, passwd, ca-certificates"
+DEPENDS = f"libc6 (>= 2.36), {LIBRARIES}, {NETWORK}, {PICTURES}, passwd, ca-certificates"
 # `starling setup` installs these for a failover.
 FAILOVER = "gdnsd, bind9-dnsutils, keepalived, iputils-arping, curl"
 # fortunes is for large demos.

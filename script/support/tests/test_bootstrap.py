@@ -31,6 +31,12 @@ class BootstrapTests(unittest.TestCase):
                 self.assertEqual(status, 1)
                 self.assertIn(line, said)
 
+    def test_boost_has_the_name_of_the_release(self):
+        for status, package in [(0, "libboost1.81-dev"), (1, "libboost-dev")]:
+            with self.subTest(package):
+                grep = f'case $2 in *BOOST*) exit 1 ;; *bookworm*) exit {status} ;; esac; exec /bin/grep "$@"'
+                self.assertIn(f"Debian calls: {package}\n", self.bootstrap(grep=grep)[1])
+
     def test_macos_is_sent_to_a_container_before_any_password(self):
         status, said = self.bootstrap(uname="echo Darwin", sudo="echo Password >&2")
         self.assertEqual(status, 1)
