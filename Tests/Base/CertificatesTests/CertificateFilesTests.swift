@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import InputFiles
+import StarlingCrypto
 import Testing
 import ZeroMQ
 
@@ -102,13 +103,13 @@ final class CertificateFilesTests {
             try put(text, files.certificate)
             return try PageCertificate(certificate: files.certificate, key: files.key).encodedChain
         }
-        let encoded = (try files.load(for: key).own.leaf.encoded(), try authority.certificate.encoded())
+        let encoded = (try files.load(for: key).own.leaf.der, authority.certificate.der)
         for text in [own + issuer, issuer + own, "a word above\n" + issuer + own] {
             #expect(try chain(text) == [encoded.0, encoded.1])
         }
         // The key tells which one is the server's own, even if others are in the file.
         let other = try CertificateAuthority(named: "another", days: 1)
-        #expect(try chain(other.certificateText() + own) == [encoded.0, other.certificate.encoded()])
+        #expect(try chain(other.certificateText() + own) == [encoded.0, other.certificate.der])
         // As they come out of mail programs and forms.
         let body = own.split(separator: "\n").dropFirst().dropLast()
         for lines in [body.joined(), body.joined(separator: "  \n"), body.joined(separator: "\n\n ")] {
@@ -117,6 +118,22 @@ final class CertificateFilesTests {
         }
         try Data(encoded.1).write(to: URL(fileURLWithPath: files.certificate))
         #expect(try CertificateFiles.summaries(of: files.certificate).map(\.name) == ["ours"])
+    }
+
+    @Test("for browsers tell why TLS cannot use them")
+    func defects() throws {
+        func defect(_ text: String) throws -> PageCertificate.Defect? { try PageCertificate(text, place: "x").defect }
+        let (own, empty) = (try files.load(for: key).own, DERValue(sequence: []).encoded)
+        let (certificate, key) = (try own.certificateText(), try own.keyText())
+        #expect(try defect(certificate + key) == nil)
+        #expect(try PageCertificate(certificate + key, place: "x").encodedKey == own.encodedKey())
+        #expect(try defect(certificate + authority.keyText()) == .keyOfAnotherCertificate)
+        #expect(try defect(certificate + key + PEMText.block("CERTIFICATE", empty)) == .unreadableCertificate)
+        #expect(
+            try defect(certificate + PEMText.block("PRIVATE KEY", empty))
+                == .unusableKey(reason: "the key is malformed"))
+        let placeholder = try PageCertificate.placeholder(for: "a.example")
+        #expect(placeholder.defect == nil && placeholder.isSelfSigned && placeholder.hosts == ["a.example"])
     }
 
     @Test("A wildcard certificate covers only names with exactly one more label")

@@ -132,9 +132,9 @@ struct CertificateOrderTests {
     }
 
     @Test("come from the same account each time")
-    func account() {
-        let again = AuthorityAccount(ofServer: Array(repeating: 7, count: 32))
-        #expect(again.thumbprint == Self.account.thumbprint && again.thumbprint.utf8.count == 43)
-        #expect(AuthorityAccount(ofServer: Array(repeating: 8, count: 32)).thumbprint != again.thumbprint)
+    func account() throws {
+        // An upgrade must keep the account, so the derivation may never change.
+        #expect(try Self.account.thumbprint == "LlhrhW6lvwAKtiv8tHe-fwYXVbw3JomorqV9z_V2KDs")
+        #expect(try AuthorityAccount(ofServer: Array(repeating: 8, count: 32)).thumbprint != Self.account.thumbprint)
     }
 }

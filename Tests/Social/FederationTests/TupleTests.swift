@@ -1,3 +1,5 @@
+import Sodium
+import StarlingCrypto
 import Testing
 import TupleSpace
 
@@ -75,5 +77,16 @@ struct TupleTests {
         #expect(SigningKey.isValid(opened.signature(of: "text"), of: "text", by: key.publicKey))
         #expect(!SigningKey.isValid(opened.signature(of: "text"), of: "other", by: key.publicKey))
         #expect(SigningKey(sealed: key.sealed(secret), [UInt8](repeating: 8, count: 32)) == nil)
+    }
+
+    @Test("a key is sealed as PKCS #1, and published without a final line end, as in release 0.2.0")
+    func keyForms() throws {
+        let secret = [UInt8](repeating: 7, count: 32)
+        let sealingKey = SHA256.authenticationCode(of: Array("federation key".utf8), key: secret)
+        let der = try #require(SecretBox.open(TestKey.ada.sealed(secret), key: sealingKey))
+        #expect(DERValue(der)?.parts.map(\.tag) == Array(repeating: .integer, count: 9))
+        let pem = TestKey.ada.publicKey
+        #expect(pem.hasPrefix("-----BEGIN PUBLIC KEY-----\nMIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEA"))
+        #expect(pem.hasSuffix("IDAQAB\n-----END PUBLIC KEY-----"))
     }
 }

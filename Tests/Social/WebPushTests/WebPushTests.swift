@@ -1,25 +1,27 @@
-@testable import WebPush
-import StarlingCrypto
 import Foundation
 import OutgoingHTTP
+import StarlingCrypto
 import TestReceiver
 import Testing
 
+@testable import WebPush
+
 @Suite("Web Push messages")
 struct WebPushTests {
-    private static func bytes(_ text: String) throws -> Data {
+    private static func bytes(_ text: String) throws -> [UInt8] {
         let padding = String(repeating: "=", count: (4 - text.count % 4) % 4)
-        return try #require(Data(base64Encoded: text.replacing("-", with: "+").replacing("_", with: "/") + padding))
+        let standard = text.replacing("-", with: "+").replacing("_", with: "/")
+        return Array(try #require(Data(base64Encoded: standard + padding)))
     }
 
     private static func encryption(
         key: String, secret: String, own: String, salt: String
     ) throws -> PushEncryption {
         let receiver = PushReceiver(
-            endpoint: try #require(OutgoingURL("https://push.example/")), key: Array(try bytes(key)),
-            secret: Array(try bytes(secret)), isStandard: true)
+            endpoint: try #require(OutgoingURL("https://push.example/")), key: try bytes(key),
+            secret: try bytes(secret), isStandard: true)
         return try PushEncryption(
-            for: receiver, key: P256.KeyAgreement.PrivateKey(rawRepresentation: try bytes(own)), salt: try bytes(salt))
+            for: receiver, key: P256PrivateKey(scalar: try bytes(own)), salt: try bytes(salt))
     }
 
     @Test("are encrypted as in the example of RFC 8291")
@@ -31,7 +33,7 @@ struct WebPushTests {
         let expected = try Self.bytes(
             "DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN"
         )
-        #expect(try message.standard(Array("When I grow up, I want to be a watermelon".utf8)) == Array(expected))
+        #expect(try message.standard(Array("When I grow up, I want to be a watermelon".utf8)) == expected)
     }
 
     @Test("are encrypted as in the example of the draft that older relays know")
@@ -41,15 +43,15 @@ struct WebPushTests {
             secret: "R29vIGdvbyBnJyBqb29iIQ", own: "nCScek-QpEjmOOlT-rQ38nZzvdPlqa00Zy0i6m2OJvY",
             salt: "lngarbyKfMoi9Z75xYXmkg")
         let expected = try Self.bytes("6nqAQUME8hNqw5J3kl8cpVVJylXKYqZOeseZG8UueKpA")
-        #expect(try message.draft(Array("I am the walrus".utf8)) == Array(expected))
+        #expect(try message.draft(Array("I am the walrus".utf8)) == expected)
     }
 
     /// - Returns: the token's claims, if our key has signed it.
     private func claims(_ token: Substring, _ key: String) throws -> String {
         let parts = token.split(separator: ".").map(String.init)
-        let publicKey = try P256.Signing.PublicKey(x963Representation: try Self.bytes(key.replacing("=", with: "")))
-        let signature = try P256.Signing.ECDSASignature(rawRepresentation: try Self.bytes(parts[2]))
-        #expect(publicKey.isValidSignature(signature, for: Data("\(parts[0]).\(parts[1])".utf8)))
+        let publicKey = try P256PublicKey(point: try Self.bytes(key.replacing("=", with: "")))
+        let signature = try Self.bytes(parts[2])
+        #expect(publicKey.isValid(webSignature: signature, of: Array("\(parts[0]).\(parts[1])".utf8)))
         return String(decoding: try Self.bytes(parts[1]), as: UTF8.self)
     }
 
@@ -59,8 +61,8 @@ struct WebPushTests {
         let device = PushDevice()
         let receiver = PushReceiver(
             endpoint: try #require(OutgoingURL("https://push.example/a/b")),
-            key: Array(try Self.bytes(device.keys.key)),
-            secret: Array(try Self.bytes(device.keys.secret)), isStandard: isStandard)
+            key: try Self.bytes(device.keys.key),
+            secret: try Self.bytes(device.keys.secret), isStandard: isStandard)
         let request = try push.request(
             Array("hi".utf8), named: "1", to: receiver, from: OutgoingURL("https://starling.example:8443"), now: 1_000)
         let headers = Dictionary(uniqueKeysWithValues: request.headers.map { ($0.name, $0.value) })
@@ -81,8 +83,8 @@ struct WebPushTests {
         let push = try #require(WebPush(clusterSecret: [UInt8](repeating: secret, count: 32)))
         let device = PushDevice()
         let receiver = PushReceiver(
-            endpoint: try #require(OutgoingURL(endpoint)), key: Array(try Self.bytes(device.keys.key)),
-            secret: Array(try Self.bytes(device.keys.secret)), isStandard: true)
+            endpoint: try #require(OutgoingURL(endpoint)), key: try Self.bytes(device.keys.key),
+            secret: try Self.bytes(device.keys.secret), isStandard: true)
         let request = try push.request([], named: name, to: receiver, from: nil, now: 1_000)
         return request.headers.first { $0.name == "Topic" }?.value
     }
@@ -98,6 +100,17 @@ struct WebPushTests {
         for endpoint in ["https://fcm.googleapis.com/send/a", "https://relay.example/relay-to/fcm/a/b"] {
             #expect(try topic("1", to: endpoint) == nil)
         }
+    }
+
+    /// Phones know the public key, and tokens are stored. Python's `cryptography` computed these values.
+    @Test("The derived keys and the form of sealed tokens stay as in release 0.2.0")
+    func derivation() throws {
+        let push = try #require(WebPush(clusterSecret: [UInt8](repeating: 5, count: 32)))
+        #expect(
+            push.publicKey == "BF9wT8YbHufnJZB5intwPUfir9yQX_rlzCIGgCfo8_gcjMTrtlOQzrdDDjrTsKzULoo_K7Z0W8Jo-kzSXdyvXcc="
+        )
+        #expect(push.open(try Self.bytes("AAECAwQFBgcICQoLa2c9d6JpSnMf_H51gceKELRtl9fZB_g"), of: "alice") == "a token")
+        #expect(try topic("1", to: "https://push.example/a") == "kwFx8NSJyPMsbx4SpAC_rmiwEL7LrEtn")
     }
 
     @Test("All servers of a cluster have the same keys, and other clusters have different ones")
