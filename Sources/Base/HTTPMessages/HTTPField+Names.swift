@@ -23,6 +23,7 @@ extension HTTPField.Name {
     package static let contentSecurityPolicy = Self("Content-Security-Policy")!
     package static let contentType = Self("Content-Type")!
     package static let cookie = Self("Cookie")!
+    package static let date = Self("Date")!
     package static let eTag = Self("ETag")!
     package static let expect = Self("Expect")!
     package static let host = Self("Host")!

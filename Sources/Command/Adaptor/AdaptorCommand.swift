@@ -1,6 +1,4 @@
 import CommandArguments
-import NIOCore
-import NIOPosix
 import StarlingClient
 import TupleSpace
 import ZeroMQ
@@ -79,7 +77,6 @@ struct AdaptorCommand: AsyncParsableCommand {
 
     func run() async throws {
         let endpoints = try endpoints()
-        Self.serveOnFewThreads()
         let signals = StopSignals()
         try await signals.stopping {
             try await withThrowingTaskGroup(of: Void.self) { group in
@@ -88,13 +85,6 @@ struct AdaptorCommand: AsyncParsableCommand {
             }
         }
         Terminal.line("all adaptors have ended")
-    }
-
-    /// Runs tasks on the threads that read the connections. A call is little work, and switching threads costs more than the work itself: this gives
-    /// a third more calls per second on two cores. Nothing blocks these threads. If Swift does not allow this, tasks run as usual.
-    private static func serveOnFewThreads() {
-        NIOSingletons.groupLoopCountSuggestion = max(1, System.coreCount / 2)
-        _ = NIOSingletons.unsafeTryInstallSingletonPosixEventLoopGroupAsConcurrencyGlobalExecutor()
     }
 
     private func endpoints() throws(CLIError) -> [AdaptorEndpoint] {

@@ -67,7 +67,7 @@ struct AdaptorEndpoint: Sendable {
         }
         let uri = "http://\(Endpoint(host: adaptor.host, port: UInt16(port)))"
         let name = name
-        let sender = try await DatagramSender()
+        let sender = try DatagramSender()
         let notifier = try Notifier(
             NotifierConfiguration(
                 name: name, start: adaptor.uri ?? uri, adapter: uri, addresses: adaptor.notified,
@@ -77,6 +77,5 @@ struct AdaptorEndpoint: Sendable {
         async let notifying: Void = notifier.run()
         await Registration(store: client, name: name, start: adaptor.uri ?? uri, adapter: uri).run()
         await notifying
-        await sender.close()
     }
 }

@@ -1,4 +1,3 @@
-import NIOCore
 import HTTPMessages
 import MicroblogHTTP
 import CVersion
@@ -111,7 +110,7 @@ package final class FederationHTTP: Sendable {
                 headers: [
                     .contentType: "image/png", .cacheControl: "public, max-age=604800", .accessControlAllowOrigin: "*",
                 ],
-                body: ResponseBody(byteBuffer: ByteBuffer(bytes: BlurredPoster.png(named: context.parameter("name")))))
+                body: ResponseBody(bytes: BlurredPoster.png(named: context.parameter("name"))))
         }
         return routes
     }

@@ -1,4 +1,5 @@
 import ClusterStatus
+import StarlingSockets
 import FederationHTTP
 import HTTPServer
 import MicroblogHTTP

@@ -1,4 +1,5 @@
 import HTTPServer
+import StarlingSockets
 import HTTPMessages
 import ServerLogging
 import Synchronization
@@ -40,13 +41,11 @@ package final class StartingPort: Sendable {
     }
 
     private func response(to request: Request) -> Response {
-        let response: Response =
-            switch request.uri.path {
-            case "/livez": .text("ok\n")
-            case "/readyz", "/writez":
-                .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
-            default: .text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
-            }
-        return request.method == .head ? response.createHeadResponse() : response
+        switch request.uri.path {
+        case "/livez": .text("ok\n")
+        case "/readyz", "/writez":
+            .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
+        default: .text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
+        }
     }
 }

@@ -1,6 +1,5 @@
 import HTTPServer
 import HTTPMessages
-import NIOCore
 import TupleSpace
 
 /// An XML-RPC interface to a space, for legacy clients. docs/programming/legacy-clients.md describes its methods.
@@ -98,7 +97,7 @@ struct Adaptor: Sendable {
         let response = Self.response(.value(XMLRPCTuples.value(held.stored.tuple)))
         // The tuple belongs to the client once the client's machine has acknowledged the response. Otherwise, it goes
         // back.
-        await context.connection.expectReply(
+        context.connection.expectReply(
             delivered: { Task { await held.acknowledge() } }, lost: { Task { await held.release() } })
         return response
     }
@@ -114,6 +113,6 @@ struct Adaptor: Sendable {
     private static func response(_ answer: XMLRPCResponse) -> Response {
         Response(
             status: .ok, headers: [.contentType: "text/xml; charset=utf-8"],
-            body: .init(byteBuffer: .init(string: answer.document)))
+            body: .init(text: answer.document))
     }
 }

@@ -3,7 +3,6 @@ import HTTPMessages
 import Localization
 import ServerLogging
 import Microblog
-import NIOCore
 import TupleSpace
 
 package struct AdaptorConfiguration: Sendable {
@@ -25,7 +24,7 @@ package struct AdaptorConfiguration: Sendable {
 
 /// An adaptor with its own port.
 package struct AdaptorServer: Sendable {
-    private let listener: HTTPListener
+    private var listener: HTTPListener
 
     /// Makes an adaptor for the posts.
     /// - Parameter store: the store with the rights of the adaptor's user.
@@ -67,6 +66,8 @@ package struct AdaptorServer: Sendable {
             connections: OpenConnections(limit: configuration.clients, share: configuration.clients),
             stopTimeout: configuration.stopTimeout, responder: responder.respond, openRequests: openRequests,
             logger: logger)
+        // A call is little work, and changing threads would cost more than the work itself. Nothing in an adaptor blocks.
+        listener.runsHandlersOnLoops = true
     }
 
     /// Serves until the task is cancelled, then lets calls in progress end and returns.
@@ -80,6 +81,6 @@ package struct AdaptorServer: Sendable {
     private static func sentence(_ error: APIError) -> Response {
         Response(
             status: error.status, headers: [.contentType: "text/plain; charset=utf-8"],
-            body: .init(byteBuffer: .init(string: error.message + "\n")))
+            body: .init(text: error.message + "\n"))
     }
 }

@@ -1,7 +1,6 @@
 import HTTPServer
 import HTTPMessages
 import Microblog
-import NIOCore
 import Timeouts
 import TupleJSON
 import TupleSpace
@@ -49,7 +48,7 @@ package struct RequestRoute: Sendable {
             default: false
             }
         guard !isUnknown else {
-            try? await context.connection.channel.close()
+            context.connection.close()
             throw APIError.busy("the outcome is unknown")
         }
         if let failure = error as? Failure, [.notAllowed, .unknownToken].contains(failure.code) {

@@ -18,7 +18,7 @@ extension APIError {
     }
 
     package init(_ problem: BlogError) {
-        let (status, code): (HTTPResponse.Status, String) =
+        let (status, code): (HTTPStatus, String) =
             switch problem.kind {
             case .invalid: (.unprocessableContent, "invalid")
             case .notFound: (.notFound, "not-found")

@@ -186,7 +186,7 @@ package struct RequestAdmission: Sendable {
 extension RequestContext {
     /// The token by which an app says for whom it asks; empty if it sends none.
     package var applicationToken: String {
-        let shown = request.headers.single(.authorization).map { field in
+        let shown = request.headers[.authorization].map { field in
             String(Substring(field.utf8.drop { $0 != UInt8(ascii: " ") }.dropFirst()))
         }
         let named = shown ?? query.first { $0.name == "access_token" }?.value

@@ -1,5 +1,6 @@
-import NIOCore
-import NIOPosix
+import StarlingSockets
+
+@testable import HTTPServer
 
 /// An HTTP client that shows every byte and can break off at any point.
 struct RawClient: Sendable {
@@ -65,9 +66,12 @@ struct RawClient: Sendable {
 
     /// Returns when the server has seen everything that has arrived by now.
     func settle() async throws {
-        for loop in MultiThreadedEventLoopGroup.singleton.makeIterator() {
-            // Between two of these it looks at its connections.
-            for _ in 0..<3 { try await loop.scheduleTask(in: .milliseconds(10)) {}.futureResult.get() }
+        // Between two of these turns, a loop looks at its connections.
+        for _ in 0..<3 {
+            try await Task.sleep(for: .milliseconds(10))
+            for loop in try ServerLoop.all.get() {
+                await withCheckedContinuation { turn in loop.events.execute { turn.resume() } }
+            }
         }
     }
 
@@ -91,34 +95,23 @@ struct RawClient: Sendable {
 
 /// A TCP connection whose received bytes are text.
 actor RawConnection {
-    private let channel: any Channel
-    private var chunks: AsyncStream<ByteBuffer>.Iterator
+    private let stream: TestStream
+    private var chunks: AsyncStream<[UInt8]>.Iterator
     private var received = ""
 
-    static func open(port: Int) async throws -> RawConnection {
-        let (stream, source) = AsyncStream.makeStream(of: ByteBuffer.self)
-        let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelOption(.allowRemoteHalfClosure, value: true)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Inbox(source: source))
-                }
-            }
-            .connect(host: "127.0.0.1", port: port).get()
-        return RawConnection(channel: channel, chunks: stream.makeAsyncIterator())
-    }
+    static func open(port: Int) async throws -> RawConnection { RawConnection(try await TestStream(port: port)) }
 
-    private init(channel: any Channel, chunks: AsyncStream<ByteBuffer>.Iterator) {
-        self.channel = channel
-        self.chunks = chunks
+    private init(_ stream: TestStream) {
+        self.stream = stream
+        chunks = stream.parts.makeAsyncIterator()
     }
 
     func send(_ text: String) async throws { try await send(Array(text.utf8)) }
-    func send(_ bytes: [UInt8]) async throws { try await channel.writeAndFlush(ByteBuffer(bytes: bytes)).get() }
+    func send(_ bytes: [UInt8]) async throws { try await stream.send(bytes) }
 
-    func close() async throws { try await channel.close().get() }
+    func close() async throws { await stream.close() }
     /// As `shutdown(SHUT_WR)`: the other side sees an end, but could still send.
-    func closeSending() async throws { try await channel.close(mode: .output).get() }
+    func closeSending() async throws { try await stream.closeSending() }
 
     /// Everything up to and including the text, which is taken from what is read next; nil if the connection ended
     /// before.
@@ -144,24 +137,7 @@ actor RawConnection {
         var iterator = chunks
         guard let chunk = await iterator.next(isolation: self) else { return false }
         chunks = iterator
-        received += String(buffer: chunk)
+        received += String(decoding: chunk, as: UTF8.self)
         return true
     }
-}
-
-private final class Inbox: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    let source: AsyncStream<ByteBuffer>.Continuation
-
-    init(source: AsyncStream<ByteBuffer>.Continuation) { self.source = source }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) { source.yield(unwrapInboundIn(data)) }
-
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if let event = event as? ChannelEvent, event == .inputClosed { source.finish() }
-    }
-
-    func channelInactive(context: ChannelHandlerContext) { source.finish() }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }

@@ -95,7 +95,7 @@ actor FakeActions {
 /// Runs a server on a free port while the closure runs, then stops it and waits until it has.
 func withServer(
     store: any SharedTupleStore = InMemoryTupleStore(), cluster: FakeCluster = FakeCluster(),
-    heartbeat: Duration = .seconds(15), logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+    heartbeat: Duration = .seconds(15), logger: Logger = Logger.silent,
     configured: (inout GatewayConfiguration) -> Void = { _ in }, _ body: (RawClient) async throws -> Void
 ) async throws {
     let (ports, source) = AsyncStream.makeStream(of: Int.self)

@@ -1,6 +1,3 @@
-import NIOCore
-import NIOPosix
-
 /// A WebSocket client that shows every frame, and can send what none should.
 actor TestSocket {
     struct Frame: Sendable {
@@ -18,8 +15,8 @@ actor TestSocket {
         0, 1, 2, 8, 9, 10
     )
 
-    private let channel: any Channel
-    private var chunks: AsyncStream<ByteBuffer>.Iterator
+    private let stream: TestStream
+    private var chunks: AsyncStream<[UInt8]>.Iterator
     private var received: [UInt8] = []
     /// The response to the handshake.
     private(set) var head = RawClient.Reply(status: 0, headers: [:], body: "")
@@ -28,15 +25,7 @@ actor TestSocket {
     static func open(
         _ client: RawClient, _ path: String, headers: [String: String] = [:]
     ) async throws -> TestSocket {
-        let (stream, source) = AsyncStream.makeStream(of: ByteBuffer.self)
-        let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(ByteInbox(source: source))
-                }
-            }
-            .connect(host: "127.0.0.1", port: client.port).get()
-        let socket = TestSocket(channel: channel, chunks: stream.makeAsyncIterator())
+        let socket = TestSocket(try await TestStream(port: client.port))
         let usual = [
             "Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13",
             "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==",
@@ -46,12 +35,12 @@ actor TestSocket {
         return socket
     }
 
-    private init(channel: any Channel, chunks: AsyncStream<ByteBuffer>.Iterator) {
-        (self.channel, self.chunks) = (channel, chunks)
+    private init(_ stream: TestStream) {
+        (self.stream, chunks) = (stream, stream.parts.makeAsyncIterator())
     }
 
     private func shake(_ request: String) async throws {
-        try await channel.writeAndFlush(ByteBuffer(string: request)).get()
+        try await stream.send(Array(request.utf8))
         let end = Array("\r\n\r\n".utf8)
         while received.firstRange(of: end) == nil, await more() {}
         guard let range = received.firstRange(of: end) else { throw RawClient.NoReply() }
@@ -73,10 +62,10 @@ actor TestSocket {
         }
         let key: [UInt8] = [1, 2, 3, 4]
         bytes += isMasked ? key + payload.enumerated().map { $1 ^ key[$0 % 4] } : payload
-        try await channel.writeAndFlush(ByteBuffer(bytes: bytes)).get()
+        try await stream.send(bytes)
     }
 
-    func hangUp() async throws { try await channel.close().get() }
+    func hangUp() async throws { await stream.close() }
 
     // MARK: - Receiving
 
@@ -125,18 +114,7 @@ actor TestSocket {
         var iterator = chunks
         guard let chunk = await iterator.next(isolation: self) else { return false }
         chunks = iterator
-        received += chunk.readableBytesView
+        received += chunk
         return true
     }
-}
-
-private final class ByteInbox: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    let source: AsyncStream<ByteBuffer>.Continuation
-
-    init(source: AsyncStream<ByteBuffer>.Continuation) { self.source = source }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) { source.yield(unwrapInboundIn(data)) }
-    func channelInactive(context: ChannelHandlerContext) { source.finish() }
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }

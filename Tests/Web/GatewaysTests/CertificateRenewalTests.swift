@@ -75,7 +75,7 @@ struct CertificateRenewalTests {
                     email: nil, keys: .init(publicKey: keys[server].publicKey.bytes, secretKey: keys[server].secretKey))
                 (settings.pause, settings.send) = (.milliseconds(10), authority.send)
                 let renewal = CertificateRenewal(
-                    settings, blog, Members(site: self), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+                    settings, blog, Members(site: self), logger: Logger.silent
                 )
                 return Task { [renewal] in
                     var renewal = renewal

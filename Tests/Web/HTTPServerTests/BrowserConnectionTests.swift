@@ -1,7 +1,4 @@
 import HTTPMessages
-import NIOCore
-import NIOEmbedded
-import NIOHTTPTypes
 import Testing
 
 @testable import HTTPServer
@@ -12,39 +9,23 @@ struct BrowserConnectionTests {
     private static let script = ["Sec-Fetch-Site": "same-origin", "Sec-Fetch-Dest": "empty"]
     private static let chromium = ["User-Agent": "Mozilla/5.0 Chrome/156.0", "Sec-Fetch-Site": "same-origin"]
 
-    private func connect(_ connections: OpenConnections = OpenConnections(limit: 10)) throws -> EmbeddedChannel {
-        let channel = EmbeddedChannel()
-        channel.remoteAddress = try SocketAddress(ipAddress: "192.0.2.1", port: 1)
-        try channel.pipeline.syncOperations.addHandlers([BrowserWatch(connections), ClientWatch(connections)])
-        try channel.connect(to: SocketAddress(ipAddress: "192.0.2.1", port: 1)).wait()
-        return channel
+    /// Returns the headers of the response.
+    @discardableResult private func ask(
+        _ path: String, _ headers: [String: String], on connection: SimulatedConnection, taking time: Duration = .zero
+    ) throws -> [String: String] {
+        connection.output = ""
+        connection.send(RawClient.head("GET", path, headers: headers, body: nil))
+        connection.wait(time)
+        #expect(connection.isOpen, "a slow answer is not idle time")
+        connection.respond()
+        return try RawClient.parse(connection.output).headers
     }
 
-    private func ask(_ path: String, _ headers: [String: String], on channel: EmbeddedChannel) throws {
-        var request = HTTPRequest(method: .get, scheme: "https", authority: "a", path: path)
-        for (name, value) in headers { request.headerFields[try #require(HTTPField.Name(name))] = value }
-        try channel.writeInbound(HTTPRequestPart.head(request))
-        try channel.writeInbound(HTTPRequestPart.end(nil))
-    }
-
-    /// Returns the headers that the client gets.
-    @discardableResult private func answer(on channel: EmbeddedChannel) throws -> HTTPFields {
-        try channel.writeOutbound(HTTPResponsePart.head(HTTPResponse(status: .ok)))
-        try channel.writeOutbound(HTTPResponsePart.end(nil))
-        guard case .head(let response)? = try channel.readOutbound(as: HTTPResponsePart.self) else { return [:] }
-        return response.headerFields
-    }
-
-    private func staysOpen(
-        _ path: String, _ headers: [String: String], among connections: OpenConnections = OpenConnections(limit: 10)
-    ) throws -> Bool {
-        let channel = try connect(connections)
-        try ask(path, headers, on: channel)
-        channel.embeddedEventLoop.advanceTime(by: .seconds(60))
-        #expect(channel.isActive, "a slow answer is not idle time")
-        try answer(on: channel)
-        channel.embeddedEventLoop.advanceTime(by: .seconds(2))
-        return channel.isActive
+    private func staysOpen(_ path: String, _ headers: [String: String], isProxy: Bool = false) throws -> Bool {
+        let connection = SimulatedConnection(isProxy: isProxy)
+        try ask(path, headers, on: connection, taking: .seconds(100))
+        connection.wait(.seconds(2))
+        return connection.isOpen
     }
 
     @Test("a page's idle connection ends after two seconds")
@@ -62,27 +43,35 @@ struct BrowserConnectionTests {
         #expect(try staysOpen("/users/ada", ["User-Agent": "Mastodon/4.4.0"]))
         #expect(try staysOpen("/media/1", ["Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "image"]))
         #expect(try staysOpen("/", Self.script.merging(["X-Forwarded-For": "192.0.2.9"]) { old, _ in old }))
-        let behindProxy = OpenConnections(limit: 10, proxies: try TrustedProxies("192.0.2.1"))
-        #expect(try staysOpen("/", Self.script, among: behindProxy))
+        #expect(try staysOpen("/", Self.script, isProxy: true))
     }
 
     @Test("the latest request decides whose connection it is")
     func latestRequest() throws {
-        let channel = try connect()
-        try ask("/", Self.script, on: channel)
-        #expect(try answer(on: channel)[.keepAlive] == "timeout=1")
-        try ask("/v1/cluster", [:], on: channel)
-        try answer(on: channel)
-        channel.embeddedEventLoop.advanceTime(by: .seconds(60))
-        #expect(channel.isActive)
+        let connection = SimulatedConnection()
+        #expect(try ask("/", Self.script, on: connection)["keep-alive"] == "timeout=1")
+        try ask("/v1/cluster", [:], on: connection)
+        connection.wait(.seconds(60))
+        #expect(connection.isOpen)
+    }
+
+    @Test("a page's connection stays while its response is on the way")
+    func slowLine() throws {
+        let connection = SimulatedConnection()
+        connection.acknowledges = false
+        try ask("/", Self.script, on: connection)
+        connection.wait(.seconds(10))
+        #expect(connection.isOpen)
+        connection.acknowledges = true
+        connection.wait(.seconds(2))
+        #expect(!connection.isOpen)
     }
 
     @Test("Chromium keeps no idle connection where no script could rescue the next click")
     func withoutScript() throws {
         func isLast(_ headers: [String: String]) throws -> Bool {
-            let channel = try connect()
-            try ask("/", Self.chromium.merging(headers) { old, _ in old }, on: channel)
-            return try answer(on: channel)[.connection] == "close"
+            try ask("/", Self.chromium.merging(headers) { old, _ in old }, on: SimulatedConnection())["connection"]
+                == "close"
         }
         #expect(try isLast(["Sec-Fetch-Dest": "document", "Sec-CH-UA": "Chromium"]))
         #expect(try isLast(["Sec-Fetch-Dest": "image"]))
@@ -99,18 +88,16 @@ struct BrowserConnectionTests {
     }
 
     @Test("a server remembers a request's id until shortly after the response; a full table reports none as missing")
-    func arrivals() throws {
-        let connections = OpenConnections(limit: 10)
-        let channel = try connect(connections)
-        try ask("/", Self.script.merging(["X-Request-Id": "one"]) { old, _ in old }, on: channel)
-        channel.embeddedEventLoop.advanceTime(by: .seconds(60))
-        try answer(on: channel)
-        #expect(!connections.arrivals.lacks("one") && connections.arrivals.lacks("two"))
-        channel.embeddedEventLoop.advanceTime(by: ArrivedRequests.memory)
-        #expect(connections.arrivals.lacks("one"))
+    func arrivals() {
+        let (arrivals, start) = (ArrivedRequests(), ContinuousClock.now)
+        let answered = start + .seconds(60)
+        #expect(arrivals.add("one", at: start))
+        arrivals.noteAnswer(to: "one", at: answered)
+        #expect(!arrivals.lacks("one", at: answered) && arrivals.lacks("two", at: answered))
+        #expect(arrivals.lacks("one", at: answered + ArrivedRequests.memory))
 
         let small = ArrivedRequests(limit: 1)
-        #expect(small.add("one") && !small.add("two") && !small.lacks("two"))
+        #expect(small.add("one", at: start) && !small.add("two", at: start) && !small.lacks("two", at: start))
     }
 
     @Test("a page learns whether its request has arrived, but not through a proxy")

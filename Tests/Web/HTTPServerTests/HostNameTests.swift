@@ -13,7 +13,7 @@ struct HostNameTests {
         var fields = fields
         fields[.acceptEncoding] = "gzip, deflate"
         return await isTaken(
-            names, HTTPRequest(method: method, scheme: "http", authority: host, path: "/", headerFields: fields))
+            names, HTTPRequest(method: method, authority: host, path: "/", headerFields: fields))
     }
 
     private func isTaken(_ names: HostNames, _ request: HTTPRequest) async -> Bool {
@@ -47,7 +47,7 @@ struct HostNameTests {
     func programs() async {
         let names = HostNames(host: "127.0.0.1")
         for method in [HTTPRequest.Method.get, .post] {
-            let request = HTTPRequest(method: method, scheme: "http", authority: "x", path: "/v1/spaces")
+            let request = HTTPRequest(method: method, authority: "x", path: "/v1/spaces")
             #expect(await isTaken(names, request))
         }
     }
@@ -94,7 +94,7 @@ struct HostNameTests {
         routes.on(.get, "/@:name") { _ in .text("") }
         routes.on(.get, "/api/v1/x", .app) { _ in .text("") }
         func place(_ host: String, _ path: String, _ method: HTTPRequest.Method = .get) async -> String? {
-            let request = HTTPRequest(method: method, scheme: "https", authority: host, path: path)
+            let request = HTTPRequest(method: method, authority: host, path: path)
             return await names.redirection(of: request, routes)?.headers[.location]
         }
         #expect(await place("Old.example", "/@ann?a=%20b") == "https://new.example/@ann?a=%20b")
@@ -108,7 +108,7 @@ struct HostNameTests {
         // A proxy that calls us by the former name.
         for (host, isLed) in [("new.example", false), ("old.example, proxy.example", true)] {
             let request = HTTPRequest(
-                method: .get, scheme: "https", authority: "old.example", path: "/",
+                method: .get, authority: "old.example", path: "/",
                 headerFields: [HTTPField.Name("X-Forwarded-Host")!: host])
             #expect((await names.redirection(of: request, routes) != nil) == isLed, "\(host)")
         }

@@ -1,5 +1,6 @@
 import Gateways
 import Glibc
+import StarlingSockets
 import Synchronization
 import Testing
 

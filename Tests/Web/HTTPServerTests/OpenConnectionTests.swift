@@ -1,25 +1,35 @@
-import NIOCore
-import NIOEmbedded
+import Synchronization
 import Testing
 import WebBasics
 
 @testable import HTTPServer
 
 @Suite("Connections of one address")
-struct OpenConnectionTests {
+final class OpenConnectionTests: Sendable {
+    private final class Flag: Sendable {
+        let isSet = Atomic(false)
+    }
+
+    private let closed = Mutex<[(connection: OpenConnection, flag: Flag)]>([])
+
     private func connection(
         of address: String, among connections: OpenConnections, _ phase: OpenConnection.Phase
     ) throws -> OpenConnection {
-        let channel = EmbeddedChannel()
-        try channel.connect(to: SocketAddress(ipAddress: address, port: 1)).wait()
-        let connection = connections.add(channel)
+        let flag = Flag()
+        let connection = connections.add(from: try #require(IPAddress(address))) {
+            flag.isSet.store(true, ordering: .relaxed)
+        }
+        closed.withLock { $0.append((connection, flag)) }
         connection.phase = phase
         return connection
     }
 
-    private func isOpen(_ connection: OpenConnection) -> Bool { connection.channel.isActive }
+    private func isOpen(_ connection: OpenConnection) -> Bool {
+        closed.withLock { $0.first { $0.connection === connection } }?.flag.isSet.load(ordering: .relaxed) == false
+    }
 
-    private static func second(_ number: Int64) -> NIODeadline { .uptimeNanoseconds(0) + .seconds(number) }
+    private static let start = ContinuousClock.now - .seconds(1_000)
+    private static func second(_ number: Int64) -> ContinuousClock.Instant { start + .seconds(number) }
 
     @Test(
         "an address at its limit loses an idle connection first, then the one that has waited longest for its client"
@@ -97,10 +107,10 @@ struct OpenConnectionTests {
         let connections = OpenConnections(limit: 100, proxies: try TrustedProxies("10.0.0.1"))
         let proxied = try connection(of: "10.0.0.1", among: connections, .served)
         connections.note(proxied, bears: IPAddress("192.0.2.1"))
-        #expect(connections.connection(of: proxied.channel) != nil)
+        #expect(connections.count == 1)
         connections.remove(proxied)
         connections.note(proxied, bears: nil)
-        #expect(connections.connection(of: proxied.channel) == nil)
+        #expect(connections.count == 0)
     }
 
     @Test("unread responses take only a limited amount of memory per address")

@@ -1,8 +1,6 @@
 import Foundation
 import HTTPMessages
 import ServerLogging
-import NIOCore
-import NIOEmbedded
 import Synchronization
 import Testing
 
@@ -95,12 +93,12 @@ struct ReadThreadTests {
         routes.on(.post, "/page") { _ in .text("written") }
         routes.on(.get, "/livez", by: .shared) { _ in .text("ok") }
         let responder = GatewayResponder(
-            routes: routes, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+            routes: routes, logger: Logger.silent,
             readThreads: ReadThreads(threads: 2), entrance: { _ in }, errorPage: { error, _ in error.response })
-        @Sendable func ask(_ method: HTTPRequest.Method, _ path: String) async throws -> HTTPResponse.Status {
-            let head = HTTPRequest(method: method, scheme: "http", authority: "here", path: path)
-            let request = Request(head: head, body: RequestBody(buffer: ByteBuffer()))
-            return try await responder.respond(to: request, on: Connection(channel: NIOAsyncTestingChannel())).status
+        @Sendable func ask(_ method: HTTPRequest.Method, _ path: String) async throws -> HTTPStatus {
+            let head = HTTPRequest(method: method, authority: "here", path: path)
+            let request = Request(head: head)
+            return try await responder.respond(to: request, on: Connection()).status
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
             // More than there are threads for everybody.

@@ -9,7 +9,7 @@ struct RequestOriginTests {
     private func address(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
 
     private func request(_ host: String?, _ fields: HTTPFields = [:]) -> HTTPRequest {
-        HTTPRequest(method: .get, scheme: "http", authority: host, path: "/", headerFields: fields)
+        HTTPRequest(method: .get, authority: host, path: "/", headerFields: fields)
     }
 
     @Test("an address is the same however it is written, and one home has one network")

@@ -1,5 +1,6 @@
-import NIOCore
-import NIOPosix
+import Glibc
+import HTTPMessages
+import StarlingSockets
 import Testing
 
 @testable import HTTPServer
@@ -7,8 +8,11 @@ import Testing
 
 @Suite("Whether a response has arrived")
 struct SentReplyTests {
-    private func seconds(_ count: Int64) -> NIODeadline { .uptimeNanoseconds(1) + .seconds(count) }
-    private func counts(_ acknowledged: UInt64) -> TCPCounts { .init(acknowledged: acknowledged, isEverything: false) }
+    private let start = ContinuousClock.now
+    private func seconds(_ count: Int64) -> ContinuousClock.Instant { start + .seconds(count) }
+    private func counts(_ acknowledged: UInt64) -> TCPCounts {
+        .init(acknowledged: acknowledged, isEverything: false, isEstablished: true)
+    }
 
     @Test("it has when all bytes up to its end are acknowledged, whatever was sent after it")
     func arrives() {
@@ -17,7 +21,10 @@ struct SentReplyTests {
         sent.add("second", upTo: 250, at: seconds(0))
         #expect(sent.arrived(by: counts(99), at: seconds(1)) == [])
         #expect(sent.arrived(by: counts(249), at: seconds(1)) == ["first"])
-        #expect(sent.arrived(by: .init(acknowledged: 250, isEverything: true), at: seconds(1)) == ["second"])
+        #expect(
+            sent.arrived(by: .init(acknowledged: 250, isEverything: true, isEstablished: true), at: seconds(1)) == [
+                "second"
+            ])
         #expect(sent.isEmpty && !sent.areLost(at: seconds(1_000)))
     }
 
@@ -31,37 +38,79 @@ struct SentReplyTests {
         #expect(sent.removeAll() == ["large"] && sent.isEmpty)
     }
 
-    @Test("a reset connection does not count as fully delivered, although it has no bytes in flight")
-    func reset() {
-        func counts(state: UInt64, packets: UInt64 = 0, unsent: UInt64 = 0) -> TCPCounts {
-            var info = TCPCounts.Info(repeating: 0)
-            // The other fields in the same eight bytes do not matter.
-            (info[0], info[3], info[15], info[18]) = (0xff00 | state, 7 << 32 | packets, 80, 9 << 32 | unsent)
-            return TCPCounts(info)
+    /// A connection whose response to a take the client's machine has not acknowledged.
+    private func unacknowledged(_ headers: String = "") -> SimulatedConnection {
+        let connection = SimulatedConnection()
+        connection.acknowledges = false
+        connection.send("POST /take HTTP/1.1\r\n\(headers)\r\n")
+        connection.expectReply()
+        connection.respond()
+        return connection
+    }
+
+    @Test(
+        "a connection that must end stays until it knows the fate of its response",
+        arguments: ["", "Connection: close\r\n"])
+    func waitsForFate(headers: String) {
+        let connection = unacknowledged(headers)
+        connection.feed(.inputEnded)
+        connection.wait(.seconds(2))
+        #expect(connection.isOpen && connection.fates.isEmpty)
+        connection.acknowledges = true
+        connection.wait(.milliseconds(250))
+        #expect(connection.fates == [true] && connection.closedByReset == false)
+    }
+
+    @Test("a response that counts as lost can no longer arrive, because its connection is reset")
+    func lostIsReset() {
+        let (silent, aborted, failed) = (unacknowledged(), unacknowledged(), unacknowledged())
+        silent.wait(.seconds(31))
+        aborted.feed(.abort)
+        aborted.wait(.seconds(3))
+        failed.feed(.failed)
+        for connection in [silent, aborted, failed] {
+            #expect(connection.fates == [false] && connection.closedByReset == true)
         }
-        #expect(counts(state: 1) == TCPCounts(acknowledged: 80, isEverything: true))
-        for some in [counts(state: 1, packets: 1), counts(state: 8, unsent: 1), counts(state: 7)] {
-            #expect(some == TCPCounts(acknowledged: 80, isEverything: false))
-        }
+    }
+
+    @Test("a client that has closed its half gets no tuple", arguments: [true, false])
+    func hungUp(isBeforeExpecting: Bool) {
+        let connection = SimulatedConnection()
+        connection.send("POST /take HTTP/1.1\r\n\r\n")
+        if isBeforeExpecting { connection.feed(.inputEnded) }
+        connection.expectReply()
+        if !isBeforeExpecting { connection.feed(.inputEnded) }
+        connection.respond()
+        #expect(connection.fates == [false] && connection.output.isEmpty && !connection.isOpen)
     }
 
     @Test("the kernel asks clients that are silent for 15 seconds whether they are there")
     func keepAlive() async throws {
-        let (found, source) = AsyncStream.makeStream(of: [Int?].self)
-        let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(ConnectionWatch())
-                    let options: [ChannelOptions.Types.SocketOption] =
-                        [.socketOption(.so_keepalive)] + [4, 5, 6].map { .tcpOption(.init(rawValue: $0)) }
-                    source.yield(try options.map { try channel.syncOptions?.getOption($0) })
-                }
-            }
-            .bind(host: "127.0.0.1", port: 0).get()
-        let client = try await RawConnection.open(port: try #require(listener.localAddress?.port))
-        var iterator = found.makeAsyncIterator()
-        #expect(await iterator.next() == [1, 15, 5, 3])
-        try await client.close()
-        try await listener.close()
+        try await withServer { client in
+            let connection = try await client.connect()
+            try await connection.send(RawClient.head("GET", "/livez", headers: [:], body: nil))
+            _ = await connection.read(until: "ok\n")
+            let options =
+                [(SOL_SOCKET, SO_KEEPALIVE)]
+                + [TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT].map { (CInt(IPPROTO_TCP), $0) }
+            let found = Self.sockets(at: client.port).map { socket in options.map { Self.option($0, $1, of: socket) } }
+            #expect(found.contains([1, 15, 5, 3]), "\(found)")
+            try await connection.close()
+        }
+    }
+
+    /// The descriptors of this process whose own port is the given one.
+    private static func sockets(at port: Int) -> [CInt] {
+        (0..<getdtablesize()).prefix(20_000).filter { descriptor in
+            var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
+            guard getsockname(descriptor, &address, &length) == 0, address.sa_family == AF_INET else { return false }
+            return Int(UInt8(bitPattern: address.sa_data.0)) << 8 | Int(UInt8(bitPattern: address.sa_data.1)) == port
+        }
+    }
+
+    private static func option(_ level: CInt, _ name: CInt, of socket: CInt) -> CInt {
+        var (value, length) = (CInt(-1), socklen_t(MemoryLayout<CInt>.size))
+        getsockopt(socket, level, name, &value, &length)
+        return value
     }
 }

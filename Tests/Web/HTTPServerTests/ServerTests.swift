@@ -8,7 +8,7 @@ import TupleSpace
 
 @Suite("The HTTP server")
 struct ServerTests {
-    private let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+    private let quiet = Logger.silent
 
     @Test("says clearly that a port is in use")
     func portInUse() async throws {

@@ -14,7 +14,7 @@ struct AdaptorTests {
         let (ports, source) = AsyncStream.makeStream(of: Int.self)
         let server = AdaptorServer(
             store: store, configuration: .init(port: 0, clients: clients),
-            logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            logger: Logger.silent)
         let running = Task {
             defer { source.finish() }
             try await server.run { source.yield($0) }

@@ -1,24 +1,36 @@
-import NIOCore
-import NIOPosix
+import Foundation
 import Testing
 
 /// Hears what is sent to a UDP port of this machine.
 actor DatagramReceiver {
     nonisolated let port: Int
-    private let channel: any Channel
+    private let reader: any DispatchSourceRead
     private var datagrams: AsyncStream<String>.Iterator
 
     init() async throws {
+        let descriptor = socket(AF_INET, CInt(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        var address = sockaddr_in()
+        (address.sin_family, address.sin_addr.s_addr) = (sa_family_t(AF_INET), INADDR_LOOPBACK.bigEndian)
+        let isBound = withUnsafeMutableBytes(of: &address) { bytes in
+            var length = socklen_t(bytes.count)
+            let pointer = bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self)
+            return bind(descriptor, pointer, length) == 0 && getsockname(descriptor, pointer, &length) == 0
+        }
+        try #require(isBound)
+        port = Int(address.sin_port.bigEndian)
         let (stream, source) = AsyncStream.makeStream(of: String.self)
-        channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Inbox(source: source))
-                }
-            }
-            .bind(host: "127.0.0.1", port: 0).get()
-        port = try #require(channel.localAddress?.port)
         datagrams = stream.makeAsyncIterator()
+        reader = DispatchSource.makeReadSource(fileDescriptor: descriptor)
+        reader.setEventHandler { @Sendable in
+            var bytes = [UInt8](repeating: 0, count: 1 << 16)
+            let count = recv(descriptor, &bytes, bytes.count, 0)
+            if count >= 0 { source.yield(String(decoding: bytes.prefix(count), as: UTF8.self)) }
+        }
+        reader.setCancelHandler { @Sendable in
+            Glibc.close(descriptor)
+            source.finish()
+        }
+        reader.resume()
     }
 
     func next() async -> String? {
@@ -33,18 +45,5 @@ actor DatagramReceiver {
         return found
     }
 
-    func close() async { try? await channel.close() }
-
-    private final class Inbox: ChannelInboundHandler {
-        typealias InboundIn = AddressedEnvelope<ByteBuffer>
-        let source: AsyncStream<String>.Continuation
-
-        init(source: AsyncStream<String>.Continuation) { self.source = source }
-
-        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            source.yield(String(buffer: unwrapInboundIn(data).data))
-        }
-
-        func channelInactive(context: ChannelHandlerContext) { source.finish() }
-    }
+    func close() { reader.cancel() }
 }

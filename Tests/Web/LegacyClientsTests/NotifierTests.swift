@@ -18,7 +18,7 @@ struct NotifierTests {
         to receiver: DatagramReceiver, onNotice: @escaping @Sendable (String) -> Void = { _ in },
         _ body: () async throws -> Void
     ) async throws {
-        let sender = try await DatagramSender()
+        let sender = try DatagramSender()
         let configuration = NotifierConfiguration(
             name: name, start: "druby://localhost:4001", adapter: "http://localhost:8011",
             addresses: [("127.0.0.1", receiver.port)], filters: filters)
@@ -30,7 +30,6 @@ struct NotifierTests {
         try await body()
         running.cancel()
         await running.value
-        await sender.close()
     }
 
     private func write(_ fields: Value..., as user: Credential = .user("alice"), lease: UInt64? = nil) async throws {

@@ -1,8 +1,6 @@
 import MastodonAPI
 import HTTPMessages
 import Microblog
-import NIOCore
-import NIOPosix
 import Sodium
 import Testing
 import TupleSpace
@@ -76,14 +74,11 @@ struct OtherSitesTests {
             sessions: WebSessions(
                 microblog: microblog, cluster: FakeCluster(), push: PushSubscriber(microblog: microblog)),
             limits: RequestLimits(), accounts: AccountPresence(microblog))
-        let channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .bind(host: "127.0.0.1", port: 0).get()
-        defer { channel.close(promise: nil) }
         var head = HTTPRequest(
-            method: method, scheme: "http", authority: "here.example", path: path, headerFields: headers)
+            method: method, authority: "here.example", path: path, headerFields: headers)
         head.headerFields[.origin] = "https://app.example"
         var context = RequestContext(
-            Request(head: head, body: RequestBody(buffer: ByteBuffer())), on: Connection(channel: channel),
+            Request(head: head), on: Connection(),
             RequestOrigin(called: "here.example", isSecure: false))
         context.options = options
         try await body(admission, context)

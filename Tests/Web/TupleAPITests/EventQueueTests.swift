@@ -1,5 +1,4 @@
 import HTTPMessages
-import NIOCore
 import Synchronization
 import Testing
 import TupleSpace
@@ -14,8 +13,9 @@ struct EventQueueTests {
 
     private struct Writer: ResponseBodyWriter {
         let text: Text
-        func write(_ buffer: ByteBuffer) async throws { text.written.withLock { $0 += String(buffer: buffer) } }
-        func finish(_ trailers: HTTPFields?) async throws {}
+        func write(_ buffer: [UInt8]) async throws {
+            text.written.withLock { $0 += String(decoding: buffer, as: UTF8.self) }
+        }
     }
 
     @Test("A heartbeat queued after events does not move the client's position back")
@@ -28,8 +28,8 @@ struct EventQueueTests {
         queue.offerHeartbeat()
         queue.fail(CancellationError())
         let text = Text()
-        var writer: any ResponseBodyWriter = Writer(text: text)
-        try await queue.drain(into: &writer)
+        let writer = Writer(text: text)
+        try await queue.drain(into: writer)
         let ids = text.written.withLock { $0 }.split(separator: "\n").filter { $0.hasPrefix("id: ") }
         #expect(ids == ["id: 9.0", "id: 9.3"])
     }

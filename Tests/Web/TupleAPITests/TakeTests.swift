@@ -1,5 +1,3 @@
-import NIOCore
-import NIOPosix
 import Testing
 import TupleSpace
 
@@ -40,19 +38,14 @@ struct TakeTests {
         let large = Tuple([.string("job"), .string(String(repeating: "x", count: 20_000))])
         _ = try await store.write(large, to: "s", key: nil)
         try await withServer(store: store) { client in
-            // Its buffer holds some hundred bytes, and reads none: the rest stays in the server's socket, as if the
-            // machine had vanished.
-            let deaf = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-                .channelOption(.socketOption(.so_rcvbuf), value: 1).channelOption(.autoRead, value: false)
-                .connect(host: "127.0.0.1", port: client.port).get()
             let body = #"{"template":["job",null]}"#
             let head = RawClient.head(
                 "POST", "/v1/spaces/s/take", headers: ["Content-Type": "application/json"], body: body)
-            try await deaf.writeAndFlush(ByteBuffer(string: head + body)).get()
+            let deaf = try DeafClient(port: client.port, sending: head + body)
             try await eventually("the tuple is taken") { await store.heldCount == 1 }
             try await Task.sleep(for: .milliseconds(100))
             #expect(await store.heldCount == 1, "it is not known whether the client has it")
-            try await deaf.close().get()
+            deaf.close()
             try await eventually("the tuple is back") {
                 try await store.count(Template([.any, .any]), in: "s", consistency: .linearizable).count == 1
             }

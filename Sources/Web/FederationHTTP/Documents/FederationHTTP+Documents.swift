@@ -3,7 +3,6 @@ import HTTPServer
 import HTTPMessages
 import Microblog
 import MicroblogHTTP
-import NIOCore
 import TupleJSON
 import TupleSpace
 import WebBasics

@@ -3,7 +3,6 @@ import Federation
 import HTTPServer
 import HTTPMessages
 import Microblog
-import NIOCore
 
 /// Serves remote pictures, video and audio under our own addresses, so that other instances do not learn who looks at them.
 struct MediaProxy: Sendable {

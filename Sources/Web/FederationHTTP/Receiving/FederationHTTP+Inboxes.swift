@@ -164,11 +164,13 @@ extension FederationHTTP {
     /// - Throws: the error that tells the other instance of a refusal.
     static func reply(_ status: Int) throws -> Response {
         switch status {
-        case 200..<300: return Response(status: .init(code: status))
+        case 200..<300: return Response(status: HTTPStatus(rawValue: status) ?? .accepted)
         case 401: throw APIError(.unauthorized, "signature", "the signature is missing, unknown, wrong or too old")
         case 403: throw APIError(.forbidden, "not-allowed", "this site does not accept that from you")
         case 503: throw silence
-        default: throw APIError(.init(code: status), "malformed", "this site does not support this activity")
+        default:
+            throw APIError(
+                HTTPStatus(rawValue: status) ?? .badRequest, "malformed", "this site does not support this activity")
         }
     }
 }
@@ -202,7 +204,7 @@ extension SignedRequest {
         // `Host` is not among the other fields here.
         let headers = (head.authority.map { [(name: "Host", value: $0)] } ?? [])
         self.init(
-            head.method.rawValue, head.path ?? "/",
+            head.method.rawValue, head.path,
             headers: headers + head.headerFields.map { ($0.name.rawName, $0.value) }, body: body)
     }
 }

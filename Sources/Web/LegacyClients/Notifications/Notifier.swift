@@ -1,6 +1,6 @@
 import HTTPServer
 import Microblog
-import NIOCore
+import StarlingSockets
 import TupleJSON
 import TupleSpace
 

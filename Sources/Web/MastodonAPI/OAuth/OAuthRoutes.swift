@@ -112,7 +112,7 @@ extension MastodonAPI {
 
     /// An error in the format of RFC 6749, 5.2.
     private static func refusal(
-        _ error: String, _ description: String, _ status: HTTPResponse.Status = .badRequest
+        _ error: String, _ description: String, _ status: HTTPStatus = .badRequest
     ) -> ResponseInstead {
         var response = Response.json(
             ["error": .string(error), "error_description": .string(description)], status: status)

@@ -1,7 +1,6 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
-import NIOCore
 import Synchronization
 
 /// Drawn avatars and headers for people who have chosen none.
@@ -33,7 +32,7 @@ extension MastodonAPI {
             headers: [
                 .contentType: type, .cacheControl: "public, max-age=86400",
                 .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
-            ], body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
+            ], body: ResponseBody(bytes: bytes))
     }
 }
 

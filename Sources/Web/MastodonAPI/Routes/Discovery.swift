@@ -3,7 +3,6 @@ import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Microblog
-import NIOCore
 import TupleJSON
 import TupleSpace
 

@@ -2,7 +2,6 @@ import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Microblog
-import NIOCore
 import Pictures
 import TupleJSON
 import TupleSpace
@@ -46,7 +45,7 @@ extension MastodonAPI {
 
     /// - Parameter status: the status for a file that is not converted yet. It has no `url` then.
     private func attachment(
-        _ id: TupleID, _ call: Call, _ user: SignedInUser, whileProcessing status: HTTPResponse.Status = .partialContent
+        _ id: TupleID, _ call: Call, _ user: SignedInUser, whileProcessing status: HTTPStatus = .partialContent
     ) async throws -> Response {
         guard let record = try await microblog.pictures.image(id), record.owner == user.name else {
             throw APIError.noRecord

@@ -2,7 +2,6 @@ import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Microblog
-import NIOCore
 
 /// Sends news as it happens, by server-sent events or by WebSocket.
 extension MastodonAPI {
@@ -36,9 +35,9 @@ extension MastodonAPI {
         guard call.context.request.method != .head else { return response }
         response.body = ResponseBody { [microblog, streams, openRequests, heartbeat] writer in
             let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-            let outlet = StreamOutlet { call.context.connection.channel.close(promise: nil) }
+            let outlet = StreamOutlet { call.context.connection.close() }
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
-            let thump = ByteBuffer(string: ":thump\n")
+            let thump = Array(":thump\n".utf8)
             outlet.send(thump)
             let place = streams.add(
                 .init(origin: call.entities.origin, knowsBlur: call.entities.knowsBlur, outlet: outlet),
@@ -58,7 +57,6 @@ extension MastodonAPI {
             }
             defer { beating.cancel() }
             for await text in outlet.texts { try await writer.write(text) }
-            try await writer.finish(nil)
         }
         return response
     }
@@ -66,7 +64,7 @@ extension MastodonAPI {
     /// - Parameter name: the first stream, or nil if the client names its streams later.
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-        return try await call.context.webSocket { [microblog, streams, openRequests, heartbeat] socket in
+        return try call.context.webSocket { [microblog, streams, openRequests, heartbeat] socket in
             let session = StreamSession(call: call, streams: streams, openRequests: openRequests, socket: socket)
             _ = try? await ticket.run(on: call.context.connection) {
                 await withThrowingTaskGroup(of: Void.self) { group in
@@ -78,7 +76,7 @@ extension MastodonAPI {
                             try await Task.sleep(for: heartbeat)
                             if let user = call.user, await !microblog.sessions.isSignedIn(user) { return }
                             if call.user == nil, microblog.access.isClosed { return }
-                            try await socket.ping()
+                            socket.ping()
                         }
                     }
                     // The first task that ends also ends the others.

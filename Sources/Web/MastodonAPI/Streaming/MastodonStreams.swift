@@ -1,6 +1,5 @@
 import TupleJSON
 import Microblog
-import NIOCore
 import Synchronization
 import TupleSpace
 

@@ -1,4 +1,3 @@
-import NIOCore
 import TupleJSON
 
 /// An event as clients read it. Its text is written once for all clients that get the same.
@@ -18,10 +17,10 @@ struct StreamEvent {
     }
 
     /// The event for server-sent events. Each colon is followed by exactly one space, because some clients remove one character without checking it.
-    private(set) lazy var block: ByteBuffer = {
-        var buffer = ByteBuffer(string: "event: \(name)\ndata: ")
-        buffer.writeBytes(payload ?? Array("undefined".utf8))
-        buffer.writeString("\n\n")
+    private(set) lazy var block: [UInt8] = {
+        var buffer = Array("event: \(name)\ndata: ".utf8)
+        buffer += payload ?? Array("undefined".utf8)
+        buffer += "\n\n".utf8
         return buffer
     }()
 
@@ -38,15 +37,15 @@ struct StreamEvent {
     }()
 
     /// The messages for each stream. They are shared, because a post may be large and many clients may not have read it yet.
-    private var messages: [[String]: ByteBuffer] = [:]
+    private var messages: [[String]: [UInt8]] = [:]
 
     /// The event for a WebSocket.
     /// - Parameter stream: the client's name for the stream.
-    mutating func message(on stream: [String]) -> ByteBuffer {
+    mutating func message(on stream: [String]) -> [UInt8] {
         if let message = messages[stream] { return message }
         var bytes = Array("{\"stream\":".utf8)
         JSON.array(stream.map { .string($0) }).write(into: &bytes)
-        let message = ByteBuffer(bytes: bytes + rest)
+        let message = bytes + rest
         messages[stream] = message
         return message
     }

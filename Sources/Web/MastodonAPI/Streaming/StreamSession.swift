@@ -1,7 +1,6 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
-import NIOCore
 import TupleJSON
 
 /// The streams that a WebSocket's client follows. It sends `{"type":"subscribe","stream":"hashtag","tag":"tea"}` and `unsubscribe` as often as it
@@ -75,7 +74,7 @@ struct StreamSession: Sendable {
         } catch {
             let refusal = error as? APIError ?? .malformed("\(error)")
             let answer: JSON = ["error": .string(refusal.message), "status": .count(refusal.status.code)]
-            outlet.send(ByteBuffer(bytes: answer.bytes))
+            outlet.send(answer.bytes)
         }
     }
 }

@@ -3,7 +3,6 @@ import HTTPMessages
 import InputFiles
 import Localization
 import Microblog
-import NIOCore
 import Pictures
 
 extension GatewayLimits {
@@ -42,13 +41,13 @@ extension Parameters {
         let phrase = BlogError.tooLargeAttachment.phrase
         var tooLarge = APIError(.contentTooLarge, "too-large", phrase.description)
         tooLarge.phrase = phrase
-        do { try await context.letBodyCome(upTo: limit) } catch { throw tooLarge }
+        do { try context.checkBodyLength(upTo: limit) } catch { throw tooLarge }
         var form = FormWithFiles(boundary: boundary, request)
         var count = 0
         for try await buffer in context.request.body {
-            count += buffer.readableBytes
+            count += buffer.count
             guard count <= limit else { throw tooLarge }
-            try form.add(buffer.readableBytesView)
+            try form.add(buffer)
         }
         return try Parameters(context.query + form.values(), uploads: form.files)
     }

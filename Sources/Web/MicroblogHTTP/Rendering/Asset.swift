@@ -1,6 +1,5 @@
 import HTTPServer
 import HTTPMessages
-import NIOCore
 import Sodium
 import TupleJSON
 
@@ -16,7 +15,7 @@ package struct Asset: Sendable {
         self.name = name
         self.mediaType = mediaType
         self.bytes = bytes
-        body = SharedBody(ByteBuffer(bytes: bytes))
+        body = SharedBody(bytes)
         digest = Self.digest(of: bytes)
     }
 

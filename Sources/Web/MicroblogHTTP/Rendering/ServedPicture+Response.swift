@@ -2,7 +2,6 @@ import Blobs
 import HTTPServer
 import HTTPMessages
 import Microblog
-import NIOCore
 
 extension ServedPicture {
     package func response(_ headers: HTTPFields, _ context: RequestContext) -> Response {
