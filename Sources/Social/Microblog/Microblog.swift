@@ -68,8 +68,6 @@ package final class Microblog: Sendable {
         package var videos: VideoProcessor?
         /// Tells admins why `videos` is nil.
         package var withoutVideo = VideoObstacle.noProgram
-        /// Whether this program can send requests to other sites, which federation and link previews need. A build without TLS cannot.
-        package var sendsRequests = true
         /// Tells how remote instances reach this server. Commands have no place, and do not federate.
         package var place: @Sendable () async -> FederationEndpoint? = { nil }
         package var mail = MailTransport()
@@ -87,7 +85,7 @@ package final class Microblog: Sendable {
         let database = BlogDatabase(
             store: store,
             index: BlogIndex(blobs: settings.blobs, clock: store.clock, onAbsentRead: settings.onAbsentIndexRead),
-            sendsRequests: settings.sendsRequests, log: log, featureLevel: settings.featureLevel)
+            log: log, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),

@@ -10,8 +10,6 @@ package final class BlogDatabase: Sendable {
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package let clock: ClusterClock
     package let index: BlogIndex
-    /// See `Microblog.Settings.sendsRequests`.
-    package let sendsRequests: Bool
     let log: FailureLog
     let featureLevel: @Sendable () -> UInt32
     let limitedIsOpen = Latch()
@@ -19,13 +17,12 @@ package final class BlogDatabase: Sendable {
     let knowsUpgrade = Latch()
 
     init(
-        store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool, log: FailureLog,
+        store: any SharedTupleStore, index: BlogIndex, log: FailureLog,
         featureLevel: @escaping @Sendable () -> UInt32 = { FeatureLevels.highest }
     ) {
         self.featureLevel = featureLevel
         self.store = store
         self.index = index
-        self.sendsRequests = sendsRequests
         self.log = log
         clock = store.clock
     }

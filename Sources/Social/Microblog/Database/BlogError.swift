@@ -42,10 +42,6 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     }
     package static let reading = BlogError(
         .notReady, "This server has just started and is still loading. Try again in a moment.")
-    package static let builtWithoutTLS = BlogError(
-        .invalid,
-        "This program was built without TLS, so it cannot federate, push notifications or fetch previews of links. Use the package, or build it with “swift build”."
-    )
     package static let noPost = BlogError(.notFound, "There is no such post.")
     /// The words that clients know for a missing list, filter or similar record.
     static let noRecord = BlogError(.notFound, "Record not found")

@@ -28,7 +28,6 @@ package struct FederationService: BlogService {
             let end = clock.time(of: TupleID(id)) + FederationLimits.outboxMilliseconds
             return isCopy || clock.now >= end ? .off : .ending(site)
         }
-        guard database.sendsRequests else { return .paused(.builtWithoutTLS) }
         guard let address = place.address else { return .paused(.noAddress) }
         guard address == setting.address else {
             return .paused(.otherAddress(address, expected: setting.address))
@@ -52,7 +51,7 @@ package struct FederationService: BlogService {
         }
     }
 
-    /// The cluster's key; nil until a server has made it, and in builds without TLS.
+    /// The cluster's key; nil until a server has made it.
     package func signingKey() async throws -> SigningKey? {
         var sealed = index.read { $0.federation.sealedKey.value }
         if sealed == nil {

@@ -97,8 +97,6 @@ package struct FederationEndpoint: Equatable, Sendable {
 
 /// A reason why a server does not federate. `FederationAdmin.sentence(for:)` has the words for people.
 package enum FederationProblem: Equatable, Sendable {
-    /// This program cannot send requests.
-    case builtWithoutTLS
     case noAccounts
     /// No server has a public address.
     case noAddress

@@ -42,7 +42,7 @@ extension PreviewChoice {
 
 extension PreviewService {
     /// Whether the servers make previews.
-    package var isOn: Bool { database.sendsRequests && index.read { $0.makesPreviews } }
+    package var isOn: Bool { index.read { $0.makesPreviews } }
 
     /// The same, for programs without an index.
     package func readIsOn() async throws -> Bool {
@@ -56,7 +56,7 @@ extension PreviewService {
 
     /// Whether an admin has decided about previews, or has no choice.
     package var isDecided: Bool {
-        !database.sendsRequests || index.read { [.on, .off].contains($0.previews.choice.value) }
+        index.read { [.on, .off].contains($0.previews.choice.value) }
     }
 
     package func turn(on isOn: Bool, by user: SignedInUser) async throws {
@@ -67,8 +67,7 @@ extension PreviewService {
         try await database.submit(BlogTransaction(steps(toTurnOn: isOn, name)))
     }
 
-    private func steps(toTurnOn isOn: Bool, _ name: AccountName) throws -> [Transaction.Step] {
-        if isOn, !database.sendsRequests { throw BlogError.builtWithoutTLS }
+    private func steps(toTurnOn isOn: Bool, _ name: AccountName) -> [Transaction.Step] {
         let choice = isOn ? PreviewChoice.on : .off
         return choice.steps + [.auditEntry("describe the site", name, "link previews: \(choice.rawValue)")]
     }

@@ -11,9 +11,6 @@ package enum FactorResponse: Sendable {
 
 /// Stores and checks second factors. `SessionService` opens sessions with them.
 package struct SecondFactorService: BlogService {
-    /// Builds without TLS lack the cryptography for passkeys and apps. They accept only recovery codes.
-    package static let isAvailable = true
-
     let database: BlogDatabase
     /// The time of the restore with which this server began, if any.
     let restoredAt: UInt64?
@@ -155,9 +152,5 @@ package struct SecondFactorService: BlogService {
     func checkAvailable() throws(BlogError) {
         // An older server would accept the password alone.
         try database.requireFeatureLevel9()
-        guard Self.isAvailable else {
-            throw BlogError(
-                .invalid, "This program was built without TLS, so it has no second factors. Use the package.")
-        }
     }
 }

@@ -11,7 +11,7 @@ import TupleSpace
 extension MastodonAPI {
     private static let path = "/api/v1/push/subscription"
 
-    /// The public key by which push services recognize this cluster. It is empty before there are accounts, and in a program without TLS.
+    /// The public key by which push services recognize this cluster. It is empty before there are accounts.
     var pushKey: String { microblog.database.knownCurrentSecret.map(Self.pushKey) ?? "" }
 
     /// - Parameter secret: the cluster's secret.

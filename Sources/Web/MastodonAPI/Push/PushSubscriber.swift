@@ -21,7 +21,7 @@ package struct PushSubscriber: PushSubscribing {
         async throws -> PushSubscription
     {
         guard let keys = WebPush(clusterSecret: try await microblog.database.currentSecret()) else {
-            throw Self.invalid("This server was built without TLS, and pushes nothing.")
+            throw APIError(.internalServerError, "internal", "OpenSSL could not derive the keys for push messages")
         }
         let (key, secret) = try Self.keys(parameters)
         return PushSubscription(

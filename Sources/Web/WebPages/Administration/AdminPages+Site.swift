@@ -52,7 +52,7 @@ extension AdminPages {
             previews: [
                 Choice(value: "on", label: say("Show them"), isChosen: isOn),
                 Choice(value: "off", label: say("Do not show them"), isChosen: !isOn),
-            ], noPreviews: microblog.database.sendsRequests ? nil : say(BlogError.builtWithoutTLS))
+            ])
         return pages.page(view, template: "site", status: outcome.status)
     }
 }
@@ -70,8 +70,6 @@ struct SiteView: FramedView {
     var contactAdvice: String?
     /// Whether posts show previews of links.
     var previews: [Choice]
-    /// The reason why the admin cannot turn previews on, or nil.
-    var noPreviews: String?
     let nameLimit = Site.nameLength
     let descriptionLimit = Site.descriptionLength
     let contactLimit = Site.contactLength

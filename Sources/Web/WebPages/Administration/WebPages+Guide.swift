@@ -50,8 +50,7 @@ extension WebPages {
         case .announcement: microblog.announcements.counts(for: user.name).all == 0
         case .access: microblog.access.current == .open
         case .security:
-            SecondFactorService.isAvailable
-                && !microblog.sessions.secondFactors.staff.contains { $0.account.name == user.name && $0.hasFactor }
+            !microblog.sessions.secondFactors.staff.contains { $0.account.name == user.name && $0.hasFactor }
         case .mail: !microblog.mail.isOn
         case .people: microblog.site.counts(now: microblog.clock.now).accounts < 2
         case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }

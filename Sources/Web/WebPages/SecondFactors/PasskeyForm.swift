@@ -29,7 +29,7 @@ extension RelyingParty {
     }
 
     /// Browsers make no passkeys for IP addresses.
-    var allowsPasskeys: Bool { SecondFactorService.isAvailable && !host.hasPrefix("[") && IPAddress(host) == nil }
+    var allowsPasskeys: Bool { !host.hasPrefix("[") && IPAddress(host) == nil }
 
     /// - Parameter passkeys: those of the user who has entered the password; empty for a sign-in without one.
     func requestOptions(allowing passkeys: [Passkey] = []) -> String {

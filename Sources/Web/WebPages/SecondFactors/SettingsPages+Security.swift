@@ -176,7 +176,6 @@ struct SecurityView: FramedView {
     var allowsPasskeys: Bool
     var hasApp: Bool
     var codesLeft: String?
-    let isAvailable = SecondFactorService.isAvailable
 }
 
 struct AuthenticatorView: FramedView {

@@ -6,23 +6,6 @@ import TupleSpace
 
 @Suite("Turning federation on and off")
 struct FederationTurningOnTests {
-    @Test("a program without TLS cannot turn it on, and pauses it if another program did")
-    func withoutTLS() async throws {
-        try await TestMicroblog.use { test in
-            var settings = Microblog.Settings()
-            settings.sendsRequests = false
-            let (plain, alice) = (Microblog(store: test.store, settings: settings), try await test.signIn("alice"))
-            #expect(try await test.microblog.site.remember(address: "https://blog.example", of: "a"))
-            await expectProblem(.invalid) { try await plain.federationAdmin.turnOn(by: alice) }
-            try await test.microblog.federationAdmin.turnOn(by: alice)
-            #expect(try await plain.federationAdmin.overview().problems == [.builtWithoutTLS])
-            try await test.following(plain) {
-                let place = FederationEndpoint(address: "https://blog.example", cluster: "1")
-                try await eventually("it is paused") { plain.federation.state(in: place) == .paused(.builtWithoutTLS) }
-            }
-        }
-    }
-
     @Test("the overview reports each problem that prevents turning federation on")
     func problems() async throws {
         let empty = TestMicroblog()

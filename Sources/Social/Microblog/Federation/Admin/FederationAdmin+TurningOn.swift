@@ -135,7 +135,6 @@ extension FederationAdmin {
         _ former: FederationSetting?, at wanted: String? = nil, among servers: [String]? = nil
     ) async throws -> (address: String, problems: [FederationProblem]) {
         var problems: [FederationProblem] = []
-        if !database.sendsRequests { problems.append(.builtWithoutTLS) }
         if try await !accounts.hasAccounts() { problems.append(.noAccounts) }
         let addresses = try await servedAddresses(of: servers)
         let address = addresses.first.map { wanted ?? $0 }
@@ -216,7 +215,6 @@ extension FederationAdmin {
 
     package static func sentence(for problem: FederationProblem) -> Phrase {
         switch problem {
-        case .builtWithoutTLS: BlogError.builtWithoutTLS.phrase
         case .noAccounts: Phrase("There are no accounts yet. Other instances can only follow people who have one.")
         case .noAddress: Phrase("No server has a public address. Set “public-address” on all of them first.")
         case .notSecure(let address):
