@@ -6,7 +6,7 @@ REPORT = """# Samples: 200 of event 'cpu-clock'
 #
      100;oot.default-qos;starling
       50;ZMQbg/IO/0     ;[kernel.kallsyms]
-      30;NIO-SGLTN-1-#2 ;libswiftCore.so
+      30;http-1         ;libswiftCore.so
 
       20;blobs          ;libsqlite3.so.0.8.6
 """

@@ -42,17 +42,16 @@ public final class OutgoingHTTP: Sendable {
 
     /// - Parameter agent: tells other servers who sends the requests.
     public convenience init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling") {
-        self.init(reach: reach, limits: limits, agent: agent, authority: nil)
+        self.init(reach: reach, limits: limits, agent: agent, authorities: .ofSystem)
     }
 
     /// A client for the server that a command names. It uses no proxy.
     package static func direct(limits: Limits, agent: String) -> OutgoingHTTP {
-        OutgoingHTTP(reach: .anywhere, limits: limits, agent: agent, authority: nil, proxy: nil)
+        OutgoingHTTP(reach: .anywhere, limits: limits, agent: agent, authorities: .ofSystem, proxy: nil)
     }
 
-    /// - Parameter authority: an authority in PEM that may sign certificates, in addition to those that this machine trusts. It is only for tests.
     init(
-        reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authority: [UInt8]?,
+        reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authorities: TrustedAuthorities,
         proxy: OutgoingProxy? = .ofProcess, lookup: NameLookup? = nil
     ) {
         self.proxy = proxy
@@ -62,7 +61,7 @@ public final class OutgoingHTTP: Sendable {
         self.reach = reach
         self.limits = limits
         self.agent = agent
-        authorities = authority.map { TrustedAuthorities(and: $0) } ?? .ofSystem
+        self.authorities = authorities
         turns = HostTurns(perHost: limits.connections, inAll: .max)
     }
 

@@ -14,6 +14,7 @@ package struct OutgoingStreams: Sendable {
     }
 
     /// Replaces the request's body. If the server refuses the upload before its end, the rest is not sent.
+    /// The refusal may be lost if the server resets the connection at once, instead of closing it in stages (RFC 9112, section 9.6).
     package var upload: Upload?
     /// Gets the body of a response with status 200 piece by piece. That body is not collected, and has no limit.
     package var sink: (@Sendable ([UInt8]) -> Void)?

@@ -4,7 +4,7 @@ import Synchronization
 
 /// One request and its response, as libcurl sends and receives them.
 ///
-/// It is `Sendable` because only the thread of a `TransferPool` touches its variables, and only until it resumes the waiting task.
+/// It is `Sendable` because only the thread of a `TransferPool` changes its variables, and the waiting task reads them only after it is resumed.
 final class Transfer: @unchecked Sendable {
     typealias Outcome = Result<OutgoingReply, TransferFailure>
 

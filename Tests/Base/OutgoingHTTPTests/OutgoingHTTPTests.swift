@@ -14,12 +14,12 @@ struct OutgoingHTTPTests {
     }
 
     private static func client(
-        to receiver: Receiver, scheme: String = "http", limits: OutgoingHTTP.Limits = .init(), authority: [UInt8]? = nil
+        to receiver: Receiver, scheme: String = "http", limits: OutgoingHTTP.Limits = .init(), authority: [UInt8] = []
     ) throws -> OutgoingHTTP {
         let hosts = try ["push.example", "other.example"].map {
             try #require(OutgoingHost("\($0)=\(scheme)://127.0.0.1:\(receiver.port)"))
         }
-        return OutgoingHTTP(reach: .publicHosts(and: hosts), limits: limits, authority: authority)
+        return OutgoingHTTP(reach: .publicHosts(and: hosts), limits: limits, authorities: .init(and: authority))
     }
 
     @Test("arrive intact with the Host header, and return the response")

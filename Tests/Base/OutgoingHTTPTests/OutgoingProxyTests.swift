@@ -1,5 +1,5 @@
 @testable import OutgoingHTTP
-import AsyncHTTPClient
+import Synchronization
 import TestReceiver
 import Testing
 import WebBasics
@@ -11,7 +11,7 @@ struct OutgoingProxyTests {
         _ reach: OutgoingHTTP.Reach, finding addresses: [String], proxy: String = "http://127.0.0.1:3128"
     ) -> OutgoingHTTP {
         OutgoingHTTP(
-            reach: reach, authority: nil, proxy: OutgoingProxy(proxy),
+            reach: reach, authorities: .ofSystem, proxy: OutgoingProxy(proxy),
             lookup: NameLookup { _ in addresses.compactMap { IPAddress($0) } })
     }
 
@@ -32,11 +32,11 @@ struct OutgoingProxyTests {
     func guards() async throws {
         let url = try #require(OutgoingURL("https://peer.example/"))
         let open = client(.publicHosts(and: []), finding: ["2a00::1", "11.0.0.1"])
-        let configuration = open.configuration(for: url.host, at: try await open.place(of: url, last: nil))
-        #expect(configuration.proxy?.port == 3_128 && configuration.dnsOverride == ["peer.example": "11.0.0.1"])
+        let route = try await open.route(to: url)
+        #expect(route.proxyOrigin == "http://127.0.0.1:3128" && route.connectTo == "::11.0.0.1:443")
         for addresses in [["11.0.0.1", "127.0.0.1"], ["10.0.0.1"], []] {
             await #expect(throws: OutgoingFailure.self) {
-                try await client(.publicHosts(and: []), finding: addresses).place(of: url, last: nil)
+                try await client(.publicHosts(and: []), finding: addresses).route(to: url)
             }
         }
     }
@@ -46,9 +46,9 @@ struct OutgoingProxyTests {
         let (url, named) = try (
             #require(OutgoingURL("https://own.example/")), #require(OutgoingHost("own.example=10.0.0.1"))
         )
-        #expect(try await !client(.publicHosts(and: [named]), finding: []).place(of: url, last: nil).usesProxy)
-        #expect(try await !client(.anywhere, finding: ["10.0.0.1"]).place(of: url, last: nil).usesProxy)
-        #expect(try await client(.anywhere, finding: ["11.0.0.1"]).place(of: url, last: nil).usesProxy)
+        #expect(try await client(.publicHosts(and: [named]), finding: []).route(to: url).proxy == nil)
+        #expect(try await client(.anywhere, finding: ["10.0.0.1"]).route(to: url).proxy == nil)
+        #expect(try await client(.anywhere, finding: ["11.0.0.1"]).route(to: url).proxy != nil)
     }
 
     @Test(
@@ -64,5 +64,41 @@ struct OutgoingProxyTests {
         )
         #expect(proxy.requests.first?.target == "localhost:443")
         #expect(proxy.requests.first?.header("Proxy-Authorization") == "Basic YWRhOnNlY3JldA==")
+    }
+
+    @Test("is asked for a tunnel to the checked address, and its own response is not the host's")
+    func tunnels() async throws {
+        let requests = Mutex<[Receiver.Request]>([])
+        // The proxy plays the host, too.
+        let proxy = try LoopbackListener { connection in
+            for head in ["HTTP/1.1 200 Connected\r\nFrom: proxy", "HTTP/1.1 404 Not Found\r\nContent-Length: 0"] {
+                guard let request = connection.readRequest() else { return }
+                requests.withLock { $0.append(request) }
+                connection.write(head + "\r\n\r\n")
+            }
+        }
+        let client = OutgoingHTTP(
+            reach: .publicPages(and: []), limits: .patient, authorities: .ofSystem,
+            proxy: OutgoingProxy("http://ada:%2541@proxy.example:\(proxy.port)"),
+            lookup: NameLookup { [IPAddress($0 == "proxy.example" ? "127.0.0.1" : "2a00::1")].compactMap { $0 } })
+        let reply = try await client.ask("GET", "http://peer.example/page", headers: [("Signature", "secret")])
+        #expect(reply.status == 404 && reply.header("From") == nil)
+        let seen = requests.withLock { $0 }
+        #expect(
+            seen.map(\.target) == ["[2a00::1]:80", "/page"] && seen.map { $0.header("Signature") } == [nil, "secret"])
+        // The password is `%41`.
+        #expect(seen.map { $0.header("Proxy-Authorization") } == ["Basic YWRhOiU0MQ==", nil])
+    }
+
+    @Test("is named if its name is unknown, and has the port of http if it names none")
+    func names() async throws {
+        let reason = "a.example cannot be reached through the proxy http://proxy.example: its name cannot be resolved"
+        await #expect(throws: OutgoingFailure(.unanswered, reason)) {
+            try await OutgoingHTTP.own([:], proxy: "http://proxy.example").ask()
+        }
+        let client = OutgoingHTTP.own(["proxy.example": ["127.0.0.1", "::1"]], proxy: "http://proxy.example")
+        let route = try await client.route(to: #require(OutgoingURL("https://a.example/")))
+        #expect(route.proxyOrigin == "http://proxy.example:80")
+        #expect(route.resolve("a.example") == "proxy.example:80:127.0.0.1,[::1]")
     }
 }

@@ -1,0 +1,87 @@
+@testable import OutgoingHTTP
+import Foundation
+import TestReceiver
+import Testing
+
+/// These tests contact only receivers in this process.
+@Suite("The certificate of another host")
+struct TrustTests {
+    private static func receiver(_ identity: (certificate: [UInt8], key: [UInt8])) async throws -> Receiver {
+        try await Receiver.start(certificate: identity.certificate, key: identity.key)
+    }
+
+    @Test("for the connected address is valid only if the URL names that address")
+    func addresses() async throws {
+        let authority = try TestAuthority()
+        let receiver = try await Self.receiver(authority.issue(for: "127.0.0.1"))
+        let own = OutgoingHTTP.own(["a.example": ["127.0.0.1"]], trusting: authority)
+        try await own.ask("GET", "https://127.0.0.1:\(receiver.port)/")
+        let failure = OutgoingFailure(.untrusted, "a.example cannot be used: its certificate is for another name")
+        await #expect(throws: failure) { try await own.ask("GET", "https://a.example:\(receiver.port)/") }
+        await #expect(throws: failure) { try await OutgoingHTTP.pinned(to: receiver.port, trusting: authority).ask() }
+        #expect(receiver.requests.count == 1)
+    }
+
+    @Test("counts once its authority is installed, and a machine without authorities is told so")
+    func installedLater() async throws {
+        let folder = FileManager.default.temporaryDirectory.appending(path: "authorities-\(UUID())")
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let list = folder.appending(path: "list.crt")
+        let authorities = TrustedAuthorities(lists: [list.path], folder: folder.path)
+        let authority = try TestAuthority()
+        let receiver = try await Self.receiver(authority.issue(for: "a.example"))
+        let host = try #require(OutgoingHost("a.example=127.0.0.1:\(receiver.port)"))
+        let client = OutgoingHTTP(reach: .publicHosts(and: [host]), limits: .patient, authorities: authorities)
+
+        let missing = await #expect(throws: OutgoingFailure.self) { try await client.ask() }
+        #expect(missing?.description.hasSuffix("install ca-certificates") == true)
+        try Data(TestAuthority().certificate).write(to: list, options: .atomic)
+        let untrusted = await #expect(throws: OutgoingFailure.self) { try await client.ask() }
+        #expect(untrusted?.description.hasSuffix("does not trust") == true)
+        #expect(authorities.current === authorities.current)
+        try Data(TestAuthority().certificate + authority.certificate).write(to: list, options: .atomic)
+        #expect(try await client.ask().status == 201)
+    }
+
+    @Test("is not trusted because the environment names its authority")
+    func environment() async {
+        // The environment belongs to the whole process, so the test has its own.
+        await #expect(processExitsWith: .success) {
+            let authority = try TestAuthority()
+            let file = FileManager.default.temporaryDirectory.appending(path: "authority-\(UUID())")
+            try Data(authority.certificate).write(to: file)
+            defer { try? FileManager.default.removeItem(at: file) }
+            for name in ["SSL_CERT_FILE", "CURL_CA_BUNDLE"] { setenv(name, file.path, 1) }
+            let receiver = try await TrustTests.receiver(authority.issue(for: "127.0.0.1"))
+            let failure = await #expect(throws: OutgoingFailure.self) {
+                try await OutgoingHTTP.own([:]).ask("GET", "https://127.0.0.1:\(receiver.port)/")
+            }
+            #expect(failure?.kind == .untrusted)
+        }
+    }
+
+    /// A ServerHello of TLS 1.2 without the extension for secure renegotiation (RFC 5746).
+    private static let oldHello: [UInt8] =
+        [22, 3, 3, 0, 42, 2, 0, 0, 38, 3, 3] + [UInt8](repeating: 7, count: 32) + [0, 0xc0, 0x2b, 0]
+
+    @Test(
+        "is missing if the handshake fails, and the reason is given in words",
+        arguments: [
+            (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), "it does not use TLS on this port: try http://"),
+            ([], "it closed the connection during the TLS handshake"),
+            // The client must accept this beginning, and wait for the certificate.
+            (oldHello, "it closed the connection during the TLS handshake"),
+            // A fatal alert with the code 70.
+            ([21, 3, 3, 0, 2, 2, 70], "the TLS handshake failed: tlsv1 alert protocol version"),
+        ])
+    func handshakes(response: [UInt8], reason: String) async throws {
+        let listener = try LoopbackListener { connection in
+            _ = connection.readHead()
+            connection.write(response)
+        }
+        await #expect(throws: OutgoingFailure(.unanswered, "127.0.0.1 cannot be used: \(reason)")) {
+            try await OutgoingHTTP.own([:]).ask("GET", "https://127.0.0.1:\(listener.port)/")
+        }
+    }
+}
