@@ -168,3 +168,8 @@ extension WebPages {
         return feed.response(kind, to: context)
     }
 }
+
+extension HTTPField.Name {
+    /// The name is valid, so this cannot fail.
+    fileprivate static let ifModifiedSince = HTTPField.Name("If-Modified-Since")!
+}
