@@ -89,7 +89,7 @@ struct SecondFactorTests {
     @Test("A challenge works once, also for a passkey without a counter", arguments: [false, true])
     func challenges(isRSA: Bool) async throws {
         try await withPasskey { test, bob, _, _ in
-            let phone = TestAuthenticator(account: bob.account.id, rsaKey: isRSA ? try .init(keySize: .bits2048) : nil)
+            let phone = TestAuthenticator(account: bob.account.id, rsaKey: isRSA ? try RSAPrivateKey() : nil)
             try await phone.register(for: bob, at: test.microblog)
             let sessions = test.microblog.sessions
             let response = try phone.respond(to: try await sessions.secondFactors.challenge())
@@ -111,7 +111,7 @@ struct SecondFactorTests {
             let faults: [(inout TestAuthenticator) -> Void] = [
                 { $0.origin = "https://other.club.example" }, { $0.host = "example" }, { $0.type = "webauthn.create" },
                 { $0.isInFrame = true }, { $0.flags = 4 }, { $0.flags = 1 }, { $0.counter = 5 }, { $0.counter = 0 },
-                { $0.key = .init() }, { $0.id = "AAAA" }, { $0.id = "" }, { $0.account = alice },
+                { $0.scalar[0] = 2 }, { $0.id = "AAAA" }, { $0.id = "" }, { $0.account = alice },
                 { $0.account = TupleID(.max) },
             ]
             for fault in faults {

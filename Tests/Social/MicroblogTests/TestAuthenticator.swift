@@ -1,16 +1,18 @@
-import StarlingCrypto
 import Foundation
-@testable import Microblog
+import Sodium
+import StarlingCrypto
 import TupleJSON
 import TupleSpace
+
+@testable import Microblog
 
 /// An authenticator with one passkey, and the browser that talks to it.
 struct TestAuthenticator {
     var account: TupleID
     var id = Secret(prefix: "").text
-    var key = P256.Signing.PrivateKey()
-    /// If it is set, it replaces `key`.
-    var rsaKey: _RSA.Signing.PrivateKey?
+    var scalar = [1] + RandomBytes.make(31)
+    /// If it is set, it replaces the key with that scalar.
+    var rsaKey: RSAPrivateKey?
     var host = "club.example"
     var origin = "https://club.example"
     var type: String?
@@ -21,17 +23,20 @@ struct TestAuthenticator {
     /// Whether a registration has its key only in the authenticator data, as with some password managers.
     var hidesPublicKey = false
 
+    private var key: P256PrivateKey { get throws { try P256PrivateKey(scalar: scalar) } }
+
     /// The model, the credential's id and its COSE key.
     private func credential() throws -> [UInt8] {
         let id = Secret.bytes(of: id) ?? []
         var bytes = [UInt8](repeating: 0, count: 17) + [UInt8(id.count)] + id
         if let rsaKey {
-            let numbers = try rsaKey.publicKey.getKeyPrimitives()
+            // In PKCS #1 the modulus follows the version.
+            let modulus = DERValue(try rsaKey.der())?.parts[1].content ?? []
             bytes += [0xa4, 1, 3, 3, 0x39, 1, 0, 0x20, 0x59, 1, 0]
-            bytes += numbers.modulus.suffix(256)
+            bytes += modulus.suffix(256)
             return bytes + [0x21, 0x43, 1, 0, 1]
         }
-        let point = Array(key.publicKey.rawRepresentation)
+        let point = Array(try key.publicKey.point.dropFirst())
         bytes += [0xa5, 1, 2, 3, 0x26, 0x20, 1, 0x21, 0x58, 32]
         bytes += point[..<32]
         bytes += [0x22, 0x58, 32]
@@ -44,21 +49,19 @@ struct TestAuthenticator {
             "type": .string(type ?? ceremony.rawValue), "origin": .string(origin), "challenge": .string(challenge),
             "crossOrigin": .bool(isInFrame),
         ]
-        var data = Array(SHA256.hash(data: Array(host.utf8))) + [flags, 0, 0, 0, counter]
+        var data = SHA256.hash(host) + [flags, 0, 0, 0, counter]
         if hidesPublicKey, ceremony == .registration {
             data[32] |= 0x40
             data += try credential()
         }
-        let signed = data + Array(SHA256.hash(data: client.bytes))
-        let signature =
-            try rsaKey?.signature(for: signed, padding: .insecurePKCS1v1_5).rawRepresentation
-            ?? key.signature(for: signed).derRepresentation
+        let signed = data + SHA256.hash(client.bytes)
+        let signature = try rsaKey?.signature(of: signed) ?? key.signature(of: signed)
+        let publicKey = try rsaKey?.publicKey.der ?? key.publicKey.der
         func encoded(_ bytes: some Sequence<UInt8>) -> JSON { .string(Secret.text(of: bytes)) }
         let response: JSON = [
             "id": .string(id), "clientData": encoded(client.bytes), "authenticatorData": encoded(data),
             "signature": encoded(signature), "user": encoded(String(account.rawValue).utf8),
-            "publicKey": hidesPublicKey
-                ? "" : encoded(rsaKey?.publicKey.derRepresentation ?? key.publicKey.derRepresentation),
+            "publicKey": hidesPublicKey ? "" : encoded(publicKey),
         ]
         return try PasskeyResponse(
             response.text, to: ceremony, at: RelyingParty(host: "club.example", origins: ["https://club.example"]))

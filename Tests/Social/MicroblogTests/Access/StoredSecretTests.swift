@@ -75,7 +75,7 @@ struct StoredSecretTests {
             let bob = try await test.signIn("bob")
             var device = TestAuthenticator(account: bob.account.id)
             device.hidesPublicKey = true
-            if isRSA { device.rsaKey = try _RSA.Signing.PrivateKey(keySize: .bits2048) }
+            if isRSA { device.rsaKey = try RSAPrivateKey() }
             try await device.register(for: bob, at: test.microblog)
             #expect(try await device.signIn(at: test.microblog) == "bob")
         }
