@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 // The fuzzers: a package of its own, because everything in it is compiled for libFuzzer and AddressSanitizer. script/fuzz
 // builds and runs it. It compiles the modules that read foreign bytes, from the same sources as the project, and no others:
-// of the gateways only the files that parse, so that no HTTP server has to be built.
+// of the gateways only the files that parse, so that no HTTP routes have to be built.
 import Foundation
 import PackageDescription
 
@@ -10,8 +10,6 @@ let settings: [SwiftSetting] = [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .treatAllWarnings(as: .error),
-    // The project's trait.
-    .define("TLS"),
     // Optimised, but with assertions; internals are visible to the targets, as they are to tests.
     .unsafeFlags(["-sanitize=fuzzer,address", "-assert-config", "Debug", "-enable-testing"]),
 ]
@@ -30,20 +28,8 @@ func module(
         swiftSettings: settings)
 }
 
-let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
-let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
-
 let package = Package(
     name: "starling-fuzz",
-    dependencies: [
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
-    ],
     targets: [
         .systemLibrary(
             name: "CZeroMQ", path: "Sources/Base/CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
@@ -53,85 +39,94 @@ let package = Package(
             name: "CSQLite", path: "Sources/Base/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(
             name: "CZlib", path: "Sources/Base/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+        .systemLibrary(
+            name: "CMD4C", path: "Sources/Base/CMD4C", pkgConfig: "md4c", providers: [.apt(["libmd4c-dev"])]),
+        .systemLibrary(
+            name: "CStarlingOpenSSL", path: "Sources/Base/CStarlingOpenSSL", pkgConfig: "libcrypto",
+            providers: [.apt(["libssl-dev"])]),
+        .target(
+            name: "CStarlingSockets", path: "Sources/Base/CStarlingSockets",
+            linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
+        .target(name: "CProcessID", path: "Sources/Base/CProcessID"),
         .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
         .target(name: "CSandbox", path: "Sources/Base/CSandbox"),
         .target(name: "CVersion", path: "Sources/Base/CVersion"),
         .target(name: "CVips", path: "Sources/Base/CVips", linkerSettings: [.linkedLibrary("dl")]),
-        .target(name: "CCurl", path: "Sources/Base/CCurl", linkerSettings: [.linkedLibrary("dl")]),
+        .target(
+            name: "CCurl", path: "Sources/Base/CCurl",
+            linkerSettings: ["dl", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CRE2", path: "Sources/Base/CRE2", linkerSettings: [.linkedLibrary("re2")]),
         .target(
             name: "WebResources", path: "Sources/Social/WebResources",
-            exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json"]),
+            exclude: [
+                "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt", "openapi.json",
+                "sample-people.json", "sample-posts.json",
+            ]),
         module("ByteCoding", ["CChecksum"]),
+        module("StarlingCollections", []),
+        module("ServerLogging", ["WebBasics"]),
+        module("StarlingCrypto", ["CStarlingOpenSSL"]),
+        module("StarlingSockets", ["CStarlingSockets"]),
         module("InputFiles", []),
+        module("Semaphores", []),
         module("Localization", []),
         module("Timeouts", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("Zlib", ["CZlib"]),
-        module(
-            "Certificates",
-            [
-                "InputFiles", "WebBasics", "ZeroMQ",
-                .product(name: "X509", package: "swift-certificates"),
-                .product(name: "SwiftASN1", package: "swift-asn1"),
-                .product(name: "Crypto", package: "swift-crypto"),
-            ]),
+        module("Certificates", ["InputFiles", "WebBasics", "Sodium", "ZeroMQ", "StarlingCrypto"]),
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
-        module("Raft", ["ByteCoding", deque]),
-        module("TupleSpace", ["ByteCoding", "CRE2", deque]),
+        module("Raft", ["ByteCoding", "StarlingCollections"]),
+        module("TupleSpace", ["ByteCoding", "CRE2", "StarlingCollections"]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
-        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque]),
-        module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
+        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", "StarlingCollections"]),
+        module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", "StarlingCollections"]),
         module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
-        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
+        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"]),
         module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
         module(
             "Simulation",
-            ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
+            [
+                "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs",
+                "ReferenceModel", "StarlingCollections",
+            ]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient",
             [
                 "ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues",
-                .product(name: "Logging", package: "swift-log"),
+                "ServerLogging",
             ]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
             [
                 "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft",
-                deque,
-                .product(name: "X509", package: "swift-certificates"),
-                .product(name: "SwiftASN1", package: "swift-asn1"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-                .product(name: "NIOSSL", package: "swift-nio-ssl"),
+                "StarlingCollections", "StarlingCrypto", "StarlingSockets",
             ]),
         module(
             "Cluster",
             [
-                "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates", "Raft",
-                "TupleSpace", "WriteAheadLog",
-                "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
+                "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
+                "Raft", "TupleSpace", "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport",
+                "Blobs",
             ]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
-        module("RichText", ["WebBasics"]),
+        module("RichText", ["CMD4C", "WebBasics"]),
         module(
             "Federation",
             [
                 "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText",
-                .product(name: "CryptoExtras", package: "swift-crypto"),
+                "StarlingCrypto",
             ]),
         module(
             "Microblog",
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", "Semaphores", "StarlingCollections",
+                "StarlingCrypto",
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
@@ -147,7 +142,7 @@ let package = Package(
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
                 "Federation",
                 "Microblog", "WebBasics", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
-                .product(name: "NIOCore", package: "swift-nio"),
+                "StarlingCrypto",
             ],
             path: "Fuzzing", swiftSettings: settings),
         .target(name: "AllocationMeter", path: "AllocationMeter"),
@@ -156,5 +151,6 @@ let package = Package(
             swiftSettings: settings,
             // The toolchain's own linker: older ones stumble over what the sanitizers emit.
             linkerSettings: [.unsafeFlags(["-sanitize=fuzzer,address", "-use-ld=lld"])]),
-    ]
+    ],
+    cxxLanguageStandard: .cxx17
 )

@@ -49,7 +49,7 @@ public struct FuzzTarget: Sendable {
 
     public static let all: [FuzzTarget] =
         bytes + consensus + replicas + tuples + machines + clients + logs + servers + gateways
-        + pictures + pages + federation + richText
+        + pictures + pages + federation + richText + keys
 }
 
 // MARK: - Properties

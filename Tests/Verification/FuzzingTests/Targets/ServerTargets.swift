@@ -1,7 +1,6 @@
 import Blobs
 import ByteCoding
 import Foundation
-import NIOCore
 import Raft
 import StarlingClient
 import ZeroMQ
@@ -106,9 +105,9 @@ extension FuzzTarget {
         var stream = PeerFrameStream(limit: 1_024)
         var found: [[UInt8]] = []
         for part in parts {
-            stream.append(ByteBuffer(bytes: part))
+            stream.append(part)
             do throws(PeerFrameStream.TooLarge) {
-                while let frame = try stream.next() { found.append(Array(frame.readableBytesView)) }
+                while let frame = try stream.next() { found.append(Array(frame)) }
             } catch {
                 return (found, false)
             }
