@@ -13,7 +13,7 @@ enum SetupGate {
     /// - Throws: 503 if the site waits, unless the request is for setting it up.
     static func check(_ request: HTTPRequest, _ choice: RestoreChoice) async throws {
         guard await choice.isPending() else { return }
-        let path = (request.path ?? "").prefix { $0 != "?" }
+        let path = request.path.prefix { $0 != "?" }
         if trees.contains(path.dropFirst().prefix { $0 != "/" }) { return }
         if path == "/v1/cluster" || path.hasPrefix(PlainPort.challengePath) { return }
         var error = APIError(BlogError.awaitsRestore)
