@@ -1,8 +1,10 @@
 #pragma once
 #include <openssl/core_names.h>
+#include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/kdf.h>
+#include <openssl/param_build.h>
 #include <openssl/x509v3.h>
 
 #if OPENSSL_VERSION_MAJOR < 3
@@ -14,22 +16,7 @@
 static inline EVP_PKEY *starling_new_rsa_key(size_t bits) { return EVP_PKEY_Q_keygen(NULL, NULL, "RSA", bits); }
 static inline EVP_PKEY *starling_new_p256_key(void) { return EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256"); }
 
-/// Returns NULL unless the point is on the curve. This is several times as fast as `d2i_PUBKEY`.
-static inline EVP_PKEY *starling_p256_key_of_point(const unsigned char *point, size_t count) {
-    char curve[] = "P-256";
-    OSSL_PARAM parameters[] = {
-        OSSL_PARAM_construct_utf8_string(OSSL_PKEY_PARAM_GROUP_NAME, curve, 0),
-        OSSL_PARAM_construct_octet_string(OSSL_PKEY_PARAM_PUB_KEY, (void *)point, count),
-        OSSL_PARAM_construct_end(),
-    };
-    EVP_PKEY *key = NULL;
-    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, "EC", NULL);
-    if (context && EVP_PKEY_fromdata_init(context) == 1) {
-        EVP_PKEY_fromdata(context, &key, EVP_PKEY_PUBLIC_KEY, parameters);
-    }
-    EVP_PKEY_CTX_free(context);
-    return key;
-}
+static inline int starling_key_parts(int is_private) { return is_private ? EVP_PKEY_KEYPAIR : EVP_PKEY_PUBLIC_KEY; }
 
 static inline void starling_free_bytes(unsigned char *bytes) { OPENSSL_free(bytes); }
 

@@ -20,12 +20,7 @@ public struct P256PrivateKey: Sendable {
     public init(scalar: [UInt8]) throws(CryptoError) {
         // OpenSSL does not check the range.
         guard Self.isScalar(scalar) else { throw CryptoError("the number is not a private key of P-256") }
-        // The decoder of SEC 1 computes the public point, which `EVP_PKEY_fromdata` would leave out.
-        let curve = DERValue(DERValue.Tag(0xA0), P256PublicKey.curve.encoded)
-        let sec1 = DERValue(sequence: [DERValue(integer: [1]), DERValue(.octetString, scalar), curve]).encoded
-        self = try OpenSSL.run { () throws(CryptoError) in
-            try Self(Key(sec1) { d2i_PrivateKey(EVP_PKEY_EC, nil, $0, $1) })
-        }
+        self = try OpenSSL.run { () throws(CryptoError) in try Self(Key.p256(scalar: scalar)) }
     }
 
     private init(_ key: Key) throws(CryptoError) {

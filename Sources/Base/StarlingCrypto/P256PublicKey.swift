@@ -1,11 +1,9 @@
-internal import CStarlingOpenSSL
-
 /// A point on the curve P-256. It verifies ES256: signatures by ECDSA with SHA-256.
 public struct P256PublicKey: Sendable {
     static let numberBytes = 32
     static let pointBytes = 1 + 2 * numberBytes
     /// The identifier `prime256v1`.
-    static let curve = DERValue(.objectIdentifier, [0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7])
+    private static let curve = DERValue(.objectIdentifier, [0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7])
     /// The identifier `ecPublicKey`.
     private static let algorithm = DERValue(.objectIdentifier, [0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1])
 
@@ -24,12 +22,7 @@ public struct P256PublicKey: Sendable {
             throw CryptoError("a point must have \(Self.pointBytes) bytes, and begin with 4")
         }
         self.point = point
-        key = try OpenSSL.run { () throws(CryptoError) in
-            guard let key = starling_p256_key_of_point(point, point.count) else {
-                throw CryptoError("the point is not on the curve P-256")
-            }
-            return try Key(owning: key)
-        }
+        key = try OpenSSL.run { () throws(CryptoError) in try Key.p256(point: point) }
     }
 
     /// Reads a SubjectPublicKeyInfo that names its curve.
