@@ -92,8 +92,6 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     public var encodedChain: [[UInt8]] { chain.compactMap(\.bytes) }
     /// The private key in DER, as PKCS #8, PKCS #1 or SEC 1.
     public var encodedKey: [UInt8] { key.bytes ?? [] }
-    /// The private key as PEM.
-    public var keyText: String { key.text }
     /// The key and all certificates as PEM, for one file that is replaced as a whole.
     public var text: String { key.text + chain.map(\.text).joined() }
 
