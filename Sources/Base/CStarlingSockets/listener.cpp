@@ -30,7 +30,7 @@ bool spares_other_connections(int error) {
 void pause_after(starling_listener *listener, int error) {
     uv_poll_stop(&listener->poll);
     auto resume = [](uv_timer_t *timer) { starling_listener_resume(static_cast<starling_listener *>(timer->data)); };
-    uv_timer_start(&listener->retry, resume, retry_milliseconds, 0);
+    start_timer(&listener->retry, retry_milliseconds, resume);
     listener->callbacks.failed(listener->context, error);
 }
 

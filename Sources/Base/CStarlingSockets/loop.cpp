@@ -63,3 +63,19 @@ int starling_loop_start(starling_loop *loop, const char *name, starling_loop_wor
 bool starling_loop_is_current(const starling_loop *loop) { return loop == current; }
 
 void starling_loop_wake(starling_loop *loop) { uv_async_send(&loop->waker); }
+
+void starling_loop_call_later(starling_loop *loop, uint64_t milliseconds, void (*fire)(void *), void *context) {
+    struct Call {
+        uv_timer_t timer;
+        void (*fire)(void *);
+        void *context;
+    };
+    auto call = new Call{{}, fire, context};
+    uv_timer_init(&loop->uv, &call->timer);
+    call->timer.data = call;
+    start_timer(&call->timer, milliseconds, [](uv_timer_t *timer) {
+        auto call = static_cast<Call *>(timer->data);
+        call->fire(call->context);
+        uv_close(as_handle(timer), [](uv_handle_t *closed) { delete static_cast<Call *>(closed->data); });
+    });
+}

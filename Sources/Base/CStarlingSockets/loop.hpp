@@ -29,6 +29,13 @@ struct starling_loop {
 
 template <class Handle> uv_handle_t *as_handle(Handle *handle) { return reinterpret_cast<uv_handle_t *>(handle); }
 
+/// Starts a timer that fires once, and never early.
+inline void start_timer(uv_timer_t *timer, uint64_t milliseconds, uv_timer_cb fire) {
+    // libuv's clock is as old as the loop's turn, and is rounded down to milliseconds.
+    uv_update_time(timer->loop);
+    uv_timer_start(timer, fire, milliseconds + 1, 0);
+}
+
 /// Closes two handles of an object, and deletes the object when libuv has finished with both.
 template <class Owner> void close_and_delete(Owner *owner, uv_handle_t *first, uv_handle_t *second) {
     owner->closing_handles = 2;

@@ -188,9 +188,7 @@ void starling_stream_start_timer(starling_stream *stream, uint64_t milliseconds)
         auto stream = stream_of(timer);
         stream->callbacks.notify(stream->context, STARLING_STREAM_TIMER_FIRED, {});
     };
-    // The timer must not fire early, but libuv's clock is as old as the turn, and is rounded down to milliseconds.
-    uv_update_time(&stream->loop->uv);
-    uv_timer_start(&stream->timer, fire, milliseconds + 1, 0);
+    start_timer(&stream->timer, milliseconds, fire);
 }
 
 void starling_stream_stop_timer(starling_stream *stream) { uv_timer_stop(&stream->timer); }

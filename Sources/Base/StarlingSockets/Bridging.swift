@@ -15,6 +15,18 @@ extension Array<UInt8> {
     }
 }
 
+extension Duration {
+    /// A longer timer is cut to this duration, about 30 years, so that its milliseconds fit an integer.
+    private static let longestTimer = Duration.seconds(1_000_000_000)
+
+    /// The whole milliseconds, rounded up.
+    var timerMilliseconds: UInt64 {
+        let (seconds, attoseconds) = min(max(self, .zero), Self.longestTimer).components
+        let perMillisecond: Int64 = 1_000_000_000_000_000
+        return UInt64(seconds * 1_000 + (attoseconds + perMillisecond - 1) / perMillisecond)
+    }
+}
+
 /// Ignores errors: the options in use fail only on a broken socket, whose next use reports that.
 func setOption(_ name: CInt, at level: some BinaryInteger, of descriptor: CInt, to value: CInt) {
     var value = value

@@ -12,6 +12,12 @@ public final class EventLoop: SerialExecutor {
         case closure(@Sendable () -> Void)
     }
 
+    private final class DelayedWork {
+        let body: @Sendable () -> Void
+
+        init(_ body: @escaping @Sendable () -> Void) { self.body = body }
+    }
+
     /// After this many batches of work the loop polls its sockets, so that work that causes more work cannot starve them.
     private static let batchesPerTurn = 8
 
@@ -39,6 +45,15 @@ public final class EventLoop: SerialExecutor {
 
     /// Runs the closure on the loop, after all earlier ones, and never during this call. Any thread may call this.
     public func execute(_ body: @escaping @Sendable () -> Void) { add(.closure(body)) }
+
+    /// Runs the closure on the loop after a delay. It cannot be cancelled. Unlike `Task.sleep`, it needs no thread of the global executor.
+    public func execute(after delay: Duration, _ body: @escaping @Sendable () -> Void) {
+        execute { [self] in
+            starling_loop_call_later(
+                handle, delay.timerMilliseconds, { Unmanaged<DelayedWork>.fromOpaque($0!).takeRetainedValue().body() },
+                Unmanaged.passRetained(DelayedWork(body)).toOpaque())
+        }
+    }
 
     public func enqueue(_ job: consuming ExecutorJob) { add(.actorJob(UnownedJob(job))) }
     public func asUnownedSerialExecutor() -> UnownedSerialExecutor { UnownedSerialExecutor(ordinary: self) }

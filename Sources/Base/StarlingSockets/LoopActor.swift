@@ -10,4 +10,9 @@ extension LoopActor {
     public nonisolated func post(_ body: @escaping @Sendable (isolated Self) -> Void) {
         loop.execute { self.assumeIsolated(body) }
     }
+
+    /// Runs the closure on the actor after a delay, and retains the actor until then. Any thread may call this.
+    public nonisolated func post(after delay: Duration, _ body: @escaping @Sendable (isolated Self) -> Void) {
+        loop.execute(after: delay) { self.assumeIsolated(body) }
+    }
 }

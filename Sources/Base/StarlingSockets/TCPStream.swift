@@ -21,9 +21,6 @@ public final class TCPStream {
         case timerFired
     }
 
-    /// A longer timer is cut to this duration, about 30 years, so that its milliseconds fit an integer.
-    private static let longestTimer = Duration.seconds(1_000_000_000)
-
     private let loop: EventLoop
     /// Nil once the stream is closed. Until then, the handle retains this object.
     private var handle: OpaquePointer?
@@ -91,10 +88,7 @@ public final class TCPStream {
     public func setTimer(_ duration: Duration?) {
         guard let openHandle else { return }
         guard let duration else { return starling_stream_stop_timer(openHandle) }
-        let (seconds, attoseconds) = min(max(duration, .zero), Self.longestTimer).components
-        let attosecondsPerMillisecond: Int64 = 1_000_000_000_000_000
-        let milliseconds = seconds * 1_000 + (attoseconds + attosecondsPerMillisecond - 1) / attosecondsPerMillisecond
-        starling_stream_start_timer(openHandle, UInt64(milliseconds))
+        starling_stream_start_timer(openHandle, duration.timerMilliseconds)
     }
 
     // MARK: - The end

@@ -37,6 +37,8 @@ int starling_loop_start(starling_loop *loop, const char *name, starling_loop_wor
 bool starling_loop_is_current(const starling_loop *loop);
 /// Ends the loop's wait. Any thread may call this.
 void starling_loop_wake(starling_loop *loop);
+/// Calls `fire` once, after the delay. Call this on the loop's thread.
+void starling_loop_call_later(starling_loop *loop, uint64_t milliseconds, void (*fire)(void *context), void *context);
 
 // MARK: - Listeners
 
