@@ -22,16 +22,21 @@ struct PeerEnvelope: Equatable {
     /// Writes the envelope at the start of `target`, followed by the payload.
     /// - Precondition: `target` has room for exactly both, and the payload is shorter than 4 GiB.
     func write(to target: UnsafeMutableRawBufferPointer, followedBy payload: UnsafeRawBufferPointer) {
+        write(to: target, payloadCount: payload.count)
+        UnsafeMutableRawBufferPointer(rebasing: target[Self.byteCount...]).copyMemory(from: payload)
+    }
+
+    /// Writes only the envelope, at the start of `target`.
+    func write(to target: UnsafeMutableRawBufferPointer, payloadCount: Int) {
         target[0] = Self.magic[0]
         target[1] = Self.magic[1]
         target[2] = Self.version
         target[3] = kind.rawValue
-        target.storeBytes(of: UInt32(payload.count).littleEndian, toByteOffset: 4, as: UInt32.self)
+        target.storeBytes(of: UInt32(payloadCount).littleEndian, toByteOffset: 4, as: UInt32.self)
         target.storeBytes(of: cluster.rawValue.littleEndian, toByteOffset: 8, as: UInt64.self)
         target.storeBytes(of: from.rawValue.littleEndian, toByteOffset: 16, as: UInt64.self)
         target.storeBytes(of: to.rawValue.littleEndian, toByteOffset: 24, as: UInt64.self)
         target.storeBytes(of: 0, toByteOffset: 32, as: UInt64.self)
-        UnsafeMutableRawBufferPointer(rebasing: target[Self.byteCount...]).copyMemory(from: payload)
     }
 
     /// Reads a frame, which may contain anything.

@@ -13,6 +13,8 @@ struct TransportLimits: Sendable, Equatable {
     var incomingConnections = 256
     /// The maximum for one machine. Seven servers on one machine have 14.
     var incomingConnectionsPerMachine = 64
+    /// The maximum number of connections by HTTP that wait to be accepted.
+    var waitingConnections: Int32 = 128
 
     /// How often a silent connection is asked for a sign of life, and when it is broken if none comes.
     var heartbeatMilliseconds: Int32 = 1000

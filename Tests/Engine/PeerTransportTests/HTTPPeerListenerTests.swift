@@ -1,36 +1,13 @@
 import Certificates
 import InputFiles
 import Foundation
-import NIOCore
-import NIOPosix
 import Raft
+import StarlingSockets
 import Synchronization
 import Testing
 import ZeroMQ
 
 @testable import PeerTransport
-
-/// Records the bytes that the other side sent, and whether it has disconnected.
-private final class Listener: ChannelInboundHandler, Sendable {
-    typealias InboundIn = ByteBuffer
-    private let state = Mutex((text: "", isClosed: false))
-
-    var text: String { state.withLock { $0.text } }
-    var isClosed: Bool { state.withLock { $0.isClosed } }
-    var status: String { String(text.prefix { !$0.isNewline }) }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let part = String(buffer: unwrapInboundIn(data))
-        state.withLock { $0.text += part }
-    }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        state.withLock { $0.isClosed = true }
-        context.fireChannelInactive()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
-}
 
 /// A server's log lines.
 private final class LogLines: Sendable {
@@ -60,12 +37,10 @@ struct HTTPPeerListenerTests {
             ("rubbish\r\n\r\n", "400 Bad Request"),
             (post + "zz\r\n", "200 OK"), (post, "200 OK"),
         ] {
-            let listener = Listener()
-            let channel = try world.send(
-                ByteBuffer(string: request), with: b.identity.keys, to: a, handler: listener)
+            let listener = try world.send(request.utf8, with: b.identity.keys, to: a)
             try wait("an answer to \(request)", world) { listener.status == "HTTP/1.1 \(expected)" }
             if request != post { try wait("the end after \(request)", world) { listener.isClosed } }
-            channel.close(promise: nil)
+            listener.close()
         }
         #expect(a.transport.statistics.totalDropped == 0)
         try world.deliver([1], from: b, to: a)
@@ -76,8 +51,7 @@ struct HTTPPeerListenerTests {
         let world = try HTTPWorld(isSecure: true)
         let a = try Station(Identity(1), in: world)
         let stranger = try Station(Identity(2), in: world)
-        let listener = Listener()
-        _ = try world.send(ByteBuffer(string: post), with: stranger.identity.keys, to: a, handler: listener)
+        let listener = try world.send(post.utf8, with: stranger.identity.keys, to: a)
         try wait("a refusal", world) { listener.isClosed }
         #expect(listener.status == "HTTP/1.1 403 Forbidden")
         #expect(listener.text.contains("its key belongs to no member of this cluster"))
@@ -101,10 +75,12 @@ struct HTTPPeerListenerTests {
             kind == "foreign" ? try CertificateAuthority(named: "elsewhere", days: 1) : world.authority
         let made = kind == "expired" ? Date() - 2 * 86_400 : Date()
         let certificate = try authority.issue(for: member.publicKey, named: "b", hosts: [], days: 1, now: made)
-        let listener = Listener()
-        let channel = try UncheckedClient.connect(
-            to: carrier.boundAddress, kind == "none" ? nil : certificate, handler: listener)
-        channel.writeAndFlush(ByteBuffer(string: post), promise: nil)
+        if kind == "none" {
+            let output = try OpenSSLClient.output(at: carrier.boundAddress, sending: post)
+            #expect(output.contains("certificate required") && !output.contains("HTTP/1.1"))
+            return
+        }
+        let listener = try UncheckedClient(to: carrier.boundAddress, showing: certificate, sending: Array(post.utf8))
         try wait("the end of the connection", world) { listener.isClosed }
         #expect(listener.text.isEmpty)
         let reason = [
@@ -130,24 +106,17 @@ struct HTTPPeerListenerTests {
         try world.deliver([1], from: b, to: a)
         try world.settle([a, b], passes: 100)
         // Two connections of b's stand: two more are let in, and none beyond.
-        let silent = try (0..<6).map { _ in
-            let listener = Listener()
-            _ = try UncheckedClient.connectPlain(to: a.address, handler: listener)
-            return listener
-        }
+        let silent = try (0..<6).map { _ in try UncheckedClient(to: a.address) }
         let began = world.now
         try wait("four to be shut out at once", world) { silent.count { $0.isClosed } >= 4 }
         #expect(world.now.since(began) < 1_400_000_000)
         #expect(silent.count { $0.isClosed } == 4)
         try wait("the end of the silent ones", world) { silent.allSatisfy(\.isClosed) }
-        let plain = Listener()
-        let channel = try UncheckedClient.connectPlain(to: a.address, handler: plain)
-        channel.writeAndFlush(ByteBuffer(string: post), promise: nil)
+        let plain = try UncheckedClient(to: a.address, sending: Array(post.utf8))
         try wait("the end of the one without TLS", world) { plain.isClosed }
         #expect(plain.text.isEmpty || !plain.text.contains("HTTP"))
         // One that was let in, and then says nothing, is given up as dead.
-        let dead = Listener()
-        _ = try world.send(ByteBuffer(string: post), with: b.identity.keys, to: a, handler: dead)
+        let dead = try world.send(post.utf8, with: b.identity.keys, to: a)
         try wait("an answer", world) { dead.status == "HTTP/1.1 200 OK" }
         try wait("its end", world) { dead.isClosed }
         try world.deliver([2], from: b, to: a)
@@ -160,7 +129,7 @@ struct HTTPPeerListenerTests {
         (limits.incomingConnections, limits.incomingConnectionsPerMachine) = (5, 2)
         var open = IncomingConnections(limits)
         func machine(_ address: String) throws -> [UInt8] {
-            IncomingConnections.machine(at: try SocketAddress(ipAddress: address, port: 1))
+            IncomingConnections.machine(at: try #require(SocketAddress(ip: address, port: 1) as SocketAddress?))
         }
         let (one, other) = (try machine("192.0.2.1"), try machine("2001:db8::1"))
         #expect(try one == machine("::ffff:192.0.2.1") && one != machine("192.0.2.2"))
@@ -177,20 +146,49 @@ struct HTTPPeerListenerTests {
     func deadPeer() throws {
         let world = try HTTPWorld(isSecure: false)
         // It takes everything and answers once.
-        let listener = SilentServer()
+        let listener = try SilentServer(answering: "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n0\r\n")
         defer { listener.close() }
         var limits = TransportLimits()
         limits.heartbeatMilliseconds = 50
         limits.heartbeatTimeoutMilliseconds = 300
         let a = try Station(Identity(1), in: world, limits: limits)
         var member = try Station(Identity(2), in: world).member
-        member.peerAddress = try listener.listen(
-            answering: "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n0\r\n")
+        member.peerAddress = listener.address
         a.transport.update(members: [a.member, member])
         let began = world.now
         try world.await("a connection", [a]) { a.transport.send([1], to: member.id) == .sent }
         try world.await("its loss", [a]) { a.losses == [member.id] }
         #expect(world.now.since(began) >= 250_000_000)
+    }
+
+    @Test("reaches a peer by a name, at whichever of its addresses the peer listens")
+    func names() throws {
+        let world = try HTTPWorld(isSecure: true)
+        let (a, b) = (try Station(Identity(1), in: world), try Station(Identity(2), in: world))
+        var named = b.member
+        named.peerAddress = "localhost:\(try #require(Endpoint(b.address)).port)"
+        a.transport.update(members: [a.member, named])
+        b.transport.update(members: [a.member, b.member])
+        try world.deliver([1], from: a, to: b)
+    }
+
+    @Test(
+        "logs why a peer refuses this server",
+        arguments: [
+            ("HTTP/1.1 403 Forbidden\r\nContent-Length: 10\r\n\r\nno member\n", "403 no member"),
+            ("SSH-2.0-OpenSSH\r\n", "its response is not HTTP"),
+        ])
+    func refusals(_ response: String, _ reason: String) throws {
+        let world = try HTTPWorld(isSecure: false)
+        let server = try SilentServer(answering: response)
+        defer { server.close() }
+        let lines = LogLines()
+        let carrier = try HTTPPeerCarrier(bindAddress: "127.0.0.1:0", security: .none, log: { lines($0, $1) })
+        defer { carrier.close() }
+        let link = try carrier.link(to: PeerTarget(address: server.address, keys: []))
+        defer { link.close() }
+        try wait("the reason in the log", world) { !lines.all.isEmpty }
+        #expect(lines.all.map(\.text) == ["cannot send to the server at \(server.address): \(reason)"])
     }
 
     @Test("reloads certificates without a restart, and warns and keeps the old ones if the new ones are invalid")
@@ -275,9 +273,10 @@ struct HTTPPeerListenerTests {
     func repetitions() {
         let lines = LogLines()
         let repeated = RepeatFilter { lines(.warning, $0) }
-        for second in UInt64(0)..<180 {
-            repeated("a", now: .uptimeNanoseconds(second * 1_000_000_000))
-            if second == 10 { repeated("b", now: .uptimeNanoseconds(second * 1_000_000_000)) }
+        let start = ContinuousClock.now
+        for second in 0..<180 {
+            repeated("a", now: start + .seconds(second))
+            if second == 10 { repeated("b", now: start + .seconds(second)) }
         }
         #expect(lines.all.map(\.text) == ["a", "b", "a", "a"])
     }

@@ -1,7 +1,5 @@
 import Certificates
 import Foundation
-import NIOCore
-import NIOPosix
 import Raft
 import Testing
 import ZeroMQ
@@ -15,8 +13,7 @@ final class HTTPWorld: TransportWorld {
     let authority: CertificateAuthority
     let directory: String
     private var running: [PeerTransport] = []
-    /// For `inject`.
-    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    private var clients: [UncheckedClient] = []
     private let origin = ContinuousClock.now
 
     init(isSecure: Bool) throws {
@@ -28,7 +25,7 @@ final class HTTPWorld: TransportWorld {
 
     deinit {
         for transport in running { transport.close() }
-        try? group.syncShutdownGracefully()
+        for client in clients { client.close() }
         try? FileManager.default.removeItem(atPath: directory)
     }
 
@@ -69,41 +66,19 @@ final class HTTPWorld: TransportWorld {
     func inject(_ frames: [[UInt8]], with keys: CurveKeyPair, to station: Station) throws {
         // A stream has no frames that are not whole, but for those whose length is beyond the limit.
         let frame = frames.count == 1 ? frames[0] : []
-        var bytes = ByteBuffer()
-        bytes.writeInteger(frame.isEmpty ? UInt32.max : UInt32(frame.count), endianness: .little)
-        bytes.writeBytes(frame)
+        let length = frame.isEmpty ? UInt32.max : UInt32(frame.count)
+        let bytes = withUnsafeBytes(of: length.littleEndian, Array.init) + frame
         let request = "POST /v1/peers/main HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\r\n"
-        let size = String(bytes.readableBytes, radix: 16)
-        _ = try send(
-            ByteBuffer(string: request + size + "\r\n"), bytes, ByteBuffer(string: "\r\n"),
-            with: keys, to: station)
+        let head = request + String(bytes.count, radix: 16) + "\r\n"
+        _ = try send(Array(head.utf8) + bytes + Array("\r\n".utf8), with: keys, to: station)
     }
 
     /// Opens a connection that is authenticated with the given keys, if the world is secure, and sends bytes as they are.
-    func send(
-        _ parts: ByteBuffer..., with keys: CurveKeyPair, to station: Station,
-        handler: (any ChannelHandler & Sendable)? = nil
-    ) throws -> any Channel {
-        let endpoint = try #require(Endpoint(station.address))
-        let server = station.identity.keys.publicKey
-        var certificates: PeerCertificates?
-        if isSecure {
-            certificates = try PeerCertificates(try files(for: keys), member: keys.publicKey, log: { _, _ in })
-        }
-        let channel = try ClientBootstrap(group: group)
-            .channelInitializer { [certificates] channel in
-                channel.eventLoop.makeCompletedFuture {
-                    if let certificates {
-                        try channel.pipeline.syncOperations.addHandler(
-                            try certificates.clientHandler(expecting: [server], onRefusal: { _ in }))
-                    }
-                    if let handler { try channel.pipeline.syncOperations.addHandler(handler) }
-                }
-            }
-            .connect(host: endpoint.host, port: Int(endpoint.port)).wait()
-        for part in parts { channel.write(part, promise: nil) }
-        channel.flush()
-        return channel
+    func send(_ bytes: some Sequence<UInt8>, with keys: CurveKeyPair, to station: Station) throws -> UncheckedClient {
+        let certificate = isSecure ? try files(for: keys).load(for: keys.publicKey).own : nil
+        let client = try UncheckedClient(to: station.address, showing: certificate, sending: Array(bytes))
+        clients.append(client)
+        return client
     }
 
     func pass() throws { try Poller().wait(milliseconds: 1) }

@@ -1,4 +1,3 @@
-import NIOCore
 import Testing
 
 @testable import PeerTransport
@@ -17,8 +16,8 @@ struct PeerFrameStreamTests {
             var stream = PeerFrameStream(limit: 300)
             var found: [[UInt8]] = []
             for start in stride(from: 0, to: bytes.count, by: size) {
-                stream.append(ByteBuffer(bytes: bytes[start..<min(start + size, bytes.count)]))
-                while let frame = try stream.next() { found.append(Array(frame.readableBytesView)) }
+                stream.append(Array(bytes[start..<min(start + size, bytes.count)]))
+                while let frame = try stream.next() { found.append(Array(frame)) }
             }
             #expect(found == frames + [[8]], "in parts of \(size)")
         }
@@ -28,19 +27,19 @@ struct PeerFrameStreamTests {
     func manyParts() throws {
         let size = 64 << 20
         var stream = PeerFrameStream(limit: size)
-        stream.append(ByteBuffer(bytes: withUnsafeBytes(of: UInt32(size).littleEndian, Array.init)))
-        let part = ByteBuffer(repeating: 7, count: 4_096)
+        stream.append(withUnsafeBytes(of: UInt32(size).littleEndian, Array.init))
+        let part = [UInt8](repeating: 7, count: 4_096)
         for number in 1...(size / 4_096) {
             stream.append(part)
-            #expect(try (stream.next()?.readableBytes == size) == (number == size / 4_096))
+            #expect(try (stream.next()?.count == size) == (number == size / 4_096))
         }
     }
 
     @Test("fails on a frame that is too long as soon as its length arrives")
     func tooLarge() throws {
         var stream = PeerFrameStream(limit: 300)
-        stream.append(ByteBuffer(bytes: framed([1]) + [45, 1, 0, 0]))
-        #expect(try stream.next().map { Array($0.readableBytesView) } == [1])
+        stream.append(framed([1]) + [45, 1, 0, 0])
+        #expect(try stream.next() == [1])
         #expect(throws: PeerFrameStream.TooLarge(length: 301)) { try stream.next() }
     }
 }

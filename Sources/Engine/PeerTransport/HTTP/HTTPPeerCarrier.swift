@@ -1,8 +1,8 @@
 import Certificates
 import InputFiles
-import NIOCore
-import NIOPosix
 import Raft
+import StarlingSockets
+import Synchronization
 import ZeroMQ
 
 extension PeerTransport {
@@ -24,11 +24,13 @@ extension PeerTransport {
 ///
 /// A request for each message would cost a round trip or many connections. HTTP/2 would add flow control, which the senders' limits provide already.
 final class HTTPPeerCarrier: PeerCarrier {
+    /// A loop never ends, so all carriers of a process share one. The first carrier starts it.
+    private static let sharedLoop = Mutex<EventLoop?>(nil)
+
     private let limits: TransportLimits
-    private let group: MultiThreadedEventLoopGroup
+    private let loop: EventLoop
     private let inbox: HTTPPeerInbox
     private let listener: HTTPPeerListener
-    private let channel: any Channel
     private let certificates: PeerCertificates?
     private let warn: RepeatFilter
     private var isClosed = false
@@ -53,33 +55,41 @@ final class HTTPPeerCarrier: PeerCarrier {
         case .tls(let files, let member): certificates = try PeerCertificates(files, member: member, log: log)
         }
         inbox = try HTTPPeerInbox(limitPerConnection: Int(limits.receivedMessagesPerConnection))
-        listener = HTTPPeerListener(limits: limits, inbox: inbox, certificates: certificates, log: warn)
-        group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        do {
-            channel = try listener.listen(at: endpoint, on: group)
-        } catch {
-            try? group.syncShutdownGracefully()
-            // Throw the same error as the other carrier.
-            throw (error as? IOError).map { ZeroMQError("listen", code: $0.errnoCode) } ?? error
-        }
-        guard let address = channel.localAddress, let host = address.ipAddress, let port = address.port else {
-            try? group.syncShutdownGracefully()
-            throw TransportFailed("the listening address is not known")
-        }
-        boundAddress = Endpoint(host: host, port: UInt16(port)).description
-        if let certificates {
-            group.next().scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
-                certificates.renew()
+        loop = try Self.startLoop()
+        let socket = try Self.listen(at: endpoint, backlog: limits.waitingConnections)
+        boundAddress = Endpoint(host: socket.address.ip, port: socket.address.port).description
+        listener = HTTPPeerListener(on: loop, limits: limits, inbox: inbox, certificates: certificates, log: warn)
+        listener.post { $0.start(at: socket) }
+    }
+
+    private static func startLoop() throws(TransportFailed) -> EventLoop {
+        do throws(SocketError) {
+            return try sharedLoop.withLock { shared throws(SocketError) in
+                let loop = if let shared { shared } else { try EventLoop(name: "peers") }
+                shared = loop
+                return loop
             }
+        } catch {
+            throw TransportFailed("cannot start the thread for peers: \(error)")
         }
     }
 
+    /// Throws the same errors as the other carrier.
+    private static func listen(at endpoint: Endpoint, backlog: Int32) throws(ZeroMQError) -> ListeningSocket {
+        let endpoint = try endpoint.resolved()
+        do throws(SocketError) {
+            let address = try SocketAddress.resolve(endpoint.host, port: endpoint.port)[0]
+            return try ListeningSocket(at: address, backlog: backlog, forcesDualStack: true)
+        } catch {
+            throw ZeroMQError("listen", code: error.code)
+        }
+    }
+
+    /// Blocks until the port is free, and until the connections of this listener and of all closed links have ended.
     func close() {
         guard !isClosed else { return }
         isClosed = true
-        try? channel.close().wait()
-        certificates?.close()
-        try? group.syncShutdownGracefully()
+        listener.closeAndWait()
     }
 
     func admit(_ keys: Set<CurvePublicKey>) { listener.admit(keys) }
@@ -103,16 +113,10 @@ final class HTTPPeerCarrier: PeerCarrier {
     private func lane(
         _ path: String, to endpoint: Endpoint, _ target: PeerTarget, room: HTTPPeerLane.Room
     ) -> HTTPPeerLane {
-        let report: @Sendable (String) -> Void = { [warn] reason in
-            warn("cannot send to the server at \(endpoint): \(reason)")
-        }
-        let keys = target.keys
-        var makeTLS: (@Sendable () throws -> any ChannelHandler)?
-        if let certificates {
-            makeTLS = { try certificates.clientHandler(expecting: keys, onRefusal: report) }
-        }
+        let route = HTTPPeerLane.Route(path: path, endpoint: endpoint, keys: target.keys, certificates: certificates)
         return HTTPPeerLane(
-            path: path, to: endpoint, room: room, limits: limits, on: group.next(), makeTLS: makeTLS, log: report,
+            route, room: room, limits: limits, on: loop,
+            log: { [warn] reason in warn("cannot send to the server at \(endpoint): \(reason)") },
             onLoss: { [waker = inbox.waker] in waker.wake() })
     }
 

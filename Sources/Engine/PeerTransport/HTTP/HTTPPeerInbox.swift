@@ -1,5 +1,4 @@
 import StarlingCollections
-import NIOCore
 import Synchronization
 import ZeroMQ
 
@@ -7,14 +6,15 @@ import ZeroMQ
 final class HTTPPeerInbox: Sendable {
     /// A connection that another server made.
     final class Connection: Sendable {
-        let channel: any Channel
         let proof: Proof
+        /// Tells the receiver that it may continue to read.
+        fileprivate let readOn: @Sendable () -> Void
         /// The number of its frames that wait here.
         fileprivate let waiting = Atomic<Int>(0)
 
-        init(_ channel: any Channel, _ proof: Proof) {
-            self.channel = channel
+        init(_ proof: Proof, readOn: @escaping @Sendable () -> Void) {
             self.proof = proof
+            self.readOn = readOn
         }
     }
 
@@ -25,13 +25,10 @@ final class HTTPPeerInbox: Sendable {
         case key([UInt8])
     }
 
-    /// Tells a connection's handler that it may continue to read.
-    struct ReadOn: Sendable {}
-
     private struct Arrived: Sendable {
         var connection: Connection
         /// Nil if the data was not one whole frame.
-        var frame: ByteBuffer?
+        var frame: ArraySlice<UInt8>?
     }
 
     let waker: Waker
@@ -48,7 +45,7 @@ final class HTTPPeerInbox: Sendable {
         connection.waiting.load(ordering: .relaxed) >= limitPerConnection
     }
 
-    func post(_ frame: ByteBuffer?, from connection: Connection) {
+    func post(_ frame: ArraySlice<UInt8>?, from connection: Connection) {
         connection.waiting.add(1, ordering: .relaxed)
         let wasEmpty = arrived.withLock { arrived in
             defer { arrived.append(Arrived(connection: connection, frame: frame)) }
@@ -79,14 +76,12 @@ final class HTTPPeerInbox: Sendable {
                     case .notNeeded: .notNeeded
                     case .key(let key): .key(key)
                     }
-                frame.withUnsafeReadableBytes { sink(.frame($0, proof)) }
+                frame.withUnsafeBytes { sink(.frame($0, proof)) }
             } else {
                 sink(.malformed)
             }
             let before = one.connection.waiting.subtract(1, ordering: .relaxed).oldValue
-            if before == (limitPerConnection + 1) / 2 {
-                one.connection.channel.triggerUserOutboundEvent(ReadOn(), promise: nil)
-            }
+            if before == (limitPerConnection + 1) / 2 { one.connection.readOn() }
         }
         return taken.count
     }

@@ -1,7 +1,4 @@
-import NIOCore
-import NIOHTTP1
-import NIOPosix
-import Raft
+import StarlingSockets
 import Synchronization
 import ZeroMQ
 
@@ -15,10 +12,20 @@ final class HTTPPeerLane: Sendable {
         var bytes: Int
     }
 
+    /// Where the lane leads, and who must be there.
+    struct Route: Sendable {
+        var path: String
+        var endpoint: Endpoint
+        /// The peer's certificate must name one of these keys.
+        var keys: [CurvePublicKey]
+        /// Nil for plain HTTP.
+        var certificates: PeerCertificates?
+    }
+
     private struct State {
-        /// The channel of the established connection, if there is one.
-        var channel: (any Channel)?
-        var pending = ByteBuffer()
+        /// The sender of the established connection, if there is one.
+        var sender: HTTPPeerSender?
+        var pending: [UInt8] = []
         var pendingMessages = 0
         /// The frames that wait, including those that are being written.
         var messages = 0
@@ -28,160 +35,122 @@ final class HTTPPeerLane: Sendable {
         var isClosed = false
     }
 
-    /// Tells a connection's handler that there is something to write.
-    struct Pump: Sendable {}
-
-    let path: String
-    let endpoint: Endpoint
+    let route: Route
     let limits: TransportLimits
     private let room: Room
-    private let loop: any EventLoop
-    private let makeTLS: (@Sendable () throws -> any ChannelHandler)?
+    private let dialer: HTTPPeerDialer
     private let log: @Sendable (String) -> Void
     private let onLoss: @Sendable () -> Void
     private let state = Mutex(State())
 
+    /// Begins to connect.
     /// - Parameters:
-    ///   - makeTLS: makes the TLS handler of each new connection; nil for plain HTTP.
-    ///   - log: receives the reason if the peer's server refuses a connection.
+    ///   - log: receives the reason if either side refuses a connection.
     ///   - onLoss: called when an established connection breaks, after `takeLoss` can tell.
     init(
-        path: String, to endpoint: Endpoint, room: Room, limits: TransportLimits, on loop: any EventLoop,
-        makeTLS: (@Sendable () throws -> any ChannelHandler)?, log: @escaping @Sendable (String) -> Void,
-        onLoss: @escaping @Sendable () -> Void
+        _ route: Route, room: Room, limits: TransportLimits, on loop: EventLoop,
+        log: @escaping @Sendable (String) -> Void, onLoss: @escaping @Sendable () -> Void
     ) {
-        self.path = path
-        self.endpoint = endpoint
+        self.route = route
         self.room = room
         self.limits = limits
-        self.loop = loop
-        self.makeTLS = makeTLS
         self.log = log
         self.onLoss = onLoss
-        loop.execute { self.dial(pause: Int64(self.limits.reconnectMilliseconds)) }
+        dialer = HTTPPeerDialer(on: loop)
+        dialer.post { $0.start(for: self) }
     }
 
     // MARK: The replica's thread
 
     func send(_ envelope: PeerEnvelope, _ payload: UnsafeRawBufferPointer) -> SendOutcome {
-        let frame = PeerEnvelope.byteCount + payload.count
-        let count = PeerFrameStream.prefixByteCount + frame
-        let (outcome, channel) = state.withLock { state -> (SendOutcome, (any Channel)?) in
+        let count = PeerFrameStream.prefixByteCount + PeerEnvelope.byteCount + payload.count
+        let (outcome, sender) = state.withLock { state -> (SendOutcome, HTTPPeerSender?) in
             guard !state.isClosed else { return (.refused(.closed), nil) }
-            guard let channel = state.channel else { return (.refused(.notConnected), nil) }
+            guard let sender = state.sender else { return (.refused(.notConnected), nil) }
             // A message that is larger than the limit is sent if no other waits.
             guard state.messages < room.messages, state.bytes == 0 || state.bytes + count <= room.bytes else {
                 return (.refused(.queueFull), nil)
             }
-            state.pending.writeInteger(UInt32(frame), endianness: .little)
-            state.pending.writeWithUnsafeMutableBytes(minimumWritableBytes: frame) { target in
-                envelope.write(to: UnsafeMutableRawBufferPointer(rebasing: target[..<frame]), followedBy: payload)
-                return frame
-            }
+            Self.append(envelope, payload, to: &state.pending)
             state.pendingMessages += 1
             state.messages += 1
             state.bytes += count
             defer { state.isPumpCalled = true }
-            return (.sent, state.isPumpCalled ? nil : channel)
+            return (.sent, state.isPumpCalled ? nil : sender)
         }
-        channel?.triggerUserOutboundEvent(Pump(), promise: nil)
+        sender?.post { $0.pump() }
         return outcome
     }
 
-    var isConnected: Bool { state.withLock { $0.channel != nil } }
+    private static func append(_ envelope: PeerEnvelope, _ payload: UnsafeRawBufferPointer, to bytes: inout [UInt8]) {
+        let headerCount = PeerFrameStream.prefixByteCount + PeerEnvelope.byteCount
+        if bytes.isEmpty { bytes.reserveCapacity(headerCount + payload.count) }
+        withUnsafeTemporaryAllocation(byteCount: headerCount, alignment: 1) { header in
+            header.storeBytes(of: UInt32(PeerEnvelope.byteCount + payload.count).littleEndian, as: UInt32.self)
+            let rest = UnsafeMutableRawBufferPointer(rebasing: header[PeerFrameStream.prefixByteCount...])
+            envelope.write(to: rest, payloadCount: payload.count)
+            bytes.append(contentsOf: UnsafeRawBufferPointer(header))
+        }
+        bytes.append(contentsOf: payload)
+    }
+
+    var isConnected: Bool { state.withLock { $0.sender != nil } }
 
     /// - Returns: whether the connection broke since the last call, and no other has replaced it.
     func takeLoss() -> Bool {
         state.withLock { state in
             defer { state.hasLost = false }
-            return state.hasLost && state.channel == nil
+            return state.hasLost && state.sender == nil
         }
     }
 
     func close() {
-        let channel = state.withLock { state in
-            defer { state = State(isClosed: true) }
-            return state.channel
-        }
-        channel?.close(mode: .all, promise: nil)
+        state.withLock { $0 = State(isClosed: true) }
+        dialer.post { $0.stop() }
     }
 
     // MARK: The event loop
 
-    private var isClosed: Bool { state.withLock { $0.isClosed } }
-
-    private func dial(pause: Int64) {
-        guard !isClosed else { return }
-        let bootstrap = ClientBootstrap(group: loop)
-            .connectTimeout(.milliseconds(Int64(limits.connectTimeoutMilliseconds)))
-            .channelOption(.socketOption(.tcp_nodelay), value: 1)
-            .channelOption(.writeBufferWaterMark, value: .init(low: 128 << 10, high: 512 << 10))
-            .channelInitializer { [self] channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let pipeline = channel.pipeline.syncOperations
-                    if let makeTLS { try pipeline.addHandler(try makeTLS()) }
-                    try pipeline.addHTTPClientHandlers()
-                    try pipeline.addHandler(HTTPPeerSender(self, isSecure: makeTLS != nil))
-                }
-            }
-        bootstrap.connect(host: endpoint.host, port: Int(endpoint.port)).whenComplete { [self] result in
-            switch result {
-            case .success(let channel):
-                if isClosed { channel.close(promise: nil) }
-                channel.closeFuture.whenComplete { [self] _ in dialAgain(channel, pause) }
-            case .failure: dialAgain(nil, pause)
-            }
+    /// Notes that the peer has let this server in.
+    func established(by sender: HTTPPeerSender) {
+        state.withLock { state in
+            if !state.isClosed { state = State(sender: sender) }
         }
     }
 
-    private func dialAgain(_ channel: (any Channel)?, _ pause: Int64) {
+    /// Notes that a connection has ended.
+    /// - Returns: whether it was established.
+    func ended(_ sender: HTTPPeerSender) -> Bool {
         let wasEstablished = state.withLock { state in
-            guard let channel, state.channel === channel else { return false }
+            guard state.sender === sender else { return false }
             // Nobody knows whether the frames on their way have arrived.
             state = State(hasLost: true)
             return true
         }
-        guard !isClosed else { return }
         if wasEstablished { onLoss() }
-        let pause = wasEstablished ? Int64(limits.reconnectMilliseconds) : pause
-        loop.scheduleTask(in: .milliseconds(pause)) { [self] in
-            dial(pause: min(2 * pause, Int64(limits.maximumReconnectMilliseconds)))
-        }
-    }
-
-    /// Notes that the peer has let this server in.
-    func established(_ channel: any Channel) {
-        let isWanted = state.withLock { state in
-            guard !state.isClosed else { return false }
-            state = State(channel: channel)
-            return true
-        }
-        if !isWanted { channel.close(promise: nil) }
+        return wasEstablished
     }
 
     /// Takes all frames that wait, to be written now; nil if there are none.
-    func takePending() -> (bytes: ByteBuffer, messages: Int)? {
+    func takePending() -> (bytes: [UInt8], messages: Int)? {
         state.withLock { state in
             state.isPumpCalled = false
-            guard state.pending.readableBytes > 0 else { return nil }
-            let taken = (state.pending, state.pendingMessages)
-            state.pending = ByteBuffer()
-            state.pendingMessages = 0
-            return taken
+            guard !state.pending.isEmpty else { return nil }
+            return (exchange(&state.pending, with: []), exchange(&state.pendingMessages, with: 0))
         }
     }
 
     /// Notes that the network has taken some frames.
-    func written(_ bytes: Int, messages: Int, on channel: any Channel) {
+    func written(_ bytes: Int, messages: Int, by sender: HTTPPeerSender) {
         state.withLock { state in
-            guard state.channel === channel else { return }
+            guard state.sender === sender else { return }
             state.bytes -= bytes
             state.messages -= messages
         }
     }
 
     func refused(_ reason: String) {
-        guard !isClosed else { return }
+        guard !state.withLock({ $0.isClosed }) else { return }
         log(reason)
     }
 }

@@ -1,73 +1,88 @@
-import NIOCore
-import NIOHTTP1
-import NIOPosix
+import Dispatch
+import StarlingSockets
 import Synchronization
 import ZeroMQ
 
 /// The port at which other servers connect to this one.
-final class HTTPPeerListener: Sendable {
-    struct Refusal: Error, CustomStringConvertible {
-        let description: String
-    }
+actor HTTPPeerListener: LoopActor {
+    /// How often the files of the certificates are checked for changes.
+    private static let renewalInterval = Duration.seconds(1)
 
-    let limits: TransportLimits
-    let inbox: HTTPPeerInbox
-    private let certificates: PeerCertificates?
-    private let log: RepeatFilter
-    private let admitted = Mutex<Set<CurvePublicKey>>([])
-    private let open: Mutex<IncomingConnections>
+    nonisolated let loop: EventLoop
+    nonisolated let limits: TransportLimits
+    nonisolated let inbox: HTTPPeerInbox
+    /// Nil for plain HTTP.
+    nonisolated let certificates: PeerCertificates?
+    nonisolated let log: RepeatFilter
+    private nonisolated let admitted = Mutex<Set<CurvePublicKey>>([])
+    /// Nil before the start and after the end.
+    private var port: TCPListener?
+    private var counts: IncomingConnections
+    private var receivers: [ObjectIdentifier: (receiver: HTTPPeerReceiver, machine: [UInt8])] = [:]
 
     init(
-        limits: TransportLimits, inbox: HTTPPeerInbox, certificates: PeerCertificates?, log: RepeatFilter
+        on loop: EventLoop, limits: TransportLimits, inbox: HTTPPeerInbox, certificates: PeerCertificates?,
+        log: RepeatFilter
     ) {
+        self.loop = loop
         self.limits = limits
         self.inbox = inbox
         self.certificates = certificates
         self.log = log
-        open = Mutex(IncomingConnections(limits))
+        counts = IncomingConnections(limits)
     }
 
-    func admit(_ keys: Set<CurvePublicKey>) { admitted.withLock { $0 = keys } }
+    nonisolated func admit(_ keys: Set<CurvePublicKey>) { admitted.withLock { $0 = keys } }
 
-    /// Listens at the endpoint. Blocks until it does.
-    func listen(at endpoint: Endpoint, on group: any EventLoopGroup) throws -> any Channel {
-        let endpoint = try endpoint.resolved()
-        // Do not let NIO look the address up: on a machine without IPv6 it would not find `::`, for example.
-        let address = try SocketAddress(ipAddress: endpoint.host, port: Int(endpoint.port))
-        return try ServerBootstrap(group: group)
-            .serverChannelOption(.backlog, value: 128)
-            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelOption(.socketOption(.tcp_nodelay), value: 1)
-            .childChannelInitializer { [self] channel in
-                channel.eventLoop.makeCompletedFuture { try receive(channel) }
-            }
-            .bind(to: address).wait()
+    /// The proof of a connection; nil if the server that made it may not come in now.
+    /// - Parameter member: the key that the handshake has proved.
+    nonisolated func proof(of member: CurvePublicKey?) -> HTTPPeerInbox.Proof? {
+        guard certificates != nil else { return .notNeeded }
+        guard let member, admitted.withLock({ $0.contains(member) }) else { return nil }
+        return .key(Array(member.z85.utf8))
     }
 
-    private func receive(_ channel: any Channel) throws {
-        let machine = IncomingConnections.machine(at: channel.remoteAddress)
-        if let problem = open.withLock({ $0.enter(from: machine) }) { throw Refusal(description: problem) }
-        channel.closeFuture.whenComplete { [self] _ in open.withLock { $0.leave(from: machine) } }
-        let identity = HTTPPeerReceiver.Identity()
-        let pipeline = channel.pipeline.syncOperations
-        if let certificates {
-            let address = channel.remoteAddress?.ipAddress ?? "an unknown address"
-            try pipeline.addHandler(
-                certificates.serverHandler(
-                    onVerified: { identity.member = $0 },
-                    onRefusal: { [log] reason in log("refused a peer's connection from \(address): \(reason)") }))
+    /// Closes the port and all its connections. Never call this on the loop.
+    nonisolated func closeAndWait() {
+        let closed = DispatchSemaphore(value: 0)
+        post { $0.close { closed.signal() } }
+        closed.wait()
+    }
+
+    // MARK: The event loop
+
+    func start(at socket: ListeningSocket) {
+        port = TCPListener(socket, on: loop) { [self] result in assumeIsolated { $0.accept(result) } }
+        renewCertificates()
+    }
+
+    func ended(_ receiver: HTTPPeerReceiver) {
+        guard let entry = receivers.removeValue(forKey: ObjectIdentifier(receiver)) else { return }
+        counts.leave(from: entry.machine)
+    }
+
+    private func accept(_ result: Result<AcceptedSocket, SocketError>) {
+        switch result {
+        case .failure(let error): log("cannot accept a peer's connection: \(error)")
+        case .success(let socket):
+            let machine = IncomingConnections.machine(at: socket.peer)
+            // Dropping the socket closes it.
+            guard port != nil, counts.enter(from: machine) == nil else { return }
+            let receiver = HTTPPeerReceiver(self)
+            receivers[ObjectIdentifier(receiver)] = (receiver, machine)
+            receiver.assumeIsolated { $0.start(socket) }
         }
-        try pipeline.configureHTTPServerPipeline(withPipeliningAssistance: false)
-        try pipeline.addHandler(HTTPPeerReceiver(self, identity))
     }
 
-    /// The proof of a connection, if the server that made it may come in now.
-    func proof(of identity: HTTPPeerReceiver.Identity) -> Result<HTTPPeerInbox.Proof, Refusal> {
-        guard certificates != nil else { return .success(.notNeeded) }
-        guard let member = identity.member, admitted.withLock({ $0.contains(member) }) else {
-            return .failure(
-                Refusal(description: "the certificate is valid, but its key belongs to no member of this cluster"))
-        }
-        return .success(.key(Array(member.z85.utf8)))
+    private func renewCertificates() {
+        guard port != nil, let certificates else { return }
+        certificates.renew()
+        post(after: Self.renewalInterval) { $0.renewCertificates() }
+    }
+
+    private func close(then done: @escaping @Sendable () -> Void) {
+        guard let port = port.take() else { return done() }
+        for (receiver, _) in exchange(&receivers, with: [:]).values { receiver.assumeIsolated { $0.close() } }
+        port.close(then: done)
     }
 }

@@ -1,154 +1,143 @@
-import NIOCore
-import NIOHTTP1
-import Synchronization
+import StarlingSockets
 import ZeroMQ
 
 /// A connection that another server made. If that server may come in, it sends frames until the connection ends.
-final class HTTPPeerReceiver: ChannelDuplexHandler {
-    typealias InboundIn = HTTPServerRequestPart
-    typealias OutboundIn = Never
-    typealias OutboundOut = HTTPServerResponsePart
-
-    /// The key that the handshake proved. Nil before the handshake, and always without encryption.
-    final class Identity: Sendable {
-        private let key = Mutex<CurvePublicKey?>(nil)
-        var member: CurvePublicKey? {
-            get { key.withLock { $0 } }
-            set { key.withLock { $0 = newValue } }
-        }
+actor HTTPPeerReceiver: StreamOwner {
+    private enum Phase {
+        case awaitingRequest
+        case receiving(HTTPPeerInbox.Connection)
+        /// The response is complete. Closing with unread input would reset the connection, and the response could be lost.
+        case draining
     }
 
+    nonisolated let loop: EventLoop
+    /// The listener runs on the same loop.
     private let listener: HTTPPeerListener
-    private let identity: Identity
-    private var connection: HTTPPeerInbox.Connection?
+    private let parser = HTTPParser(.requests)
     private var frames: PeerFrameStream
-    private var lastHeard = NIODeadline.now()
-    private var isReadHeld = false
-    private var isOver = false
-    private var timer: RepeatedTask?
+    private var stream: TCPStream?
+    private var phase = Phase.awaitingRequest
+    /// The key that the peer's certificate names; nil without encryption.
+    private var member: CurvePublicKey?
+    private var lastHeard = ContinuousClock.now
 
-    init(_ listener: HTTPPeerListener, _ identity: Identity) {
+    init(_ listener: HTTPPeerListener) {
         self.listener = listener
-        self.identity = identity
+        loop = listener.loop
         frames = PeerFrameStream(limit: PeerEnvelope.byteCount + listener.limits.maximumMessageBytes)
     }
 
-    func channelActive(context: ChannelHandlerContext) {
-        lastHeard = .now()
-        let interval = TimeAmount.milliseconds(Int64(listener.limits.heartbeatMilliseconds))
-        let own = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-        timer = context.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
-            own.value.handler.beat(own.value.context)
+    func start(_ socket: AcceptedSocket) {
+        let stream = TCPStream(socket, owner: self)
+        self.stream = stream
+        stream.setTimer(.milliseconds(listener.limits.heartbeatMilliseconds))
+        let address = socket.peer?.ip ?? "an unknown address"
+        listener.certificates?.startServer(
+            on: stream, onVerified: { [self] in member = $0 },
+            onRefusal: { [log = listener.log] in log("refused a peer's connection from \(address): \($0)") })
+    }
+
+    /// Closes the connection without telling the listener.
+    func close() { stream.take()?.close() }
+
+    private func end() {
+        close()
+        listener.assumeIsolated { $0.ended(self) }
+    }
+
+    func handle(_ event: TCPStream.Event) {
+        switch event {
+        case .received(let bytes): read(bytes)
+        case .timerFired: beat()
+        case .inputEnded, .failed: end()
+        case .connected, .secured, .sent: break
         }
-        context.fireChannelActive()
     }
 
-    func channelInactive(context: ChannelHandlerContext) {
-        timer?.cancel()
-        context.fireChannelInactive()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        context.close(promise: nil)
-    }
-
-    private func beat(_ context: ChannelHandlerContext) {
-        let timeout =
-            connection == nil
-            ? listener.limits.handshakeTimeoutMilliseconds : listener.limits.heartbeatTimeoutMilliseconds
-        // While this server does not read, it cannot hear the peer.
-        guard isReadHeld || NIODeadline.now() - lastHeard < .milliseconds(Int64(timeout)) else {
-            return context.close(promise: nil)
+    private func beat() {
+        guard let stream else { return }
+        let limits = listener.limits
+        let silence = ContinuousClock.now - lastHeard
+        if case .receiving = phase {
+            // While this server does not read, it cannot hear the peer.
+            guard !stream.isReading || silence < .milliseconds(limits.heartbeatTimeoutMilliseconds) else {
+                return end()
+            }
+            if stream.unsent == 0 { stream.write(chunk: [0]) }
+        } else {
+            guard silence < .milliseconds(limits.handshakeTimeoutMilliseconds) else { return end() }
         }
-        guard connection != nil, !isOver else { return }
-        context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: [0])))), promise: nil)
+        stream.setTimer(.milliseconds(limits.heartbeatMilliseconds))
     }
 
     // MARK: Reading
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        lastHeard = .now()
-        switch unwrapInboundIn(data) {
-        case .head(let head): admit(head, context)
-        case .body(let bytes):
-            guard let connection, !isOver else { return }
-            frames.append(bytes)
-            do throws(PeerFrameStream.TooLarge) {
-                while let frame = try frames.next() { listener.inbox.post(frame, from: connection) }
-            } catch {
-                // The answer has begun already, so the connection can only end. The replica's thread counts and logs this.
-                isOver = true
-                listener.inbox.post(nil, from: connection)
-                context.close(promise: nil)
+    private var wantsInput: Bool {
+        if case .draining = phase { false } else { stream != nil }
+    }
+
+    private func read(_ bytes: [UInt8]) {
+        guard wantsInput else { return }
+        parser.append(bytes)
+        do throws(HTTPParser.Problem) {
+            while wantsInput, let event = try parser.next() {
+                lastHeard = .now
+                switch event {
+                case .head(let head): admit(head)
+                case .body(let bytes): receive(bytes)
+                case .end: finish(with: HTTPPeerWire.lastChunk)
+                }
             }
-        case .end:
-            guard !isOver else { return }
-            isOver = true
-            context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
-            context.close(promise: nil)
+        } catch {
+            guard case .awaitingRequest = phase else { return end() }
+            refuse("400 Bad Request", "this port is for Starling's other servers, which send HTTP/1.1")
         }
     }
 
-    private func admit(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        guard connection == nil, !isOver else { return context.close(promise: nil) }
-        guard HTTPPeerPath.all.contains(head.uri) else {
+    private func admit(_ head: HTTPHead) {
+        guard HTTPPeerPath.all.contains(head.target) else {
             return refuse(
-                .notFound, "this port is for Starling's other servers; there is nothing at \(head.uri)", context)
+                "404 Not Found", "this port is for Starling's other servers; there is nothing at \(head.target)")
         }
-        guard head.method == .POST else {
-            return refuse(.methodNotAllowed, "frames must be sent with POST, not \(head.method.rawValue)", context)
+        guard head.method == "POST" else {
+            return refuse("405 Method Not Allowed", "frames must be sent with POST, not \(head.method)")
         }
-        switch listener.proof(of: identity) {
-        case .success(let proof): connection = HTTPPeerInbox.Connection(context.channel, proof)
-        case .failure(let refusal): return refuse(.forbidden, refusal.description, context)
+        guard let proof = listener.proof(of: member) else {
+            return refuse("403 Forbidden", "the certificate is valid, but its key belongs to no member of this cluster")
         }
-        var answer = HTTPResponseHead(version: .http1_1, status: .ok)
-        answer.headers.add(name: "Content-Type", value: "application/octet-stream")
-        answer.headers.add(name: "Transfer-Encoding", value: "chunked")
-        context.writeAndFlush(wrapOutboundOut(.head(answer)), promise: nil)
+        phase = .receiving(HTTPPeerInbox.Connection(proof) { [weak self] in self?.post { $0.readOn() } })
+        stream?.write(HTTPPeerWire.admission)
     }
 
-    private func refuse(_ status: HTTPResponseStatus, _ reason: String, _ context: ChannelHandlerContext) {
-        isOver = true
-        let body = ByteBuffer(string: reason + "\n")
-        var answer = HTTPResponseHead(version: .http1_1, status: status)
-        answer.headers.add(name: "Content-Type", value: "text/plain; charset=utf-8")
-        answer.headers.add(name: "Content-Length", value: "\(body.readableBytes)")
-        answer.headers.add(name: "Connection", value: "close")
-        context.write(wrapOutboundOut(.head(answer)), promise: nil)
-        context.write(wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
-        let context = NIOLoopBound(context, eventLoop: context.eventLoop)
-        context.value.writeAndFlush(wrapOutboundOut(.end(nil))).whenComplete { _ in
-            context.value.close(promise: nil)
+    private func receive(_ bytes: [UInt8]) {
+        guard case .receiving(let connection) = phase else { return }
+        frames.append(bytes)
+        do throws(PeerFrameStream.TooLarge) {
+            while let frame = try frames.next() { listener.inbox.post(frame, from: connection) }
+            if listener.inbox.isFull(for: connection) { stream?.isReading = false }
+        } catch {
+            // The response has begun already, so the connection can only end. The replica's thread counts and logs this.
+            listener.inbox.post(nil, from: connection)
+            end()
         }
     }
 
-    // MARK: Slowing down senders
-
-    func read(context: ChannelHandlerContext) {
-        if let connection, listener.inbox.isFull(for: connection) {
-            isReadHeld = true
-        } else {
-            isReadHeld = false
-            context.read()
-        }
+    private func readOn() {
+        guard case .receiving(let connection) = phase, let stream, !stream.isReading else { return }
+        lastHeard = .now
+        stream.isReading = !listener.inbox.isFull(for: connection)
     }
 
-    func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
-        guard event is HTTPPeerInbox.ReadOn else {
-            return context.triggerUserOutboundEvent(event, promise: promise)
-        }
-        promise?.succeed()
-        guard isReadHeld else { return }
-        lastHeard = .now()
-        read(context: context)
-    }
-}
+    // MARK: The last response
 
-/// The paths to which the frames of each lane are posted.
-enum HTTPPeerPath {
-    static let main = "/v1/peers/main"
-    /// The lane for long messages, such as snapshots.
-    static let bulk = "/v1/peers/bulk"
-    static let all = [main, bulk]
+    private func refuse(_ status: String, _ reason: String) {
+        finish(with: HTTPPeerWire.refusal(status, because: reason))
+    }
+
+    private func finish(with bytes: [UInt8]) {
+        phase = .draining
+        stream?.write(bytes)
+        stream?.finish()
+        stream?.isReading = true
+    }
 }

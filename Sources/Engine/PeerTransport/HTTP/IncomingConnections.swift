@@ -1,4 +1,4 @@
-import NIOCore
+import StarlingSockets
 import WebBasics
 
 /// Counts the connections of other machines, which have not proved yet that they are members. One machine must not take the places of all servers.
@@ -30,7 +30,7 @@ struct IncomingConnections: Sendable {
     /// The part of an address that tells machines apart: all of an IPv4 address, and the network's part of an IPv6 address, because a machine may use
     /// any other part.
     static func machine(at address: SocketAddress?) -> [UInt8] {
-        let machine = address?.withSockAddr { pointer, _ in IPAddress(socketAddress: pointer) }
+        let machine = address.flatMap { IPAddress(bytes: $0.bytes) }
         return Array(machine?.bytes.prefix(8) ?? [])
     }
 }

@@ -1,20 +1,17 @@
-import InputFiles
 import Certificates
 import Foundation
-import Glibc
-import NIOCore
-import NIOSSL
-import SwiftASN1
+import InputFiles
+import StarlingCrypto
+import StarlingSockets
 import Synchronization
-import X509
 import ZeroMQ
 
 /// This server's certificate, its key, and the authorities that it trusts. They are read again whenever the files change, and new connections use the
 /// new ones.
 final class PeerCertificates: Sendable {
     private struct InForce {
-        var server: NIOSSLContext
-        var client: NIOSSLContext
+        var server: TLSSettings
+        var client: TLSSettings
         var authorities: [Certificate]
         var expires: Date
         var stamp: CertificateFiles.Stamp
@@ -30,7 +27,6 @@ final class PeerCertificates: Sendable {
     private let member: CurvePublicKey
     private let log: @Sendable (LogLevel, String) -> Void
     private let inForce: Mutex<InForce>
-    private let verifying = Verifying()
 
     /// Reads the files.
     init(
@@ -50,30 +46,20 @@ final class PeerCertificates: Sendable {
         // Take the stamp before the files are read, so that a change meanwhile is seen the next time.
         let stamp = files.stamp
         let loaded = try files.load(for: member)
-        do {
-            let chain = try NIOSSLCertificate.fromPEMBytes(Array(try loaded.own.certificateText().utf8))
-            let key = try NIOSSLPrivateKey(bytes: Array(try loaded.own.keyText().utf8), format: .pem)
-            let authorities = try loaded.authorities.map {
-                try NIOSSLCertificate(bytes: try $0.encoded(), format: .der)
-            }
-            var server = TLSConfiguration.makeServerConfigurationWithMTLS(
-                certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key),
-                trustRoots: .certificates(authorities))
-            server.minimumTLSVersion = .tlsv13
-            var client = TLSConfiguration.makeClientConfiguration()
-            client.certificateChain = chain.map { .certificate($0) }
-            client.privateKey = .privateKey(key)
-            client.trustRoots = .certificates(authorities)
-            client.minimumTLSVersion = .tlsv13
-            // A member is known by its key, whatever its host.
-            client.certificateVerification = .noHostnameVerification
+        let (chain, key) = (loaded.own.encodedChain, try loaded.own.encodedKey())
+        do throws(TLSSettings.Problem) {
             return InForce(
-                server: try NIOSSLContext(configuration: server), client: try NIOSSLContext(configuration: client),
+                server: try TLSSettings(.peerServer, chain: chain, key: key),
+                client: try TLSSettings(.peerClient, chain: chain, key: key),
                 authorities: loaded.authorities, expires: loaded.expires, stamp: stamp)
-        } catch let error as InputError {
-            throw error
         } catch {
-            throw InputError(files.certificate, "cannot be used for TLS: \(error)")
+            let reason =
+                switch error {
+                case .badCertificate: "its key or its signature is too weak, or of an unknown kind"
+                case .badKey: "the key in \(files.key) is of an unknown kind"
+                case .keyOfOtherCertificate: "\(files.key) holds the key of another certificate"
+                }
+            throw InputError(files.certificate, "cannot be used for TLS: \(reason)")
         }
     }
 
@@ -119,93 +105,40 @@ final class PeerCertificates: Sendable {
 
     // MARK: Connections
 
-    /// Lets nobody in any more, and blocks until no certificate is being verified. Do not call this on an event loop.
-    func close() { verifying.finish() }
-
-    /// The TLS handler of a connection from this server to a server with one of these keys.
-    func clientHandler(
-        expecting keys: [CurvePublicKey], onRefusal: @escaping @Sendable (String) -> Void
-    ) throws -> NIOSSLClientHandler {
-        let (context, authorities) = inForce.withLock { ($0.client, $0.authorities) }
-        return try NIOSSLClientHandler(context: context, serverHostname: nil) { [verifying] chain, promise in
-            Self.verify(chain, authorities, verifying, promise, onRefusal) { member in
-                guard keys.contains(member) else { return "another server is there: its key is \(member)" }
-                return nil
+    /// Starts TLS on a connection from this server to a server with one of these keys.
+    func startClient(on stream: TCPStream, expecting keys: [CurvePublicKey], onRefusal: @escaping (String) -> Void) {
+        let (settings, authorities) = inForce.withLock { ($0.client, $0.authorities) }
+        stream.startTLS(settings) { chain in
+            guard let member = Self.member(of: chain, authorities, onRefusal) else { return false }
+            guard keys.contains(member) else {
+                onRefusal("another server is there: its key is \(member)")
+                return false
             }
-        }
-    }
-
-    /// The TLS handler of a connection that another server makes to this one.
-    /// - Parameter onVerified: receives the member's key before anything is read.
-    func serverHandler(
-        onVerified: @escaping @Sendable (CurvePublicKey) -> Void, onRefusal: @escaping @Sendable (String) -> Void
-    ) -> NIOSSLServerHandler {
-        let (context, authorities) = inForce.withLock { ($0.server, $0.authorities) }
-        return NIOSSLServerHandler(context: context) { [verifying] chain, promise in
-            Self.verify(chain, authorities, verifying, promise, onRefusal) { member in
-                onVerified(member)
-                return nil
-            }
-        }
-    }
-
-    /// - Parameter judge: returns the reason to refuse the member with this key; nil if it is welcome.
-    private static func verify(
-        _ chain: [NIOSSLCertificate], _ authorities: [Certificate], _ verifying: Verifying,
-        _ promise: EventLoopPromise<NIOSSLVerificationResult>, _ onRefusal: @escaping @Sendable (String) -> Void,
-        _ judge: @escaping @Sendable (CurvePublicKey) -> String?
-    ) {
-        guard verifying.begin() else { return promise.succeed(.failed) }
-        // Verify on the connection's own thread, so that no connection has to wait for other work of this process.
-        Task(executorPreference: LoopExecutor(loop: promise.futureResult.eventLoop)) {
-            defer { verifying.end() }
-            do {
-                let chain = try chain.map { try Certificate(derEncoded: try $0.toDERBytes()) }
-                let member = try await CertificateCheck.member(of: chain, authorities: authorities)
-                if let objection = judge(member) {
-                    onRefusal(objection)
-                    promise.succeed(.failed)
-                } else {
-                    promise.succeed(.certificateVerified)
-                }
-            } catch {
-                onRefusal("\(error)")
-                promise.succeed(.failed)
-            }
-        }
-    }
-}
-
-/// Counts the verifications in progress, so that no event loop ends before them.
-private final class Verifying: Sendable {
-    private let state = Mutex((count: 0, isOver: false))
-
-    /// - Returns: false if no more may begin.
-    func begin() -> Bool {
-        state.withLock { state in
-            guard !state.isOver else { return false }
-            state.count += 1
             return true
         }
     }
 
-    func end() { state.withLock { $0.count -= 1 } }
-
-    /// Lets no more begin, and blocks until none is in progress. Do not call this on an event loop.
-    func finish() {
-        state.withLock { $0.isOver = true }
-        while state.withLock({ $0.count > 0 }) { usleep(100) }
+    /// Starts TLS on a connection that another server has made to this one.
+    /// - Parameter onVerified: receives the key that the certificate names. The other server has proved it only when the stream is secured.
+    func startServer(
+        on stream: TCPStream, onVerified: @escaping (CurvePublicKey) -> Void, onRefusal: @escaping (String) -> Void
+    ) {
+        let (settings, authorities) = inForce.withLock { ($0.server, $0.authorities) }
+        stream.startTLS(settings) { chain in
+            guard let member = Self.member(of: chain, authorities, onRefusal) else { return false }
+            onVerified(member)
+            return true
+        }
     }
-}
 
-/// Runs tasks on an event loop.
-private final class LoopExecutor: TaskExecutor {
-    private let loop: any EventLoop
-
-    init(loop: any EventLoop) { self.loop = loop }
-
-    func enqueue(_ job: consuming ExecutorJob) {
-        let job = UnownedJob(job)
-        loop.execute { [self] in job.runSynchronously(on: asUnownedTaskExecutor()) }
+    private static func member(
+        of chain: [[UInt8]], _ authorities: [Certificate], _ onRefusal: (String) -> Void
+    ) -> CurvePublicKey? {
+        do throws(InputError) {
+            return try CertificateCheck.member(of: chain, authorities: authorities)
+        } catch {
+            onRefusal("\(error)")
+            return nil
+        }
     }
 }

@@ -1,4 +1,3 @@
-import NIOCore
 import Synchronization
 
 /// Keeps repeated events from filling a log: each sentence is logged at most once a minute.
@@ -7,13 +6,13 @@ final class RepeatFilter: Sendable {
     private static let limit = 64
 
     private let log: @Sendable (String) -> Void
-    private let logged = Mutex<[(sentence: String, at: NIODeadline)]>([])
+    private let logged = Mutex<[(sentence: String, at: ContinuousClock.Instant)]>([])
 
     init(_ log: @escaping @Sendable (String) -> Void) { self.log = log }
 
-    func callAsFunction(_ sentence: String, now: NIODeadline = .now()) {
+    func callAsFunction(_ sentence: String, now: ContinuousClock.Instant = .now) {
         let isDue = logged.withLock { logged in
-            logged.removeAll { now - $0.at >= .minutes(1) }
+            logged.removeAll { now - $0.at >= .seconds(60) }
             guard !logged.contains(where: { $0.sentence == sentence }) else { return false }
             if logged.count == Self.limit { logged.removeFirst() }
             logged.append((sentence, now))
