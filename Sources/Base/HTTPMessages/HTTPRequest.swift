@@ -1,16 +1,18 @@
 /// The head of a request.
 package struct HTTPRequest: Sendable {
-    /// The methods of RFC 9110 and RFC 5789.
-    package enum Method: String, Sendable {
-        case get = "GET"
-        case head = "HEAD"
-        case post = "POST"
-        case put = "PUT"
-        case patch = "PATCH"
-        case delete = "DELETE"
-        case options = "OPTIONS"
-        case trace = "TRACE"
-        case connect = "CONNECT"
+    /// A method may be any token. Methods that differ in case are different.
+    package struct Method: Hashable, Sendable {
+        package let rawValue: String
+
+        package init(_ rawValue: String) { self.rawValue = rawValue }
+
+        package static var get: Method { Method("GET") }
+        package static var head: Method { Method("HEAD") }
+        package static var post: Method { Method("POST") }
+        package static var put: Method { Method("PUT") }
+        package static var patch: Method { Method("PATCH") }
+        package static var delete: Method { Method("DELETE") }
+        package static var options: Method { Method("OPTIONS") }
     }
 
     package var method: Method

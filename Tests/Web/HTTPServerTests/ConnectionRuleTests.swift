@@ -126,7 +126,7 @@ struct ConnectionRuleTests {
     @Test(
         "a request that no handler can get is refused with its reason, and ends the connection",
         arguments: [
-            ("POUR / HTTP/1.1\r\n\r\n", 501, "POUR"), ("GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", 400, "one Host"),
+            ("GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", 400, "one Host"),
             ("GET /ü HTTP/1.1\r\n\r\n", 400, "percent-encode"), ("GET livez HTTP/1.1\r\n\r\n", 400, "must begin"),
             ("GET / HTTP/1.1\r\nA: \(String(repeating: "a", count: 40_000))\r\n\r\n", 400, "at most 32768"),
             ("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nz\r\n", 400, "chunks"),

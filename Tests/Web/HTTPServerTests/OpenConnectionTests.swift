@@ -16,7 +16,7 @@ final class OpenConnectionTests: Sendable {
         of address: String, among connections: OpenConnections, _ phase: OpenConnection.Phase
     ) throws -> OpenConnection {
         let flag = Flag()
-        let connection = connections.add(from: try #require(IPAddress(address))) {
+        let connection = connections.add(from: IPAddress(address)) {
             flag.isSet.store(true, ordering: .relaxed)
         }
         closed.withLock { $0.append((connection, flag)) }

@@ -2,6 +2,7 @@ import Foundation
 import Gateways
 import Glibc
 import Microblog
+import StarlingSockets
 import Testing
 import TupleSpace
 
@@ -17,8 +18,7 @@ struct PlainPortTests {
     ) async throws {
         // The port is known before the server runs.
         let probe = try ListeningSocket(host: "127.0.0.1", port: 0)
-        let port = try #require(
-            (1024...65535).first { ListeningSocket(open: probe.descriptor, host: "127.0.0.1", port: $0) != nil })
+        let port = Int(probe.address.port)
         try await withServer(
             store: store,
             configured: {

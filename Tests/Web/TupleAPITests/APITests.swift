@@ -354,8 +354,8 @@ struct APITests {
     @Test("every failure code has a status of its kind")
     func statuses() {
         for code in Failure.Code.allCases {
-            let kind = APIError(Failure(code, "")).status.kind
-            #expect(kind == .clientError || kind == .serverError)
+            let status = APIError(Failure(code, "")).status.code
+            #expect((400...599).contains(status))
         }
     }
 

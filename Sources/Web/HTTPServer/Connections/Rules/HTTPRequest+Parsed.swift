@@ -2,11 +2,8 @@ import HTTPMessages
 import StarlingSockets
 
 extension HTTPRequest {
-    /// Checks the parts of a head that the parser leaves open: the method, the target and the host.
+    /// Checks the parts of a head that the parser leaves open: the target and the host.
     init(_ head: HTTPHead) throws(APIError) {
-        guard let method = Method(rawValue: head.method) else {
-            throw .unsupported("the method \(head.method.prefix(32)) is unknown here")
-        }
         var authority: String?
         var fields: [HTTPField] = []
         fields.reserveCapacity(head.fields.count)
@@ -22,7 +19,8 @@ extension HTTPRequest {
             }
         }
         let (host, path) = try Self.split(head.target)
-        self.init(method: method, authority: host ?? authority, path: path, headerFields: HTTPFields(fields))
+        self.init(
+            method: Method(head.method), authority: host ?? authority, path: path, headerFields: HTTPFields(fields))
     }
 
     /// A target in absolute form names its host, which counts instead of the header (RFC 9112, 3.2.2).
