@@ -226,6 +226,7 @@ let programs: [Target] = [
     program(
         "chaos-clients", ["ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient", "CommandArguments"],
         path: "Chaos/Clients"),
+    program("bare-http", ["StarlingSockets"], path: "Benchmarks/bare-http"),
     program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
     module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
     program(
@@ -242,7 +243,7 @@ let baseTests = folder(
         tests("HTMLTemplatesTests", ["HTMLTemplates", "ByteCoding"]),
         tests("YAMLNodesTests", ["YAMLNodes"]),
         tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
-        tests("StarlingSocketsTests", ["StarlingSockets"]),
+        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding"]),
         tests("HTTPMessagesTests", ["HTTPMessages"]),
         tests("InputFilesTests", ["InputFiles"]),
         tests("LocalizationTests", ["Localization"]),
@@ -421,7 +422,7 @@ let otherTests: [Target] = [
         [
             "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
             "TupleJSON", "Blobs", "Microblog", "WriteAheadLog", "HTTPServer", "Gateways", "Raft", "TupleSpace",
-            "WebBasics", "ServerLogging", "CommandArguments", "OutgoingHTTP",
+            "WebBasics", "ServerLogging", "CommandArguments", "OutgoingHTTP", "StarlingSockets",
         ],
         exclude: [
             "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",

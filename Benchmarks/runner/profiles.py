@@ -28,7 +28,7 @@ CODE = {
     "libzmq": "libzmq, libsodium",
     "libsodium": "libzmq, libsodium",
 }
-OWN = "Starling and its packages"
+OWN = "Starling"
 
 Shares = dict[str, float]  # percent of the samples, by row of the table
 

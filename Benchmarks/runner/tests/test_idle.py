@@ -17,8 +17,8 @@ PAGE = {
 class IdleTest(unittest.TestCase):
     def test_reads_a_thread(self):
         self.assertEqual(idle.thread("replica\n", "5000000 12 3\n", STATUS.format(40)), ("replica", 5_000_000, 40))
-        names = [idle.thread(name, "0 0 0", "")[0] for name in ("readers 1\n", "NIO-SGLTN-0-#1\n", "ZMQbg/IO/0\n", "12\n")]
-        self.assertEqual(names, ["readers", "NIO-SGLTN", "ZMQbg/IO", "12"])
+        names = [idle.thread(name, "0 0 0", "")[0] for name in ("readers 1\n", "http-1\n", "ZMQbg/IO/0\n", "12\n")]
+        self.assertEqual(names, ["readers", "http", "ZMQbg/IO", "12"])
 
     def test_adds_up_the_threads_of_all_servers(self):
         before = [{1: ("replica", 1_000_000, 10)}, {7: ("replica", 0, 0)}]

@@ -17,7 +17,8 @@ class ProfilesTest(unittest.TestCase):
         lines = profiles.markdown({"post": profiles.shares(REPORT, "starling")})
         for row in ("threads: handlers | 50", "threads: ZeroMQ | 25", "threads: log | 0", "threads: other | 10"):
             self.assertIn(f"| {row} |", lines)
-        for row in ("code: Starling and its packages | 50", "code: kernel | 25", "code: Swift's runtime | 15", "code: other | 10"):
+        self.assertIn("| threads: HTTP | 15 |", lines)
+        for row in ("code: Starling | 50", "code: kernel | 25", "code: Swift's runtime | 15", "code: other | 10"):
             self.assertIn(f"| {row} |", lines)
 
 
