@@ -29,6 +29,7 @@ extension ExpressibleByArgument where Self: Numeric & LosslessStringConvertible 
 }
 
 extension Int: ExpressibleByArgument {}
+extension UInt16: ExpressibleByArgument {}
 extension UInt32: ExpressibleByArgument {}
 extension UInt64: ExpressibleByArgument {}
 extension Double: ExpressibleByArgument {}

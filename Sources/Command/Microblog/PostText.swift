@@ -27,7 +27,7 @@ struct PostText {
     /// Reads a post from the Mastodon API.
     init(_ status: JSON) {
         post = Post(
-            id: TupleID(status.member("id").flatMap(UInt64.init) ?? 0),
+            id: TupleID(status.member("id").flatMap { UInt64($0) } ?? 0),
             user: AccountName(status["account"]?.member("acct") ?? ""), topic: status.member("topic") ?? "",
             // Older servers send the text only as HTML, followed by the topic.
             message: status.member("message") ?? Self.plain(status.member("content") ?? ""))

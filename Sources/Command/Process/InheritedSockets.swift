@@ -1,5 +1,6 @@
 import Glibc
 import HTTPServer
+import StarlingSockets
 
 /// Sockets that the service manager has kept open since the last process of this service (sd_listen_fds(3)), by their names.
 struct InheritedSockets {

@@ -1,5 +1,6 @@
 import Glibc
 import HTTPServer
+import StarlingSockets
 import Testing
 
 @testable import starling
