@@ -68,8 +68,6 @@ struct TCPListenerTests {
     func noDescriptors() async {
         await #expect(processExitsWith: .success) {
             let (port, client) = (try Port(), DeafClient())
-            // Dispatch opens its descriptors at the first sleep.
-            try await Task.sleep(for: .milliseconds(1))
             let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
             var usual = rlimit()
             getrlimit(resource, &usual)
@@ -77,10 +75,11 @@ struct TCPListenerTests {
             setrlimit(resource, &none)
             let start = ContinuousClock.now
             try client.connect(to: port.address)
-            try await eventually("three attempts") { port.errors.count >= 3 }
+            // `Task.sleep` would crash here, because Dispatch opens a descriptor for its first timer.
+            while port.errors.count < 3, ContinuousClock.now < start + .seconds(60) { usleep(10_000) }
             setrlimit(resource, &usual)
             #expect(ContinuousClock.now - start >= .milliseconds(200))
-            #expect(port.errors.allSatisfy { $0.code == EMFILE })
+            #expect(port.errors.count >= 3 && port.errors.allSatisfy { $0.code == EMFILE })
             _ = try await port.next()
         }
     }
