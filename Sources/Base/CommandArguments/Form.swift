@@ -43,12 +43,11 @@ struct Form {
     ///   - subcommands: the names to suggest for a word that no parameter takes.
     func fill(from scan: WordScan, subcommands: @autoclosure () -> [String] = []) throws {
         if let mistake = scan.firstMistake { throw mistake }
-        for (index, parameter) in parameters.enumerated() {
-            if !scan.uses[index].isEmpty {
-                try fields[index].set(from: scan.uses[index], of: parameter)
-            } else if parameter.isRequired {
-                throw ValidationError("Missing expected argument '\(parameter.synopsis)'", about: parameter)
-            }
+        for index in parameters.indices where !scan.uses[index].isEmpty {
+            try fields[index].set(from: scan.uses[index], of: parameters[index])
+        }
+        for (parameter, uses) in zip(parameters, scan.uses) where parameter.isRequired && uses.isEmpty {
+            throw ValidationError("Missing expected argument '\(parameter.synopsis)'", about: parameter)
         }
         // A command may have a better explanation for surplus words, such as a forgotten `--`. So it is asked first.
         for arguments in structs { try arguments.validate() }

@@ -13,6 +13,7 @@ import Testing
         arguments: [
             ("sell", "Missing expected argument '<thing>'"),
             ("stock order --price 1", "Missing expected argument '--things <things> ...'"),
+            ("stock order --price x", "The value 'x' is invalid for '--price <price>'"),
             ("sell tea -t", "Missing value for '-t <number>'"),
             ("sell tea --till --json", "Missing value for '--till <number>'"),
             ("sell --voucher -- tea", "Missing value for '--voucher <voucher>'"),
