@@ -2,9 +2,11 @@
 struct HelpText {
     private let command: CommandPath
     private let page: Page
+    private let showsHidden: Bool
 
     /// - Parameter columns: the width of the text, or nil for that of the terminal.
-    init(of command: CommandPath, columns: Int? = nil) {
+    init(of command: CommandPath, columns: Int? = nil, showsHidden: Bool = false) {
+        self.showsHidden = showsHidden
         self.command = command
         page = Page(columns: columns ?? Page.terminalColumns())
     }
@@ -24,7 +26,7 @@ struct HelpText {
 
     /// The arguments come first, then the option groups with titles, and then the other options.
     private var parameterTables: [String] {
-        let shown = command.parameters.filter(\.isShown) + command.standardFlags
+        let shown = command.parameters.filter { $0.isShown || showsHidden } + command.standardFlags
         let untitled = shown.filter { $0.section == nil }
         var sections = [("Arguments", untitled.filter(\.isPositional))]
         for case let title? in shown.map(\.section) where !sections.contains(where: { $0.0 == title }) {

@@ -56,5 +56,6 @@ struct Parameter: Sendable {
 extension Parameter {
     static let help = Parameter(.flag, [.customShort("h"), .customLong("help")], "Show help information.")
     static let version = Parameter(.flag, .customLong("version"), "Show the version.")
+    static let hiddenHelp = Parameter(.flag, .customLong("help-hidden"), ArgumentHelp("", visibility: .hidden))
     static let helpDump = Parameter(.flag, .customLong("experimental-dump-help"), ArgumentHelp("", visibility: .hidden))
 }

@@ -101,7 +101,7 @@ import Testing
             try signed.warning(now: now + 7 * day)?.contains("/k.pem, which is used without a restart") == true)
         // This one is valid for nine days. Some authorities issue no others.
         #expect(try signed.warning(now: now) == nil)
-        let certificate = try WebCertificate(own, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        let certificate = try WebCertificate(own, logger: Logger.silent)
         #expect((now + 59 * day...now + 60 * day).contains(certificate.expires))
         #expect(!certificate.check(now: now) && certificate.check(now: now + 47 * day))
     }

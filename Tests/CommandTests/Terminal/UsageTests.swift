@@ -112,6 +112,14 @@ import Testing
         #expect(result.output.contains("starling") && result.output.contains("--complete"))
     }
 
+    @Test("The parser's own flags of release 0.2.0 still work") func formerFlags() async throws {
+        let folder = try TemporaryDirectory()
+        let script = try await Program.run(["completions", "zsh"], in: folder).output
+        #expect(try await Program.run(["--generate-completion-script", "zsh"], in: folder).output == script)
+        #expect(try await Program.run(["serve", "--help-hidden"], in: folder).output.contains("--password-rounds"))
+        #expect(try await !Program.run(["serve", "--help"], in: folder).output.contains("--password-rounds"))
+    }
+
     @Test("The program completes its own commands, but not the hidden ones") func completing() async throws {
         let result = try await Program.run(["--complete", ""], in: try TemporaryDirectory())
         let words = result.output.split(separator: "\n").map { $0.prefix { $0 != "\t" } }

@@ -110,6 +110,8 @@ struct ManualLimitTests {
         "bytes of a request's body": GatewayLimits.bodyBytes,
         "bytes of a form, and of a request to the Mastodon API": GatewayLimits.formBytes,
         "bytes of its headers": GatewayLimits.headerListBytes,
+        "its headers": GatewayLimits.headerFields,
+        "bytes of its target, or of one header": GatewayLimits.headerFieldBytes,
         "connections": GatewayLimits.connections,
         "connections from one address": GatewayLimits.addressConnections,
         "pending requests from one address": GatewayLimits.waitingReads,
