@@ -6,10 +6,13 @@ public struct TCPCounts: Equatable, Sendable {
     public var isEverything: Bool
     /// False once either side has closed its half, or has reset the connection.
     public var isEstablished: Bool
+    /// Whether the connection is over, so that `acknowledged` is final. A peer that has only closed its half can still acknowledge bytes.
+    public var isClosed: Bool
 
-    public init(acknowledged: UInt64, isEverything: Bool, isEstablished: Bool) {
+    public init(acknowledged: UInt64, isEverything: Bool, isEstablished: Bool, isClosed: Bool = false) {
         self.acknowledged = acknowledged
         self.isEverything = isEverything
         self.isEstablished = isEstablished
+        self.isClosed = isClosed
     }
 }

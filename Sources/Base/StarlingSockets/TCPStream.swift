@@ -121,7 +121,7 @@ public final class TCPStream {
         // The kernel's queues cannot tell whether everything has arrived, because a reset empties them, too.
         return TCPCounts(
             acknowledged: counts.acknowledged, isEverything: counts.acknowledged >= written,
-            isEstablished: counts.is_established)
+            isEstablished: counts.is_established, isClosed: counts.is_closed)
     }
 
     public var localAddress: SocketAddress? { SocketAddress.local(of: descriptor) }

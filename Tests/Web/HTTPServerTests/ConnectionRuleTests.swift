@@ -40,6 +40,23 @@ struct ConnectionRuleTests {
         #expect(reply.body == "event" && reply.headers["transfer-encoding"] == nil && connection.isOutputFinished)
     }
 
+    @Test("a client of HTTP/1.0 can tell a stream that broke off from a complete one")
+    func cutStream() {
+        let connection = connection(asked: "GET / HTTP/1.0\r\n\r\n")
+        connection.respond(Self.stream)
+        connection.feed(.writePart([1]))
+        connection.feed(.abort)
+        #expect(connection.closedByReset == true)
+    }
+
+    @Test("a connection with unread bytes is known to wait for its client, so that it can be ended for them")
+    func unread() {
+        let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
+        connection.room = 0
+        connection.respond()
+        #expect(connection.phaseWhenUnread?.dispensability(at: .now) != nil)
+    }
+
     @Test("an empty part does not end a stream")
     func chunks() throws {
         let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")

@@ -61,6 +61,35 @@ struct SentReplyTests {
         #expect(connection.fates == [true] && connection.closedByReset == false)
     }
 
+    @Test("the output ends only after the last response has arrived, so that a client's close does not become a reset")
+    func endsAfterArrival() {
+        let connection = unacknowledged("Connection: close\r\n")
+        connection.wait(.seconds(2))
+        #expect(!connection.isOutputFinished)
+        connection.acknowledges = true
+        connection.wait(.milliseconds(250))
+        #expect(connection.fates == [true] && connection.isOutputFinished)
+    }
+
+    @Test("a reset after the client's half has closed gives the tuple back at once")
+    func resetAfterEnd() {
+        let connection = unacknowledged()
+        connection.feed(.inputEnded)
+        connection.isReset = true
+        connection.wait(.milliseconds(10))
+        #expect(connection.fates == [false] && !connection.isOpen)
+    }
+
+    @Test("a response that arrives in the last moment of an aborted connection counts")
+    func lastMoment() {
+        let connection = unacknowledged()
+        connection.feed(.abort)
+        connection.wait(Deadlines.lastReplies - .milliseconds(1))
+        connection.acknowledges = true
+        connection.wait(.milliseconds(1))
+        #expect(connection.fates == [true] && connection.closedByReset == false)
+    }
+
     @Test("a response that counts as lost can no longer arrive, because its connection is reset")
     func lostIsReset() {
         let (silent, aborted, failed) = (unacknowledged(), unacknowledged(), unacknowledged())

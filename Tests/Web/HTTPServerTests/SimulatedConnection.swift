@@ -17,6 +17,7 @@ final class SimulatedConnection {
     /// Whether the client's machine acknowledges what the socket has taken.
     var acknowledges = true
     var isEstablished = true
+    var isReset = false
     /// The bytes that the socket has taken.
     var bytes: [UInt8] = []
     var output: String {
@@ -31,6 +32,9 @@ final class SimulatedConnection {
     /// For each expected reply whose fate is known, whether it has arrived.
     private(set) var fates: [Bool] = []
     private(set) var messages: [String] = []
+    private var phase: OpenConnection.Phase?
+    /// The phase that the server knew when it last heard of unread bytes.
+    private(set) var phaseWhenUnread: OpenConnection.Phase?
     private(set) var isReading = true
     private(set) var isHungUp = false
     private(set) var isOutputFinished = false
@@ -97,7 +101,7 @@ final class SimulatedConnection {
                 if acknowledges { acknowledged = written - queued.count }
                 let counts = TCPCounts(
                     acknowledged: UInt64(acknowledged), isEverything: acknowledged == written,
-                    isEstablished: isEstablished)
+                    isEstablished: isEstablished, isClosed: isReset)
                 state.apply(.kernel(counts), at: now)
             case .setReading(let isReading): self.isReading = isReading
             case .setTimer(let time): timer = time
@@ -108,7 +112,9 @@ final class SimulatedConnection {
             case .hungUp: isHungUp = true
             case .settle(_, let isDelivered): fates.append(isDelivered)
             case .message(let text): messages.append(text)
-            case .startTLS, .endMessages, .notePhase, .noteUnread, .reportTLSWithoutCertificate: break
+            case .notePhase(let phase): self.phase = phase
+            case .noteUnread(let bytes): if bytes > 0 { phaseWhenUnread = phase }
+            case .startTLS, .endMessages, .reportTLSWithoutCertificate: break
             }
         }
     }

@@ -96,6 +96,7 @@ typedef struct {
 typedef struct {
     uint64_t acknowledged;
     bool is_established;
+    bool is_closed;
 } starling_stream_counts;
 
 starling_stream *starling_stream_new(starling_loop *loop, starling_stream_callbacks callbacks, void *context);

@@ -17,7 +17,6 @@ extension HTTPConnectionState {
     mutating func end(droppingInputFor time: Duration = .zero) {
         guard stage == .opening || stage == .open else { return }
         leave(for: .ending(dropsInputUntil: now + time))
-        emit(.finishOutput)
     }
 
     /// Ends the connection without regard for its request.
@@ -25,6 +24,7 @@ extension HTTPConnectionState {
     mutating func abort(waiting time: Duration = Deadlines.lastReplies) {
         guard stage != .closed else { return }
         if case .aborting(let until) = stage, until <= now + time { return }
+        if exchange?.answer == .begun(.endOfConnection) { isResponseCut = true }
         leave(for: .aborting(until: now + time))
         if !replies.isEmpty { emit(.askKernel) }
     }
@@ -40,8 +40,16 @@ extension HTTPConnectionState {
 
     mutating func closeIfDone() {
         switch stage {
-        case .ending(let until) where unsent == 0 && replies.isEmpty && (isInputEnded || now >= until): close()
-        case .aborting(let until) where replies.isEmpty || now >= until: close()
+        // The output ends only after the replies have arrived. A client that has its response may close at once. With an unread `close_notify`, its
+        // machine would then reset the connection instead of acknowledging the response.
+        case .ending where !replies.isEmpty: break
+        case .ending where !isOutputFinished:
+            isOutputFinished = true
+            emit(.finishOutput)
+        case .ending(let until) where unsent == 0 && (isInputEnded || now >= until): close()
+        case .aborting where replies.isEmpty: close()
+        // Only the latest counts may declare a reply lost.
+        case .aborting(let until) where now >= until: if countedAt == now { close() } else { emit(.askKernel) }
         default: break
         }
     }
@@ -50,7 +58,7 @@ extension HTTPConnectionState {
     /// keep its data for a client that does not read.
     private mutating func close() {
         stage = .closed
-        emit(.close(reset: unsent > 0 || !replies.isEmpty))
+        emit(.close(reset: unsent > 0 || !replies.isEmpty || isResponseCut))
         for reply in replies.removeAll() { emit(.settle(reply, isDelivered: false)) }
     }
 }

@@ -52,10 +52,12 @@ extension HTTPConnectionState {
 
     /// - Parameter counts: nil if the socket is gone.
     mutating func consider(_ counts: TCPCounts?) {
-        let counts = counts ?? TCPCounts(acknowledged: 0, isEverything: false, isEstablished: false)
+        let counts = counts ?? TCPCounts(acknowledged: 0, isEverything: false, isEstablished: false, isClosed: true)
+        countedAt = now
         for reply in replies.arrived(by: counts, at: now) { emit(.settle(reply, isDelivered: true)) }
         if replies.isEmpty { deadlines.restartReplyChecks() } else { deadlines.planReplyCheck(at: now) }
-        if replies.areLost(at: now) { abort(waiting: .zero) }
+        // A socket that neither reads nor writes reports no reset.
+        if replies.areLost(at: now) || counts.isClosed && !replies.isEmpty { abort(waiting: .zero) }
         if isDue(deadlines.hangUpCheck) {
             deadlines.hangUpCheck = nil
             if !counts.isEstablished { hangUp() }

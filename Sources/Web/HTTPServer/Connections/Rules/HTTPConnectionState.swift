@@ -102,11 +102,16 @@ struct HTTPConnectionState {
     var replies = SentReplies<ExpectedReply>()
     /// The reply whose last write has no answer yet.
     var writtenReply: ExpectedReply?
+    /// When the kernel last gave its counts.
+    var countedAt: Instant?
 
     /// Whether the latest request, or the TLS handshake, was a browser's.
     var isBrowser = false
     var isStopping = false
     var isInputEnded = false
+    var isOutputFinished = false
+    /// Whether a body that ends with the connection is incomplete. Only a reset can tell its client.
+    var isResponseCut = false
     /// A client that closes its sending half counts as hung up. The server cannot tell it from one that is gone, and must not hand a tuple to nobody.
     var isHungUp = false
     var isReaderWaiting = false
@@ -238,8 +243,11 @@ struct HTTPConnectionState {
     }
 
     private mutating func note(unsent: Int) {
-        defer { self.unsent = unsent }
-        guard (unsent > 0) != (self.unsent > 0), stage != .closed else { return }
+        let wasBehind = self.unsent > 0
+        self.unsent = unsent
+        guard (unsent > 0) != wasBehind, stage != .closed else { return }
+        // The phase comes first, because a connection that is being served is never ended for its unread bytes.
+        if unsent > 0 { updatePhase() }
         emit(.noteUnread(unsent))
         deadlines.noteClient(isBehind: unsent > 0, at: now)
         if unsent == 0 { deadlines.restartIdleTime(at: now, isBrowser: isBrowser) }
