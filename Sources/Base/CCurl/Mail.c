@@ -6,7 +6,19 @@
 #include <unistd.h>
 
 // The archive brings Debian's libcurl to other systems, and that library knows only Debian's list of authorities.
-static const char debian_authorities[] = "/etc/ssl/certs/ca-certificates.crt", fedora_authorities[] = "/etc/pki/tls/certs/ca-bundle.crt";
+// These are the lists of `TrustedAuthorities`.
+static const char *system_authorities(void) {
+    static const char *const lists[] = {
+        "/etc/ssl/certs/ca-certificates.crt",
+        "/etc/pki/tls/certs/ca-bundle.crt",
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+        "/etc/ssl/ca-bundle.pem",
+    };
+    for (size_t index = 0; index < sizeof lists / sizeof *lists; index++) {
+        if (access(lists[index], R_OK) == 0) return lists[index];
+    }
+    return NULL;
+}
 
 static size_t read_message(char *buffer, size_t size, size_t count, void *context) {
     const char **rest = context;
@@ -45,7 +57,7 @@ static int perform(void *handle, const starling_smtp_request *request, starling_
     SET(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
     if (request->requires_tls) SET(CURLOPT_USE_SSL, CURLUSESSL_ALL);
     if (authority.count) SET(CURLOPT_CAINFO_BLOB, &authority);
-    else if (access(debian_authorities, R_OK) != 0 && access(fedora_authorities, R_OK) == 0) SET(CURLOPT_CAINFO, fedora_authorities);
+    else if (system_authorities()) SET(CURLOPT_CAINFO, system_authorities());
     if (*request->user) {
         SET(CURLOPT_USERNAME, request->user);
         SET(CURLOPT_PASSWORD, request->password);

@@ -33,6 +33,12 @@ struct ResponseHead {
         return true
     }
 
+    /// Whether the head names at most one length, and that is a number. libcurl believes the last of several, and ignores one that is too large.
+    var hasValidLength: Bool {
+        let lengths = Set(headers.lazy.filter { $0.name.lowercased() == "content-length" }.map { UInt($0.value) })
+        return lengths.count <= 1 && lengths.allSatisfy { $0.map { $0 <= Int.max } == true }
+    }
+
     private static func isSpace(_ byte: UInt8) -> Bool { byte <= UInt8(ascii: " ") }
 
     /// The text without surrounding white space.

@@ -102,9 +102,14 @@ final class Transfer: @unchecked Sendable {
     }
 
     private func take(line: UnsafeRawBufferPointer) -> Bool {
-        if head.take(line) { return true }
-        earlyOutcome = .failure(
-            TransferFailure(.response, "its headers have more than \(ResponseHead.byteLimit) bytes"))
+        if !head.take(line) {
+            earlyOutcome = .failure(
+                TransferFailure(.response, "its headers have more than \(ResponseHead.byteLimit) bytes"))
+        } else if head.isComplete, !head.hasValidLength {
+            earlyOutcome = .failure(.invalidResponse)
+        } else {
+            return true
+        }
         return false
     }
 

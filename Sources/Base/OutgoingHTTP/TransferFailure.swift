@@ -25,6 +25,7 @@ package struct TransferFailure: Error, Equatable, Sendable {
     }
 
     static let cancelled = TransferFailure(.response, "the request was cancelled")
+    static let invalidResponse = TransferFailure(.response, "its response is not valid HTTP")
     static let unknownName = TransferFailure(.connection, "its name cannot be resolved")
 
     /// The failure of a transfer that could not begin.
@@ -68,7 +69,7 @@ package struct TransferFailure: Error, Equatable, Sendable {
             self.init(.response, "it closed the connection")
         case starling_curl_failed_receive: self.init(.response, "its response broke off")
         case starling_curl_unknown_protocol, starling_curl_bad_response:
-            self.init(.response, "its response is not valid HTTP")
+            self = .invalidResponse
         default: self.init(.response, text)
         }
     }

@@ -1,6 +1,6 @@
 import CCurl
-import Foundation
 import Synchronization
+import ZeroMQ
 
 /// Runs the transfers of one client on one thread, and keeps their connections for later transfers.
 ///
@@ -41,9 +41,11 @@ final class TransferPool: Sendable {
                     return !exchange(&state.hasThread, with: true)
                 }
                 guard needsThread else { return }
-                let thread = Thread { self.work() }
-                thread.name = "outgoing-http"
-                thread.start()
+                do {
+                    try startThread(named: "outgoing-http") { self.work() }
+                } catch {
+                    failQueued(with: TransferFailure(.connection, "this process cannot start another thread"))
+                }
             }
         } onCancel: {
             transfer.isCancelled.store(true, ordering: .sequentiallyConsistent)
@@ -62,17 +64,21 @@ final class TransferPool: Sendable {
         }
     }
 
+    /// Ends the jobs that no thread will run. The next transfer tries again.
+    private func failQueued(with failure: TransferFailure) {
+        let jobs = state.withLock { state in
+            state.hasThread = false
+            return exchange(&state.queued, with: [])
+        }
+        for job in jobs { job.continuation.resume(returning: .failure(failure)) }
+    }
+
     // MARK: - The thread
 
     private func work() {
         var code: Int32 = 0
         guard let pool = starling_http_open(Self.keptConnections, Self.idleSeconds, &code) else {
-            let jobs = state.withLock { state in
-                state.hasThread = false
-                return exchange(&state.queued, with: [])
-            }
-            for job in jobs { job.continuation.resume(returning: .failure(TransferFailure(startCode: Int(code)))) }
-            return
+            return failQueued(with: TransferFailure(startCode: Int(code)))
         }
         defer { starling_http_close(pool) }
         let handle = Handle(pointer: pool)

@@ -30,11 +30,14 @@ final class TrustedAuthorities: Sendable {
     private let known = Mutex<(stamp: FileStamp, store: Store)?>(nil)
 
     /// - Parameters:
-    ///   - lists: the first readable file counts. The defaults are those of Debian and Fedora.
+    ///   - lists: the first readable file counts. The defaults are those of Debian, older and newer Fedora, and openSUSE.
     ///   - folder: a folder in which OpenSSL finds single certificates when it needs them.
     ///   - extra: an authority in PEM that is trusted, too. It is only for tests.
     init(
-        lists: [String] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"],
+        lists: [String] = [
+            "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem",
+        ],
         folder: String = "/etc/ssl/certs", and extra: [UInt8] = []
     ) {
         self.lists = lists

@@ -71,6 +71,20 @@ struct ConnectionTests {
         #expect(method == "GET" ? reply?.status == 202 && requests == 3 : reply == nil && requests == 2)
     }
 
+    @Test(
+        "bring no response whose length is in doubt",
+        arguments: ["20\r\nContent-Length: 2", "99999999999999999999999", "9223372036854775808"])
+    func doubtfulLength(length: String) async throws {
+        let listener = try LoopbackListener { connection in
+            if connection.readRequest() != nil {
+                connection.write("HTTP/1.1 200 OK\r\nContent-Length: \(length)\r\n\r\nab")
+            }
+        }
+        let client = try OutgoingHTTP.pinned(to: listener.port)
+        let failure = await #expect(throws: OutgoingFailure.self) { try await client.ask() }
+        #expect(failure.map { "\($0)" }?.contains("not valid HTTP") == true)
+    }
+
     @Test("that the host has given up are not used", arguments: [false, true])
     func stale(isSecure: Bool) async throws {
         let authority = isSecure ? try TestAuthority() : nil
