@@ -81,15 +81,16 @@ ada.status_reblog(bob.status_post("Bob is not known elsewhere"))
 arrive("Announce")
 ada.account_update_credentials(display_name="Ada L.")
 assert arrive("Update", 2)["object"]["name"] == "Ada L."
-# These stay here: posts for followers and for single people, and a deletion that is undone at once.
-for visibility in ("private", "direct"):
-    ada.status_post("secret", visibility=visibility)
+ada.status_post("for followers", visibility="private")
+assert arrive("Create", 2)["object"]["to"] == [f"{me}/followers"]
+# These stay here: a post for single people, and a deletion that is undone at once.
+ada.status_post("secret", visibility="direct")
 brief = ada.status_post("brief")
-arrive("Create", 2)
+arrive("Create", 3)
 ada.status_delete(brief)
 admin.send(f"/posts/{brief['id']}/deleted", f"/posts/{brief['id']}/restore", {})
 later = ada.status_post("later", visibility="unlisted")
-assert arrive("Create", 3)["object"]["id"] == later["uri"]
+assert arrive("Create", 4)["object"]["id"] == later["uri"]
 assert "Delete" not in kinds() and "secret" not in str(peer.arrivals)
 
 # 4. Bea answers, likes, boosts, edits, undoes and deletes. Each shows once.
@@ -105,7 +106,7 @@ changed = answer | {"content": "<p>It is.</p>", "updated": "2026-12-20T09:00:00Z
 peer.send("Update", changed, to=answer["to"])
 eventually("the answer changes", lambda: "It is." in ada.status(thread[0])["content"])
 ada.status_post("It will rain", in_reply_to_id=thread[0])
-assert arrive("Create", 4)["object"]["inReplyTo"] == answer["id"]
+assert arrive("Create", 5)["object"]["inReplyTo"] == answer["id"]
 peer.send("Undo", like)
 peer.send("Undo", boost)
 eventually("both are undone", lambda: (s := ada.status(post))["favourites_count"] + s["reblogs_count"] == 0)

@@ -135,7 +135,10 @@ address = secret["attachment"][0]["url"]
 assert requests.get(address, timeout=30).content == picture()
 assert requests.get(address.split("?")[0], timeout=30).status_code == 404
 assert requests.get(secret["id"], headers={"Accept": "application/activity+json"}, timeout=30).status_code == 404
-bob.status_post("This stays here", visibility="private")
+# Bob approves nobody, and his followers get such posts, too.
+bob.status_post("For Bob's followers", visibility="private")
+assert arrive("Create", lambda create: "For Bob" in create["object"]["content"])["object"]["to"] == [f"{him}/followers"]
+bob.status_post("This stays here", visibility="direct")
 bob.status_post("@bea@b.example psst", visibility="direct")
 direct = arrive("Create", lambda create: "psst" in create["object"]["content"])["object"]
 assert direct["to"] == [peer.id] and not direct.get("cc"), direct
