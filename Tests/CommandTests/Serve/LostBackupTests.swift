@@ -31,20 +31,20 @@ import Waiting
         }
     }
 
-    /// Makes a first backup that is due at once. Only the first server by name need not wait for its turn.
+    /// Lets the server `a` make a first backup, which is due at once.
     private func startWithBackup(_ cluster: TestCluster, folders: [String: String]) async throws {
-        func options(_ name: String) -> [String] { ["--password-rounds", "10", "--backups", folders[name] ?? ""] }
-        // On a slow machine, `a` would begin its backup before the restart, and leave its claim behind for ten minutes.
-        for name in cluster.names {
-            try cluster.start(name, name == "a" ? ["--password-rounds", "10"] : options(name))
-        }
+        // A server gets its folder only with a restart. Otherwise `a` could begin a backup before its restart, and leave its claim behind for ten
+        // minutes; or another server could make the backup while `a` is down.
+        for name in cluster.names { try cluster.start(name, ["--password-rounds", "10"]) }
         for name in cluster.names { try await cluster.waitUntilReady(name) }
         try await makeAccount(cluster)
         // A server first looks some seconds after its start, and then only after a minute.
-        _ = try await cluster.stop("a")
-        try cluster.start("a", options("a"))
-        try await cluster.waitUntilReady("a")
-        try await waitForMetric(isSet: true, cluster)
+        for name in cluster.names {
+            _ = try await cluster.stop(name)
+            try cluster.start(name, ["--password-rounds", "10", "--backups", folders[name] ?? ""])
+            try await cluster.waitUntilReady(name)
+            try await waitForMetric(isSet: true, at: name, cluster)
+        }
     }
 
     @Test("A server replaces a backup whose folder was emptied, and one in a folder that it no longer uses")
