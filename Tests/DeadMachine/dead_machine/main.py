@@ -68,7 +68,7 @@ def print_row(name: str, *cells: str) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="Tests/DeadMachine/run", description="Measures how long clients need to get past a dead machine.")
-    parser.add_argument("program", type=Path, help="starling, built with TLS")
+    parser.add_argument("program", type=Path, help="the program starling")
     parser.add_argument("words", nargs="*", help="run only the cases whose names contain one of these")
     arguments = parser.parse_args()
     cases = [case for case in CASES if any(word in case.name for word in arguments.words or [""])]
