@@ -14,10 +14,10 @@ public struct CommandConfiguration: Sendable {
     public var subcommands: [any ParsableCommand.Type] { groups.flatMap(\.subcommands) }
 
     /// - Parameters:
-    ///   - commandName: nil turns the type's name, such as `TakeAll`, into `take-all`. The root of an interactive shell
-    ///     has an empty name.
+    ///   - commandName: nil turns the type's name, such as `TakeAll`, into `take-all`. Pass "" for a shell's root,
+    ///     because users type no program name at a prompt.
     ///   - abstract: one sentence, which the parent's help shows, too.
-    ///   - usage: replaces the generated usage line.
+    ///   - usage: a handwritten synopsis for the help. With nil, it is derived from the arguments.
     ///   - discussion: the help's text after the abstract.
     ///   - version: the answer of every command to `--version`. Only the root's is used.
     ///   - shouldDisplay: whether the parent's help and completions list the command.

@@ -1,8 +1,8 @@
-/// The names of an option or a flag. An empty list derives the name from the property: `logLevel` becomes `--log-level`.
+/// How users spell an option or flag. An empty list derives the name from the property: `logLevel` becomes `--log-level`.
 ///
 /// Usage lines show the last name, so the long one belongs there.
 public struct NameSpecification: Sendable, ExpressibleByArrayLiteral {
-    /// The names with their dashes.
+    /// Each spelling as it is typed, such as `-v` or `--verbose`.
     let names: [String]
 
     public init(arrayLiteral parts: NameSpecification...) { names = parts.flatMap(\.names) }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A command, or a group of subcommands.
+/// Arguments together with the action that uses them. A type can also serve only as the parent of subcommands.
 public protocol ParsableCommand: ParsableArguments {
     static var configuration: CommandConfiguration { get }
 
@@ -25,7 +25,7 @@ extension ParsableCommand {
         try CommandPath(root: Self.self).command(for: words[...])
     }
 
-    /// The help of this command or of one of its descendants.
+    /// Returns the text that `--help` prints for `command`, with this type as the root.
     /// - Parameter columns: the width of the text, or nil for that of the terminal.
     public static func helpMessage(for command: any ParsableCommand.Type, columns: Int? = nil) -> String {
         let root = CommandPath(root: Self.self)

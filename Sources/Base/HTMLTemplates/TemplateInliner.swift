@@ -1,4 +1,4 @@
-/// A step of a compiled template. Templates that include the same text share its memory.
+/// The renderer's unit of work, with all inclusions already resolved. Templates that include the same text share its memory.
 enum Instruction: Sendable {
     case text([UInt8])
     case value(FieldPath, isEscaped: Bool)

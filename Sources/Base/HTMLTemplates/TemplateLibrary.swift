@@ -17,7 +17,7 @@ package struct TemplateLibrary: Sendable {
 
     private let templates: [String: [Instruction]]
 
-    /// - Parameter sources: the text of each template, by its name.
+    /// - Parameter sources: maps template names to Mustache source code.
     package init(_ sources: [String: String]) throws(TemplateError) {
         // The order decides which mistake is reported.
         let sources = sources.sorted { $0.key < $1.key }

@@ -1,4 +1,4 @@
-/// Runs a compiled template for one view.
+/// Fills `output` by following instructions, and looks up their fields in the view. Each page needs a new renderer.
 struct TemplateRenderer {
     private(set) var output: [UInt8] = []
     /// The view, followed by the values of the open sections.

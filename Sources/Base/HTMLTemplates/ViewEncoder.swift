@@ -16,7 +16,7 @@ final class ViewEncoder: Encoder {
     var codingPath: [any CodingKey] { [] }
     var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-    /// Returns nil for an optional without a value, and for a type that encodes nothing.
+    /// Converts a view to the form that tags read. The result is nil if the view is nil, or if its `encode(to:)` writes nothing.
     static func value<View: Encodable>(of view: View) throws -> ViewValue? {
         let encoder = ViewEncoder()
         try view.encode(to: encoder)

@@ -1,6 +1,6 @@
 internal import CStarlingOpenSSL
 
-/// Signs by RS256: PKCS #1 v1.5 with SHA-256. It contains a secret.
+/// The secret half of an RSA key pair. Its signatures are RS256, which means SHA-256 and the padding of PKCS #1 v1.5.
 public struct RSAPrivateKey: Sendable {
     private let key: Key
     public let publicKey: RSAPublicKey
@@ -12,7 +12,7 @@ public struct RSAPrivateKey: Sendable {
         }
     }
 
-    /// Reads PKCS #1 or PKCS #8.
+    /// Imports a stored key. OpenSSL detects whether its format is PKCS #1 or PKCS #8.
     public init(der: [UInt8]) throws(CryptoError) {
         self = try OpenSSL.run { () throws(CryptoError) in try Self(Key(der) { d2i_AutoPrivateKey(nil, $0, $1) }) }
     }

@@ -1,29 +1,33 @@
 import Glibc
 import Synchronization
 
-/// A new connection on its way to the loop that will serve it. Dropping it closes the connection, unless a `TCPStream` has taken it.
+/// A connection that has no `TCPStream` yet, so it can still move to any loop. If no stream takes it, `deinit` closes it.
 public final class AcceptedSocket: Sendable {
+    private static let taken: CInt = -1
+
     public let peer: SocketAddress?
-    private let descriptor: CInt
+    private let descriptor: Atomic<CInt>
     private let listener: TCPListener
-    private let isTaken = Atomic(false)
 
     init(_ descriptor: CInt, peer: SocketAddress?, listener: TCPListener) {
-        self.descriptor = descriptor
+        self.descriptor = Atomic(descriptor)
         self.peer = peer
         self.listener = listener
     }
 
     deinit {
-        guard !isTaken.load(ordering: .relaxed) else { return }
-        close(descriptor)
-        listener.connectionClosed()
+        let abandoned = descriptor.load(ordering: .relaxed)
+        if abandoned != Self.taken {
+            close(abandoned)
+            listener.connectionClosed()
+        }
     }
 
-    /// The caller must close the descriptor, and then tell the listener.
+    /// Transfers the connection to a stream. It counts toward the listener's limit until the stream closes the descriptor and calls
+    /// `connectionClosed`.
     func take() -> (descriptor: CInt, listener: TCPListener) {
-        let wasTaken = isTaken.exchange(true, ordering: .relaxed)
-        precondition(!wasTaken, "only one stream may take an accepted socket")
-        return (descriptor, listener)
+        let connection = descriptor.exchange(Self.taken, ordering: .relaxed)
+        precondition(connection != Self.taken, "only one stream may take an accepted socket")
+        return (connection, listener)
     }
 }

@@ -9,7 +9,7 @@ extension Unmanaged {
 extension Array<UInt8> {
     init(_ bytes: starling_bytes) { self.init(UnsafeRawBufferPointer(start: bytes.start, count: bytes.count)) }
 
-    /// The closure must not keep the pointer.
+    /// Lends the array's storage to C until `body` returns.
     func withCBytes<Result>(_ body: (starling_bytes) -> Result) -> Result {
         withUnsafeBytes { body(starling_bytes(start: $0.baseAddress, count: $0.count)) }
     }
@@ -31,4 +31,11 @@ extension Duration {
 func setOption(_ name: CInt, at level: some BinaryInteger, of descriptor: CInt, to value: CInt) {
     var value = value
     setsockopt(descriptor, CInt(level), name, &value, socklen_t(MemoryLayout<CInt>.size))
+}
+
+/// Creates a socket that child processes do not inherit.
+func openSocket(family: CInt, type: UInt32) throws(SocketError) -> CInt {
+    let result = socket(family, CInt(type | SOCK_CLOEXEC.rawValue), 0)
+    if result < 0 { throw SocketError() }
+    return result
 }

@@ -5,11 +5,9 @@ public final class DatagramSocket: Sendable {
     private let descriptor: CInt
 
     public init() throws(SocketError) {
-        let descriptor = socket(AF_INET, CInt(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { throw SocketError() }
+        descriptor = try openSocket(family: AF_INET, type: SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue)
         // Routers must not forward multicast datagrams.
         setOption(IP_MULTICAST_TTL, at: IPPROTO_IP, of: descriptor, to: 1)
-        self.descriptor = descriptor
     }
 
     deinit { close(descriptor) }

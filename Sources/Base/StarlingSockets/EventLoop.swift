@@ -1,15 +1,64 @@
 internal import CStarlingSockets
 import Glibc
 
-/// A thread that serves sockets, and runs the actors that own them.
+/// One thread for a group of sockets. It is also the executor of their owners, so an event reaches its owner without a change of thread.
 ///
-/// A loop runs until the process ends, so that no task is ever resumed on a loop that is gone. Keep loops in static constants.
-/// The first loop makes the process ignore SIGPIPE.
+/// There is no way to stop a loop, because a suspended task may need it at any later time. Create each loop once, as a static constant.
+/// Creating a loop makes the process ignore SIGPIPE.
 public final class EventLoop: SerialExecutor {
     enum Work {
         case actorJob(UnownedJob)
         case taskJob(UnownedJob, UnownedTaskExecutor)
         case closure(@Sendable () -> Void)
+
+        fileprivate func run(on loop: EventLoop) {
+            switch self {
+            case .closure(let body): body()
+            case .actorJob(let job): job.runSynchronously(on: loop.asUnownedSerialExecutor())
+            case .taskJob(let job, let tasks): job.runSynchronously(on: tasks)
+            }
+        }
+    }
+
+    /// Carries work from all threads to the loop, in the order of arrival. It lives as long as the process, like its loop.
+    private struct Inbox: @unchecked Sendable {
+        private struct Contents {
+            var items: [Work] = []
+            /// True from the moment when the loop finds no work until the next item arrives.
+            var isLoopIdle = false
+        }
+
+        private let contents = UnsafeMutablePointer<Contents>.allocate(capacity: 1)
+        /// The thread sanitizer does not understand `Mutex`, and would report all work from other threads.
+        private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
+
+        init() {
+            contents.initialize(to: Contents())
+            pthread_mutex_init(mutex, nil)
+        }
+
+        /// Returns true if the loop was idle. A busy loop finds the item without being woken.
+        func put(_ item: Work) -> Bool {
+            locked {
+                contents.pointee.items.append(item)
+                return exchange(&contents.pointee.isLoopIdle, with: false)
+            }
+        }
+
+        /// Moves all items into an empty array, and keeps that array's storage for later items. Returns false if there were none.
+        func collect(into batch: inout [Work]) -> Bool {
+            locked {
+                swap(&batch, &contents.pointee.items)
+                contents.pointee.isLoopIdle = batch.isEmpty
+                return !batch.isEmpty
+            }
+        }
+
+        private func locked(_ body: () -> Bool) -> Bool {
+            pthread_mutex_lock(mutex)
+            defer { pthread_mutex_unlock(mutex) }
+            return body()
+        }
     }
 
     private final class DelayedWork {
@@ -23,30 +72,29 @@ public final class EventLoop: SerialExecutor {
 
     /// Other threads use the handle only to wake the loop and to compare it, which is safe.
     nonisolated(unsafe) let handle: OpaquePointer
-    /// Guards `waiting`. The thread sanitizer does not understand `Mutex`, and would report all work from other threads.
-    nonisolated(unsafe) private let lock = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
-    nonisolated(unsafe) private var waiting: [Work] = []
-    /// Only the loop's thread uses this array. It is a property so that it keeps its capacity.
+    private let inbox = Inbox()
+    /// The work that `drainInbox` is running. A local variable would allocate new storage on every turn.
     nonisolated(unsafe) private var batch: [Work] = []
 
     /// - Parameter name: the thread's name, of which the system keeps 15 bytes.
     public init(name: String) throws(SocketError) {
-        var error: CInt = 0
-        guard let handle = starling_loop_new(&error) else { throw SocketError(code: error) }
-        self.handle = handle
-        pthread_mutex_init(lock, nil)
-        error = starling_loop_start(
-            handle, name, { Unmanaged<EventLoop>.object(at: $0).work() }, Unmanaged.passRetained(self).toOpaque())
-        guard error == 0 else { throw SocketError(code: error) }
+        var code: CInt = 0
+        guard let created = starling_loop_new(&code) else { throw SocketError(code: code) }
+        handle = created
+        // The thread never ends, so nothing releases this reference.
+        let context = Unmanaged.passRetained(self).toOpaque()
+        code = starling_loop_start(created, name, { Unmanaged<EventLoop>.object(at: $0).drainInbox() }, context)
+        if code != 0 { throw SocketError(code: code) }
     }
 
     /// Whether the caller runs on this loop's thread.
     public var isCurrent: Bool { starling_loop_is_current(handle) }
 
-    /// Runs the closure on the loop, after all earlier ones, and never during this call. Any thread may call this.
+    /// Queues the closure from any thread. The loop runs closures in the order of these calls, and never inside the call itself.
     public func execute(_ body: @escaping @Sendable () -> Void) { add(.closure(body)) }
 
-    /// Runs the closure on the loop after a delay. It cannot be cancelled. Unlike `Task.sleep`, it needs no thread of the global executor.
+    /// Sets a timer that runs the closure on this loop, and that cannot be cancelled. Unlike `Task.sleep`, it needs no thread of the
+    /// global executor.
     public func execute(after delay: Duration, _ body: @escaping @Sendable () -> Void) {
         execute { [self] in
             starling_loop_call_later(
@@ -61,32 +109,18 @@ public final class EventLoop: SerialExecutor {
     public func checkIsolated() { precondition(isCurrent, "this code must run on its event loop") }
 
     func add(_ work: Work) {
-        pthread_mutex_lock(lock)
-        let wasEmpty = waiting.isEmpty
-        waiting.append(work)
-        pthread_mutex_unlock(lock)
-        // The loop's own thread looks for work before it waits.
-        if wasEmpty, !isCurrent { starling_loop_wake(handle) }
+        // A socket's callback need not wake its own loop, which drains the inbox before every wait.
+        if inbox.put(work), !isCurrent { starling_loop_wake(handle) }
     }
 
-    /// Returns whether work may be left.
-    private func work() -> Bool {
-        for _ in 0..<Self.batchesPerTurn {
-            pthread_mutex_lock(lock)
-            swap(&waiting, &batch)
-            pthread_mutex_unlock(lock)
-            guard !batch.isEmpty else { return false }
-            for work in batch { run(work) }
+    /// Returns true if it stopped at `batchesPerTurn`. The loop must not sleep then, because nobody would wake it.
+    private func drainInbox() -> Bool {
+        var allowance = Self.batchesPerTurn
+        while allowance > 0, inbox.collect(into: &batch) {
+            for item in batch { item.run(on: self) }
             batch.removeAll(keepingCapacity: true)
+            allowance -= 1
         }
-        return true
-    }
-
-    private func run(_ work: Work) {
-        switch work {
-        case .actorJob(let job): job.runSynchronously(on: asUnownedSerialExecutor())
-        case .taskJob(let job, let executor): job.runSynchronously(on: executor)
-        case .closure(let body): body()
-        }
+        return allowance == 0
     }
 }

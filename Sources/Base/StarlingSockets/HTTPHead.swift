@@ -1,8 +1,8 @@
-/// The first line and the header fields of a request or response. Bytes that are not UTF-8 are replaced.
+/// The part of an HTTP message before its body. Invalid UTF-8 appears as U+FFFD in the strings.
 public struct HTTPHead: Sendable {
     /// Empty in a response.
     public var method: String
-    /// Empty in a response. The parser accepts any visible bytes here.
+    /// Empty in a response. It may not be a valid URL: the parser only checks that its bytes are visible.
     public var target: String
     /// 0 in a request.
     public var status: Int

@@ -1,6 +1,7 @@
 internal import CStarlingSockets
 
-/// Finds HTTP/1.1 messages in bytes that arrive in pieces. It does no I/O, and drops trailers.
+/// An incremental HTTP/1.1 parser. The caller reads from the socket, passes the bytes to `append`, and gets events from `next`.
+/// Trailers produce no event.
 ///
 /// It refuses all framing that a proxy could understand differently: folded lines, lines that do not end with CRLF, more than one field
 /// for the body's length, and transfer codings other than `chunked`.
@@ -38,7 +39,8 @@ public final class HTTPParser {
 
     deinit { starling_http_parser_free(handle) }
 
-    /// Pause reading while this number is large. An incomplete head counts as unused, so the threshold must exceed `headBytes`.
+    /// The number of buffered bytes. The buffer has no limit, so the caller should stop reading above a threshold. That threshold must
+    /// exceed `headBytes`, because a head stays in the buffer until it is complete.
     public var unusedCount: Int { input.count - start }
 
     public func append(_ bytes: [UInt8]) {
@@ -48,13 +50,13 @@ public final class HTTPParser {
         input += bytes
     }
 
-    /// Removes the bytes that follow the last event. After an upgrade, they belong to the new protocol. Do not parse anything after this.
+    /// Empties the buffer and returns its bytes, for a connection that switches to another protocol. The parser is unusable afterwards.
     public func takeUnused() -> [UInt8] {
         defer { drop(unusedCount) }
         return Array(input[start...])
     }
 
-    /// Nil if more bytes must arrive first.
+    /// Parses one event from the buffer. Nil means that the caller has to `append` more input.
     public func next() throws(Problem) -> Event? {
         if let problem { throw problem }
         let step = input[start...].withUnsafeBytes {

@@ -1,6 +1,6 @@
 import Glibc
 
-/// A port that is open for connections, even if nobody accepts them yet. The `TCPListener` that takes it also closes it.
+/// A bound TCP socket. The kernel queues its clients until a `TCPListener` accepts them. `TCPListener.close` closes the descriptor.
 ///
 /// A service manager may hold the same socket. Then connections wait in its queue while the server restarts.
 public struct ListeningSocket: Sendable {
@@ -12,8 +12,7 @@ public struct ListeningSocket: Sendable {
     ///   - backlog: the maximum number of connections that wait to be accepted. The default is the kernel's own limit.
     ///   - forcesDualStack: whether `::` accepts IPv4 even if the machine sets `net.ipv6.bindv6only`. By default, Linux accepts it anyway.
     public init(at wanted: SocketAddress, backlog: CInt = 4_096, forcesDualStack: Bool = false) throws(SocketError) {
-        let descriptor = socket(wanted.family, CInt(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { throw SocketError() }
+        let descriptor = try openSocket(family: wanted.family, type: SOCK_STREAM.rawValue)
         // Connections of an earlier server may still linger at the port.
         setOption(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: 1)
         if forcesDualStack, wanted.family == AF_INET6 {
@@ -30,7 +29,7 @@ public struct ListeningSocket: Sendable {
         self.address = address
     }
 
-    /// Takes a socket from a service manager. Nil unless it listens at an IP address.
+    /// Wraps a descriptor that a service manager passed to this process. Fails if it is not a listening IPv4 or IPv6 socket.
     public init?(inherited descriptor: CInt) {
         var isListening: CInt = 0
         var length = socklen_t(MemoryLayout<CInt>.size)

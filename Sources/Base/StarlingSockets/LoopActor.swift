@@ -6,12 +6,12 @@ public protocol LoopActor: Actor {
 extension LoopActor {
     public nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
-    /// Runs the closure on the actor later. Any thread may call this. Unlike tasks, the closures keep their order.
+    /// Queues the closure for the actor, from any thread. Posted closures run first in, first out, which separate tasks do not promise.
     public nonisolated func post(_ body: @escaping @Sendable (isolated Self) -> Void) {
         loop.execute { self.assumeIsolated(body) }
     }
 
-    /// Runs the closure on the actor after a delay, and retains the actor until then. Any thread may call this.
+    /// Schedules the closure for the actor, from any thread. The timer keeps the actor alive during the delay.
     public nonisolated func post(after delay: Duration, _ body: @escaping @Sendable (isolated Self) -> Void) {
         loop.execute(after: delay) { self.assumeIsolated(body) }
     }

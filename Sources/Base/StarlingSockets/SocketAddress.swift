@@ -1,14 +1,15 @@
 import Glibc
 
-/// An IP address with a port.
+/// One end of a TCP or UDP exchange, over IPv4 or IPv6.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
-    /// 4 or 16 bytes, in network order. At a socket for both families, an IPv4 peer has an IPv4-mapped address of 16 bytes.
+    /// The IP address, most significant byte first. IPv4 has 4 bytes, and IPv6 has 16.
+    /// At a socket for both families, an IPv4 peer has an IPv4-mapped address of 16 bytes.
     public let bytes: [UInt8]
     public let port: UInt16
-    /// The interface of a link-local IPv6 address, or 0.
+    /// The value of `sin6_scope_id`, which selects the network interface for link-local IPv6. Other addresses have 0.
     private let scope: UInt32
 
-    /// Nil unless the text is an IP address. This never blocks.
+    /// Parses a numeric IPv4 or IPv6 address, and fails for other text. It asks no name server, so it is safe on a loop.
     public init?(ip: String, port: UInt16) {
         // The resolver alone would also accept short forms such as `127.1`.
         var unused = in_addr()
@@ -18,7 +19,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         self = address
     }
 
-    /// The addresses of a name or an IP address, the preferred one first. There is at least one. This blocks, so never call it on a loop.
+    /// The addresses of a name or an IP address, the preferred one first. There is at least one.
+    /// The thread waits for the name server, so a call on a loop would stall all of that loop's connections.
     /// - Parameter inAllFamilies: whether a name also gives addresses of a family that only the loopback interface has. Then `localhost`
     ///   usually begins with `::1`, so pass true only if you try every address.
     public static func resolve(
@@ -28,7 +30,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         return try lookUp(host, port: port, flags: inAllFamilies ? 0 : AI_ADDRCONFIG)
     }
 
-    /// The address without the port.
+    /// The text form of `bytes`, such as `127.0.0.1` or `::1`.
     public var ip: String {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
         inet_ntop(family, bytes, &text, socklen_t(INET6_ADDRSTRLEN))
@@ -56,7 +58,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         SocketError(code: EHOSTUNREACH, reason: String(cString: gai_strerror(result)))
     }
 
-    // MARK: - The system's form
+    // MARK: - Conversion to and from `sockaddr`
 
     var family: CInt { bytes.count == 4 ? AF_INET : AF_INET6 }
 
@@ -90,7 +92,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The closure must not keep the pointer.
+    /// Builds a temporary `sockaddr` for a system call. It is valid until `body` returns.
     func withSystemAddress<Result>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
         func pass<Address>(_ address: Address) -> Result {
             withUnsafePointer(to: address) { pointer in

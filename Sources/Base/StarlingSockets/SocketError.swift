@@ -2,7 +2,7 @@ import Glibc
 
 /// An error of the system, of the resolver or of TLS.
 public struct SocketError: Error, Equatable, CustomStringConvertible {
-    /// A value of `errno`. Errors of TLS have `EPROTO`, and those of the resolver have `EHOSTUNREACH`.
+    /// The POSIX error number. TLS and the resolver have no such numbers, so they report `EPROTO` and `EHOSTUNREACH` respectively.
     public let code: CInt
     public let description: String
 

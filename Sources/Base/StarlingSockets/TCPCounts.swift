@@ -1,10 +1,10 @@
-/// The kernel's view of a connection.
+/// A snapshot of a connection's TCP state, which shows how much of the output was delivered.
 public struct TCPCounts: Equatable, Sendable {
-    /// The number of bytes that the peer's machine has acknowledged. Its program may not have read them yet.
+    /// How many bytes TCP has confirmed as delivered. They may still be unread in the peer's receive buffer.
     public var acknowledged: UInt64
-    /// Whether the peer's machine has acknowledged everything that was written.
+    /// Whether `acknowledged` has reached the stream's `written`.
     public var isEverything: Bool
-    /// False once either side has closed its half, or has reset the connection.
+    /// Whether both directions are still open. A FIN or a reset from either end makes this false.
     public var isEstablished: Bool
     /// Whether the connection is over, so that `acknowledged` is final. A peer that has only closed its half can still acknowledge bytes.
     public var isClosed: Bool

@@ -2,70 +2,90 @@ internal import CStarlingSockets
 import Glibc
 import Synchronization
 
-/// Accepts connections until it is closed. Any thread may use it.
+/// Hands the connections of a `ListeningSocket` to a receiver. It is safe on all threads, and stays alive until `close`.
 public final class TCPListener: Sendable {
     public typealias Receiver = @Sendable (Result<AcceptedSocket, SocketError>) -> Void
 
-    private let socket: ListeningSocket
+    private enum State {
+        /// The port is open, but the loop does not watch it: either not yet, or because that failed.
+        case unwatched
+        /// The callbacks do not retain the listener, so this case does.
+        case watched(OpaquePointer, Receiver, retaining: TCPListener)
+        case closed
+    }
+
+    private let descriptor: CInt
     private let loop: EventLoop
-    private let limit: Int
-    private let openConnections = Atomic(0)
-    /// Only the loop's thread uses the handle. While there is one, it retains this object.
-    nonisolated(unsafe) private var handle: OpaquePointer?
-    /// Nil once the listener is closed. After `init`, only the loop's thread uses it.
-    nonisolated(unsafe) private var receiver: Receiver?
+    /// The limit minus the open connections. Accepting pauses at 0.
+    private let vacancies: Atomic<Int>
+    /// Confined to the loop.
+    nonisolated(unsafe) private var state = State.unwatched
 
     /// - Parameters:
-    ///   - limit: the maximum number of open connections, at least 1. Further ones wait in the kernel's queue.
-    ///   - receiver: runs on the loop. After a failure, such as a lack of descriptors, the listener tries again every 100 milliseconds.
+    ///   - limit: how many connections may be open together. It must be positive. At the limit, new clients stay in the socket's backlog.
+    ///   - receiver: the loop calls it with each connection or error. If accepting fails, for example for lack of descriptors, the
+    ///     listener tries again every 100 milliseconds.
     public init(_ socket: ListeningSocket, on loop: EventLoop, limit: Int = .max, receiver: @escaping Receiver) {
         precondition(limit > 0, "a listener must admit at least one connection")
-        self.socket = socket
+        descriptor = socket.descriptor
+        vacancies = Atomic(limit)
         self.loop = loop
-        self.limit = limit
-        self.receiver = receiver
-        loop.execute { self.start() }
+        loop.execute { self.watch(for: receiver) }
     }
 
     /// Closes the port. Accepted connections stay open.
-    /// - Parameter done: runs on the loop when the port is free. The receiver is not called after that.
+    /// - Parameter done: the loop calls it after closing the socket, and after the receiver's last call.
     public func close(then done: @escaping @Sendable () -> Void = {}) {
-        loop.execute { [self] in
-            if let handle = handle.take() {
-                starling_listener_close(handle)
-                Unmanaged.passUnretained(self).release()
-            }
-            if receiver.take() != nil { Glibc.close(socket.descriptor) }
+        loop.execute {
+            self.shutDown()
             done()
         }
     }
 
-    /// Any thread may call this.
+    /// Frees the place of one connection. Connections end on their own loops, so this is safe on all threads.
     func connectionClosed() {
-        guard openConnections.subtract(1, ordering: .relaxed).oldValue == limit else { return }
-        loop.execute { [self] in
-            guard let handle, openConnections.load(ordering: .relaxed) < limit else { return }
-            starling_listener_resume(handle)
+        let wasFull = vacancies.add(1, ordering: .relaxed).oldValue == 0
+        if wasFull { loop.execute { self.resumeUnlessFull() } }
+    }
+
+    // MARK: - On the loop
+
+    private func watch(for receiver: @escaping Receiver) {
+        let callbacks = starling_listener_callbacks(
+            accepted: { Unmanaged<TCPListener>.object(at: $0).admit($1, from: SocketAddress($2)) },
+            failed: { Unmanaged<TCPListener>.object(at: $0).deliver(.failure(SocketError(code: $1))) })
+        let context = Unmanaged.passUnretained(self).toOpaque()
+        var code: CInt = 0
+        if let watcher = starling_listener_new(loop.handle, descriptor, callbacks, context, &code) {
+            state = .watched(watcher, receiver, retaining: self)
+        } else {
+            receiver(.failure(SocketError(code: code)))
         }
     }
 
-    private func start() {
-        let callbacks = starling_listener_callbacks(
-            accepted: { Unmanaged<TCPListener>.object(at: $0).accept($1, from: SocketAddress($2)) },
-            failed: { Unmanaged<TCPListener>.object(at: $0).receiver?(.failure(SocketError(code: $1))) })
-        let context = Unmanaged.passRetained(self)
-        var error: CInt = 0
-        handle = starling_listener_new(loop.handle, socket.descriptor, callbacks, context.toOpaque(), &error)
-        guard handle == nil else { return }
-        receiver?(.failure(SocketError(code: error)))
-        context.release()
+    /// Returns false if this connection took the last vacancy, which pauses accepting.
+    private func admit(_ connection: CInt, from peer: SocketAddress?) -> Bool {
+        let remaining = vacancies.subtract(1, ordering: .relaxed).newValue
+        deliver(.success(AcceptedSocket(connection, peer: peer, listener: self)))
+        return remaining > 0
     }
 
-    /// Returns whether there is room for another connection.
-    private func accept(_ descriptor: CInt, from peer: SocketAddress?) -> Bool {
-        let count = openConnections.add(1, ordering: .relaxed).newValue
-        let accepted = AcceptedSocket(descriptor, peer: peer, listener: self)
-        receiver?(.success(accepted))
-        return count < limit
+    private func deliver(_ result: Result<AcceptedSocket, SocketError>) {
+        if case .watched(_, let receiver, _) = state { receiver(result) }
+    }
+
+    /// A new connection may have taken the vacancy while this call was queued.
+    private func resumeUnlessFull() {
+        guard case .watched(let watcher, _, _) = state, vacancies.load(ordering: .relaxed) > 0 else { return }
+        starling_listener_resume(watcher)
+    }
+
+    private func shutDown() {
+        switch exchange(&state, with: .closed) {
+        case .closed: return
+        case .watched(let watcher, _, _): starling_listener_close(watcher)
+        case .unwatched: break
+        }
+        Glibc.close(descriptor)
     }
 }

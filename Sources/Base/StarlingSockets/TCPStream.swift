@@ -1,22 +1,22 @@
 internal import CStarlingSockets
 import Glibc
 
-/// A TCP connection, with or without TLS, and with `TCP_NODELAY`. Only its owner may use it.
+/// A non-blocking TCP connection that can switch to TLS. It is confined to its `StreamOwner`, and always sets `TCP_NODELAY`.
 ///
-/// An open stream retains itself and its owner, so **the owner must call `close`**, even after a failure. A closed stream has no events, and
-/// ignores all calls. No method throws: the first failure arrives later, as an event.
+/// **Every stream needs a call of `close`**, including a failed one. Otherwise the stream and its owner both leak. After `close`, methods
+/// do nothing and events stop. Methods do not throw. The owner gets the first error afterwards, as the event `failed`.
 public final class TCPStream {
     public enum Event: Sendable {
-        /// An outgoing stream is connected.
+        /// The server accepted the connection that `init(to:owner:)` began.
         case connected
-        /// The TLS handshake is complete. A client learns only later whether the server accepts its certificate.
+        /// This side has finished the TLS handshake. At a client, the server may still reject the client's certificate afterwards.
         case secured
         case received([UInt8])
-        /// The socket has taken the queued bytes of a write. A write that the socket takes at once causes no event.
+        /// A write that had to wait in the queue is now in the kernel. Only such writes are reported.
         case sent
-        /// The peer sends no more. The stream can still write.
+        /// The peer has closed its direction of the connection. Output remains possible.
         case inputEnded
-        /// The stream neither reads nor writes any more. Its timer and its `counts` still work.
+        /// An error has stopped both input and output. The owner can still use the timer and `counts`.
         case failed(SocketError)
         case timerFired
     }
@@ -28,7 +28,7 @@ public final class TCPStream {
     private var verify: (([[UInt8]]) -> Bool)?
     private var listener: TCPListener?
 
-    /// Begins to read from an accepted connection.
+    /// Creates the server's side of a connection. Input is on from the start.
     public convenience init(_ socket: AcceptedSocket, owner: some StreamOwner) {
         self.init(owner: owner)
         let (descriptor, listener) = socket.take()
@@ -36,7 +36,7 @@ public final class TCPStream {
         starling_stream_adopt(handle, descriptor)
     }
 
-    /// Connects, and then begins to read. Use the timer to limit the wait.
+    /// Creates the client's side of a connection. Input is on from `connected`. For a connection timeout, call `setTimer`.
     public convenience init(to address: SocketAddress, owner: some StreamOwner) {
         self.init(owner: owner)
         address.withSystemAddress { address, _ in starling_stream_connect(handle, address) }
@@ -49,10 +49,11 @@ public final class TCPStream {
         handle = starling_stream_new(loop.handle, Self.callbacks, Unmanaged.passRetained(self).toOpaque())
     }
 
-    // MARK: - Reading and writing
+    // MARK: - Input, output and the timer
 
-    /// Starts TLS. A client calls this at `connected`. A server calls it at once, or during the first `received`, whose bytes then begin the handshake.
-    /// - Parameter verify: decides whether to trust a peer's DER certificates, of which the first is its own. It must not use any stream.
+    /// Begins the TLS handshake. On an outgoing stream, call this when handling `connected`. On an accepted stream, call it right after
+    /// `init`, or when handling the first `received`. In that case, TLS reads the bytes of that event as its first input.
+    /// - Parameter verify: gets the peer's chain as DER, leaf first, and returns true to trust it. Calling a stream from it is forbidden.
     ///   A web server never calls it.
     public func startTLS(_ settings: TLSSettings, verify: @escaping ([[UInt8]]) -> Bool = { _ in false }) {
         guard let openHandle else { return }
@@ -60,8 +61,8 @@ public final class TCPStream {
         withExtendedLifetime(settings) { starling_stream_start_tls(openHandle, settings.handle) }
     }
 
-    /// Writes the parts together, and queues the bytes that the socket does not take. The queue has no limit, so stop while `unsent` is large.
-    /// A write before `connected`, before `secured` or after `finish` makes the stream fail.
+    /// Sends the three arrays as one write. Bytes that do not fit the kernel's buffer go into an unbounded queue, so check `unsent` first.
+    /// Writing is an error, reported as `failed`, while the stream is connecting or in its handshake, and once `finish` was called.
     public func write(_ head: [UInt8], _ body: [UInt8] = [], _ tail: [UInt8] = []) {
         guard let openHandle else { return }
         head.withCBytes { head in
@@ -69,14 +70,15 @@ public final class TCPStream {
         }
     }
 
-    /// The number of queued bytes.
+    /// How many written bytes are still waiting for room in the kernel's buffer.
     public var unsent: Int { openHandle.map(starling_stream_unsent) ?? 0 }
 
-    /// Everything that was written so far has arrived once `counts.acknowledged` reaches this number. It includes the bytes of TLS.
-    /// After a write to a broken or closed stream it is the maximum, so that a lost response never counts as delivered.
+    /// The total size of the output, including the overhead of TLS. Compare it with `counts.acknowledged` to confirm delivery.
+    /// It is `UInt64.max` if the stream is closed or has dropped a write. No acknowledgement reaches that, so lost output is never confirmed.
     public var written: UInt64 { openHandle.map(starling_stream_written) ?? .max }
 
-    /// Up to 80 KiB may still arrive after a pause. A paused stream does not notice a hang-up, but `counts` shows it.
+    /// Set this to false to pause input. The owner must be ready for another 80 KiB. During the pause, only `counts` reveals that the
+    /// peer has disconnected.
     public var isReading = true {
         didSet {
             guard isReading != oldValue, let openHandle else { return }
@@ -84,24 +86,25 @@ public final class TCPStream {
         }
     }
 
-    /// Replaces the stream's only timer, or cancels it. The timer fires once, and never early.
+    /// Schedules one `timerFired` after at least this duration. Each call cancels the previous timer, and nil sets no new one.
     public func setTimer(_ duration: Duration?) {
         guard let openHandle else { return }
         guard let duration else { return starling_stream_stop_timer(openHandle) }
         starling_stream_start_timer(openHandle, duration.timerMilliseconds)
     }
 
-    // MARK: - The end
+    // MARK: - Closing
 
-    /// Ends the output after the queued bytes, with `close_notify` if there is TLS. The stream can still read.
+    /// Half-closes the connection once the queue is empty. A TLS stream sends `close_notify` first. Input is not affected.
     public func finish() {
         guard let openHandle else { return }
         starling_stream_finish(openHandle)
     }
 
-    /// Closes the socket at once, and drops the queued bytes. To deliver them, call `finish`, and wait until `unsent` is 0.
+    /// Releases the socket and the owner immediately. Output counted in `unsent` is lost, so a graceful close begins with `finish`
+    /// and lets the queue drain.
     /// TLS ends with `close_notify`, unless bytes are dropped.
-    /// - Parameter reset: whether the kernel drops its unsent bytes, too, and the peer gets an error.
+    /// - Parameter reset: true aborts the connection with a TCP reset, which also discards the kernel's send buffer. The peer sees an error.
     public func close(reset: Bool = false) {
         guard let openHandle else { return }
         starling_stream_close(openHandle, reset)
@@ -112,9 +115,9 @@ public final class TCPStream {
         Unmanaged.passUnretained(self).release()
     }
 
-    // MARK: - The socket
+    // MARK: - Socket state and options
 
-    /// Nil if the stream has no socket.
+    /// The current TCP state. It is available only while a socket is open.
     public var counts: TCPCounts? {
         var counts = starling_stream_counts()
         guard let openHandle, starling_stream_get_counts(openHandle, &counts) else { return nil }
@@ -126,7 +129,7 @@ public final class TCPStream {
 
     public var localAddress: SocketAddress? { SocketAddress.local(of: descriptor) }
 
-    /// Lets the kernel probe a silent peer, and end the connection if no probe gets an answer.
+    /// Turns on TCP keepalive. Probing begins after `idle` seconds without traffic, and `probes` unanswered probes break the connection.
     /// - Parameter interval: the seconds between probes.
     public func keepAlive(afterSeconds idle: CInt, every interval: CInt, probes: CInt) {
         let descriptor = descriptor
@@ -159,7 +162,7 @@ public final class TCPStream {
     }
 
     private func report(_ event: Event) {
-        // The owner may close the stream, which releases this object and the closure.
+        // If the handler calls `close`, the last references to `self` and `deliver` could disappear while both are in use.
         withExtendedLifetime((self, deliver)) { $0.1?(event) }
     }
 

@@ -1,6 +1,7 @@
 internal import CStarlingSockets
 
-/// A certificate with its key, and the rules of TLS for one role. To renew a certificate, make new settings. Open streams keep their old ones.
+/// A certificate with its key, and the rules of TLS for one role. Settings are immutable, so a renewed certificate needs
+/// a new object, and affects only the streams that start TLS with that object.
 public final class TLSSettings: Sendable {
     public enum Role: Sendable {
         /// TLS 1.2 and 1.3 with authenticated encryption, session tickets and the ALPN name `http/1.1`. Clients show no certificate.

@@ -4,7 +4,7 @@
 // Joins libuv, OpenSSL and Beast's HTTP parser. Only the module StarlingSockets uses this header.
 //
 // - Call the functions of a listener or stream only on the thread of its loop.
-// - A listener or stream is valid until it is closed. It calls nothing back after that.
+// - Closing a listener or stream invalidates its pointer and stops its callbacks.
 // - Pointers to bytes are valid only during the call that passes them.
 // - Errors are positive values of `errno`, and 0 means success.
 
@@ -17,7 +17,7 @@
 extern "C" {
 #endif
 
-/// `start` may be null if `count` is 0.
+/// A borrowed range of memory. An empty range needs no valid pointer.
 typedef struct {
     const void *start;
     size_t count;
@@ -30,12 +30,12 @@ typedef struct starling_loop starling_loop;
 /// Runs before the loop waits. If it returns true, the loop only polls its sockets, and then calls it again.
 typedef bool (*starling_loop_work)(void *context);
 
-/// Also makes the process ignore SIGPIPE. Returns null after an error.
+/// Creates a loop, or returns null and sets `error`. As a side effect, SIGPIPE is ignored in the whole process.
 starling_loop *starling_loop_new(int *error);
 /// Starts the thread, which never ends. Its name is cut to 15 bytes.
 int starling_loop_start(starling_loop *loop, const char *name, starling_loop_work work, void *context);
 bool starling_loop_is_current(const starling_loop *loop);
-/// Ends the loop's wait. Any thread may call this.
+/// Makes the loop run its `starling_loop_work` again. Thread-safe.
 void starling_loop_wake(starling_loop *loop);
 /// Calls `fire` once, after the delay. Call this on the loop's thread.
 void starling_loop_call_later(starling_loop *loop, uint64_t milliseconds, void (*fire)(void *context), void *context);
@@ -45,7 +45,7 @@ void starling_loop_call_later(starling_loop *loop, uint64_t milliseconds, void (
 typedef struct starling_listener starling_listener;
 
 typedef struct {
-    /// The receiver owns the descriptor. If it returns false, the listener pauses until it is resumed.
+    /// Delivers a connection, which the callback must eventually close. Return false to stop accepting until `starling_listener_resume`.
     bool (*accepted)(void *context, int descriptor, const struct sockaddr *peer);
     /// The listener tries again after a pause.
     void (*failed)(void *context, int error);
@@ -65,10 +65,10 @@ typedef struct starling_tls starling_tls;
 typedef enum { STARLING_TLS_WEB_SERVER, STARLING_TLS_PEER_SERVER, STARLING_TLS_PEER_CLIENT } starling_tls_role;
 typedef enum { STARLING_TLS_BAD_CERTIFICATE, STARLING_TLS_BAD_KEY, STARLING_TLS_OTHER_KEY } starling_tls_problem;
 
-/// The chain and the key are DER. Returns null after a problem. Any thread may call this.
+/// The chain and the key are DER. Returns null after a problem. Thread-safe.
 starling_tls *starling_tls_new(starling_tls_role role, const starling_bytes *chain, size_t count, starling_bytes key,
                                starling_tls_problem *problem);
-/// Open streams keep their settings. Any thread may call this.
+/// Thread-safe, and allowed while streams still use these settings.
 void starling_tls_free(starling_tls *tls);
 
 // MARK: - Streams
@@ -87,9 +87,10 @@ typedef enum {
 typedef struct {
     /// Only the loop calls this, so it may use and close any stream. Only `STARLING_STREAM_RECEIVED` has bytes.
     void (*notify)(void *context, starling_stream_event event, starling_bytes bytes);
-    /// Reports the first error, possibly during a call of a stream's function. It must not use any stream. The reason may be null.
+    /// Reports the first error, possibly during a call of a stream's function. Calling stream functions from it is forbidden.
+    /// The reason may be null.
     void (*failed)(void *context, int error, const char *reason);
-    /// Returns whether to trust these DER certificates, of which the first is the peer's own. It must not use any stream.
+    /// Gets the peer's chain as DER, leaf first, and returns true to trust it. Calling stream functions from it is forbidden.
     bool (*verify)(void *context, const starling_bytes *chain, size_t count);
 } starling_stream_callbacks;
 
@@ -110,7 +111,7 @@ void starling_stream_write(starling_stream *stream, starling_bytes head, starlin
 size_t starling_stream_unsent(const starling_stream *stream);
 /// All bytes so far, after encryption. `UINT64_MAX` once a write was dropped.
 uint64_t starling_stream_written(const starling_stream *stream);
-/// Returns false if the stream has no socket.
+/// Fills in `counts` and returns true, provided that a socket is open.
 bool starling_stream_get_counts(const starling_stream *stream, starling_stream_counts *counts);
 /// The socket, for its options and its address, or -1.
 int starling_stream_descriptor(const starling_stream *stream);
@@ -164,7 +165,7 @@ typedef struct {
 
 /// A parser does no I/O, and belongs to no loop.
 starling_http_parser *starling_http_parser_new(bool parses_responses, starling_http_limits limits);
-/// Finds the next event. The bytes must begin with all that the last call did not use. Do not call this again after an error.
+/// Parses up to one event. Pass the input that the previous step left over, followed by any new input. An error ends the parser's use.
 starling_http_step starling_http_parse(starling_http_parser *parser, starling_bytes bytes);
 /// Call this only directly after `STARLING_HTTP_HEAD`. The fields are valid until the parser's next step.
 starling_http_head starling_http_parser_head(const starling_http_parser *parser);
