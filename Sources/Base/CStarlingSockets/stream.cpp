@@ -134,7 +134,8 @@ void starling_stream_adopt(starling_stream *stream, int descriptor) {
     update_reading(stream);
 }
 
-void starling_stream_connect(starling_stream *stream, const sockaddr *address) {
+void starling_stream_connect(starling_stream *stream, const void *target) {
+    auto address = static_cast<const sockaddr *>(target);
     stream->is_outgoing = true;
     auto request = new uv_connect_t;
     if (int result = uv_tcp_connect(request, &stream->tcp, address, did_connect)) {

@@ -6,12 +6,12 @@
 // - Call the functions of a listener or stream only on the thread of its loop.
 // - Closing a listener or stream invalidates its pointer and stops its callbacks.
 // - Pointers to bytes are valid only during the call that passes them.
+// - An address points to a `sockaddr`. If this header included <sys/socket.h>, Swift would no longer find its constants in Glibc.
 // - Errors are positive values of `errno`, and 0 means success.
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/socket.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -46,7 +46,7 @@ typedef struct starling_listener starling_listener;
 
 typedef struct {
     /// Delivers a connection, which the callback must eventually close. Return false to stop accepting until `starling_listener_resume`.
-    bool (*accepted)(void *context, int descriptor, const struct sockaddr *peer);
+    bool (*accepted)(void *context, int descriptor, const void *peer);
     /// The listener tries again after a pause.
     void (*failed)(void *context, int error);
 } starling_listener_callbacks;
@@ -103,7 +103,7 @@ typedef struct {
 starling_stream *starling_stream_new(starling_loop *loop, starling_stream_callbacks callbacks, void *context);
 /// Takes over a connected socket.
 void starling_stream_adopt(starling_stream *stream, int descriptor);
-void starling_stream_connect(starling_stream *stream, const struct sockaddr *address);
+void starling_stream_connect(starling_stream *stream, const void *address);
 /// If this is called during `STARLING_STREAM_RECEIVED`, the bytes of that event begin the handshake.
 void starling_stream_start_tls(starling_stream *stream, const starling_tls *tls);
 /// Queues a copy of the bytes that the socket does not take at once.
