@@ -9,11 +9,14 @@ import { Demo } from "./demo.js";
 
 /** Every job ends, and blocks no other. */
 let demo, client;
+/** The queues with a worker that has no timeout. After a failed test, such a worker would wait for the cluster for ever. */
+const endless = [];
 before(async () => {
     demo = await Demo.start();
     client = await connect({ logger: { warn() {}, error() {} } });
 });
 after(async () => {
+    for (const queue of endless) queue.stop();
     await client?.close();
     await demo?.end();
 });
@@ -53,6 +56,7 @@ test("jobs that fail hold up no others, however many they are", async () => {
     const queue = client.queue("starving");
     await queue.addAll(Array.from({ length: 100 }, (_, number) => `bad ${number}`));
     const good = await queue.add("good");
+    endless.push(queue);
     const working = queue.work((job) => (job === "good" ? job : assert.fail("no network")), { attempts: 9, concurrency: 4 });
     assert.equal(await queue.result(good, { timeout: 30 }), "good");
     queue.stop();
@@ -194,6 +198,7 @@ test("a function that takes too long loses its job, also if it computes for ever
     const computes = await queue.add("computes", { limit: 0.5 });
     const worker = program("limited", `await queue.work(() => { console.log("begun"); while (true); });`);
     await worker.begun;
+    endless.push(queue);
     const working = queue.work((job) => `${job} no more`);
     try {
         assert.equal(await queue.result(computes, { timeout: 30 }), "computes no more");
@@ -227,6 +232,7 @@ test("a worker that is told to end finishes its job and takes no other", async (
 
 test("a question has its answer, a chain its last result, and a key one job", async () => {
     const [questions, next] = [client.queue("questions"), client.queue("next")];
+    endless.push(questions);
     const working = questions.work((job) => (job === "2 + 2" ? "4" : assert.fail("who knows")), { attempts: 1 });
     assert.equal(await questions.ask("2 + 2"), "4");
     await assert.rejects(questions.ask("why"), { code: "job-failed", message: /who knows/ });
