@@ -42,12 +42,12 @@ async function traces(name) {
 test("the urgent comes first, and later what is for later", async () => {
     const queue = client.queue("order");
     await queue.addAll(["low 1", "low 2"], { priority: "low" });
-    await queue.add("later", { priority: "high", delay: 0.5 });
-    await queue.add("at", { at: new Date(Date.now() + 700) });
+    await queue.add("later", { priority: "high", delay: 2 });
+    await queue.add("at", { at: new Date(Date.now() + 2200) });
     await queue.add("plain");
     await queue.add("high", { priority: "high" });
     const done = [];
-    assert.equal(await queue.work((job, { attempt }) => `${done.push(`${job} ${attempt}`)}`, { timeout: 1 }), 6);
+    assert.equal(await queue.work((job, { attempt }) => `${done.push(`${job} ${attempt}`)}`, { timeout: 3 }), 6);
     assert.deepEqual(done, ["high 1", "plain 1", "low 1 1", "low 2 1", "later 1", "at 1"]);
     assert.equal(await traces("order"), 0);
 });
