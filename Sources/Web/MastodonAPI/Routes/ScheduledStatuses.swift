@@ -35,7 +35,8 @@ extension MastodonAPI {
     }
 
     /// The time at which the post will be published; nil if none is given, or if it has passed.
-    func laterTime(_ parameters: Parameters) async throws -> UInt64? {
+    /// Swift 6.3.1 crashes in release builds if it inlines this function into a route.
+    @inline(never) func laterTime(_ parameters: Parameters) async throws -> UInt64? {
         guard let time = try parameters.time("scheduled_at") else { return nil }
         return try await time > microblog.database.clusterTime() ? time : nil
     }
