@@ -114,6 +114,8 @@ struct ProxyTests {
             }
             try cluster.start(name, settings)
             try await cluster.waitUntilReady(name)
+            // nginx avoids a server for up to two seconds after a failure. Without this pause, it could avoid all three.
+            try await Task.sleep(for: .seconds(3))
         }
     }
 }
