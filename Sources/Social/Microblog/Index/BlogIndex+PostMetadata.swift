@@ -8,18 +8,28 @@ extension BlogIndex.State {
 
     /// - Parameter author: the number of the post's author.
     func claims(of id: UInt64, by author: Int32) -> BlogIndex.PostMetadata? {
-        var (claims, isBlank) = (BlogIndex.PostMetadata(), true)
-        marks.forEachClaim(by: author, on: id) { claim, value in
+        var (parent, details, quoted, policy, edit) = (
+            UInt64?.none, UInt64?.none, UInt64?.none, UInt64?.none, UInt64?.none
+        )
+        var isBlank = true
+        // The closure must not use `self`, or Swift copies the whole index for each post.
+        marks.forEachClaim(by: author, on: id) { claim, tuple in
             isBlank = false
             switch claim {
-            case .parent: claims.parent = facts.parent(in: value)
-            case .details: claims.details = facts.details(in: value)
-            case .quoted: (claims.quoted, claims.quoteTuples.quoted) = (facts.quoted(in: value), value)
-            case .quotePolicy: (claims.quotePolicy, claims.quoteTuples.policy) = (facts.quotePolicy(in: value), value)
-            case .edit: claims.edited = value
+            case .parent: parent = tuple
+            case .details: details = tuple
+            case .quoted: quoted = tuple
+            case .quotePolicy: policy = tuple
+            case .edit: edit = tuple
             }
         }
-        return isBlank ? nil : claims
+        guard !isBlank else { return nil }
+        var claims = BlogIndex.PostMetadata(edited: edit, quoteTuples: (quoted ?? 0, policy ?? 0))
+        if let parent { claims.parent = facts.parent(in: parent) }
+        if let details { claims.details = facts.details(in: details) }
+        if let quoted { claims.quoted = facts.quoted(in: quoted) }
+        if let policy { claims.quotePolicy = facts.quotePolicy(in: policy) }
+        return claims
     }
 
     /// The tuples with earlier versions of a post.
