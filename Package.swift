@@ -68,7 +68,7 @@ let base = folder(
         module("Zlib", ["CZlib"]),
         module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
         module("Certificates", ["InputFiles", "WebBasics", "Sodium", "ZeroMQ", "StarlingCrypto"]),
-        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "ZeroMQ"]),
+        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "ZeroMQ", "StarlingSockets"]),
     ])
 
 let engine = folder(

@@ -64,10 +64,11 @@ extension OutgoingHTTP {
     /// The route to a host that the operator has named.
     private func findRoute(toOwn url: OutgoingURL) async throws(OutgoingFailure) -> Route {
         let addresses = await addresses(ofOwn: url.host)
-        let route = Route(destination: .named(addresses), port: url.port, isSecure: url.isSecure)
+        var route = Route(destination: .named(addresses), port: url.port, isSecure: url.isSecure)
         // A bucket in the operator's own network needs no proxy. The proxy may know a name that this machine does not.
         if proxy != nil, addresses.allSatisfy(\.isPublic) { return try await addingProxy(to: route, for: url) }
         guard !addresses.isEmpty else { throw OutgoingFailure(.unknownName, of: url.host) }
+        route.destination = .named(await AddressRace.ordered(addresses, port: url.port, within: limits.connecting))
         return route
     }
 
@@ -76,7 +77,7 @@ extension OutgoingHTTP {
         let addresses = await addresses(ofOwn: proxy.url.host)
         guard !addresses.isEmpty else { throw proxy.failure(.unknownName, reaching: url) }
         var route = route
-        route.proxy = (proxy, addresses)
+        route.proxy = (proxy, await AddressRace.ordered(addresses, port: proxy.url.port, within: limits.connecting))
         return route
     }
 
