@@ -455,7 +455,7 @@ let package = Package(
     cxxLanguageStandard: .cxx17
 )
 
-// Only the targets in this list, which commas separate, and their dependencies: see script/try.
+// STARLING_TESTS limits the package to some targets and their dependencies. Commas separate the names. See script/try.
 if let wanted = Context.environment["STARLING_TESTS"] {
     var needed: Set<String> = []
     func need(_ name: String) {

@@ -16,6 +16,7 @@ enum AddressRace {
         let winner = await withTaskGroup(of: IPAddress?.self) { group in
             for (place, address) in addresses.enumerated() where headStart * place < time {
                 group.addTask {
+                    // The pause gives the earlier addresses their head start. A winner cancels it.
                     guard let target = SocketAddress(ip: "\(address)", port: UInt16(clamping: port)),
                         (try? await Task.sleep(for: headStart * place)) != nil
                     else { return nil }

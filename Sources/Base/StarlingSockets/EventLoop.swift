@@ -21,6 +21,7 @@ public final class EventLoop: SerialExecutor {
     }
 
     /// Carries work from all threads to the loop, in the order of arrival. It lives as long as the process, like its loop.
+    /// It is `Sendable` because every access to its contents holds the mutex.
     private struct Inbox: @unchecked Sendable {
         private struct Contents {
             var items: [Work] = []
@@ -74,6 +75,7 @@ public final class EventLoop: SerialExecutor {
     nonisolated(unsafe) let handle: OpaquePointer
     private let inbox = Inbox()
     /// The work that `drainInbox` is running. A local variable would allocate new storage on every turn.
+    /// No other thread than the loop's touches it.
     nonisolated(unsafe) private var batch: [Work] = []
 
     /// - Parameter name: the thread's name, of which the system keeps 15 bytes.

@@ -18,7 +18,7 @@ public final class TCPListener: Sendable {
     private let loop: EventLoop
     /// The limit minus the open connections. Accepting pauses at 0.
     private let vacancies: Atomic<Int>
-    /// Confined to the loop.
+    /// The loop's thread alone reads and changes the state, so it needs no lock.
     nonisolated(unsafe) private var state = State.unwatched
 
     /// - Parameters:
