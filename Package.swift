@@ -323,6 +323,7 @@ let socialTests = folder(
 let webTests = folder(
     "Tests/Web",
     [
+        tests("ConnectionRulesTests", ["TestPlan", "HTTPServer", "HTTPMessages", "StarlingSockets", "ByteCoding"]),
         tests(
             "HTTPServerTests",
             [

@@ -1,4 +1,3 @@
-import HTTPMessages
 import Testing
 
 @testable import HTTPServer
@@ -56,22 +55,5 @@ struct BodyTests {
             #expect(await connection.read(until: "}\n")?.hasPrefix("HTTP/1.1 200") == true)
             try await connection.close()
         }
-    }
-
-    @Test("only a limited number of bytes is dropped, and never the body of the next request")
-    func bounds() {
-        let connection = SimulatedConnection()
-        connection.send(
-            "POST /1 HTTP/1.1\r\nContent-Length: 2\r\n\r\nab"
-                + "POST /2 HTTP/1.1\r\nContent-Length: \(1 << 30)\r\n\r\ncd")
-        connection.respond()
-        #expect(connection.requests.map(\.path) == ["/1", "/2"])
-        #expect(connection.read() == .success(Array("cd".utf8)), "the answer was the first request's")
-        connection.respond()
-        let part = [UInt8](repeating: 0, count: 1 << 20)
-        for _ in 0..<GatewayLimits.droppedBytes / part.count { connection.feed(.received(part)) }
-        #expect(connection.isOpen)
-        connection.send("x")
-        #expect(!connection.isOpen)
     }
 }

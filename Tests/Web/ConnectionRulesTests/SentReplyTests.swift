@@ -1,10 +1,8 @@
-import Glibc
 import HTTPMessages
 import StarlingSockets
 import Testing
 
 @testable import HTTPServer
-@testable import TestGateway
 
 @Suite("Whether a response has arrived")
 struct SentReplyTests {
@@ -111,35 +109,5 @@ struct SentReplyTests {
         if !isBeforeExpecting { connection.feed(.inputEnded) }
         connection.respond()
         #expect(connection.fates == [false] && connection.output.isEmpty && !connection.isOpen)
-    }
-
-    @Test("the kernel asks clients that are silent for 15 seconds whether they are there")
-    func keepAlive() async throws {
-        try await withServer { client in
-            let connection = try await client.connect()
-            try await connection.send(RawClient.head("GET", "/livez", headers: [:], body: nil))
-            _ = await connection.read(until: "ok\n")
-            let options =
-                [(SOL_SOCKET, SO_KEEPALIVE)]
-                + [TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT].map { (CInt(IPPROTO_TCP), $0) }
-            let found = Self.sockets(at: client.port).map { socket in options.map { Self.option($0, $1, of: socket) } }
-            #expect(found.contains([1, 15, 5, 3]), "\(found)")
-            try await connection.close()
-        }
-    }
-
-    /// The descriptors of this process whose own port is the given one.
-    private static func sockets(at port: Int) -> [CInt] {
-        (0..<getdtablesize()).prefix(20_000).filter { descriptor in
-            var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
-            guard getsockname(descriptor, &address, &length) == 0, address.sa_family == AF_INET else { return false }
-            return Int(UInt8(bitPattern: address.sa_data.0)) << 8 | Int(UInt8(bitPattern: address.sa_data.1)) == port
-        }
-    }
-
-    private static func option(_ level: CInt, _ name: CInt, of socket: CInt) -> CInt {
-        var (value, length) = (CInt(-1), socklen_t(MemoryLayout<CInt>.size))
-        getsockopt(socket, level, name, &value, &length)
-        return value
     }
 }

@@ -1,5 +1,6 @@
 import HTTPMessages
 import StarlingSockets
+import Testing
 
 @testable import HTTPServer
 
@@ -55,6 +56,19 @@ final class SimulatedConnection {
     func read() -> Result<[UInt8]?, ConnectionError>? {
         feed(.readBody)
         return reads.popLast()
+    }
+
+    /// The first response in the output, with all that follows it as its body. The names of its headers are in lower case.
+    func reply() throws -> (status: Int, headers: [String: String], body: String) {
+        let text = output
+        let end = try #require(text.firstRange(of: "\r\n\r\n"))
+        let lines = text[..<end.lowerBound].split(separator: "\r\n")
+        let fields = lines.dropFirst().map { $0.split(separator: ": ", maxSplits: 1) }
+        return (
+            try #require(Int(lines[0].split(separator: " ")[1])),
+            Dictionary(uniqueKeysWithValues: fields.map { ($0[0].lowercased(), String($0[1])) }),
+            String(text[end.upperBound...])
+        )
     }
 
     /// Lets the socket take more bytes.

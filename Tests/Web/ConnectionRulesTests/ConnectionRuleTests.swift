@@ -2,7 +2,6 @@ import HTTPMessages
 import Testing
 
 @testable import HTTPServer
-@testable import TestGateway
 
 @Suite("The rules of a connection")
 struct ConnectionRuleTests {
@@ -23,7 +22,7 @@ struct ConnectionRuleTests {
     func persistence(rest: String, said: String?) throws {
         let connection = connection(asked: "GET / \(rest)\r\n")
         connection.respond()
-        #expect(try RawClient.parse(connection.output).headers["connection"] == said)
+        #expect(try connection.reply().headers["connection"] == said)
         #expect(connection.isOutputFinished == (said == "close"))
     }
 
@@ -36,7 +35,7 @@ struct ConnectionRuleTests {
         connection.respond(Self.stream)
         connection.feed(.writePart(Array("event".utf8)))
         connection.feed(.endResponse)
-        let reply = try RawClient.parse(connection.output)
+        let reply = try connection.reply()
         #expect(reply.body == "event" && reply.headers["transfer-encoding"] == nil && connection.isOutputFinished)
     }
 
@@ -63,7 +62,7 @@ struct ConnectionRuleTests {
         connection.respond(Self.stream)
         for part in ["0123456789", "", "a"] { connection.feed(.writePart(Array(part.utf8))) }
         connection.feed(.endResponse)
-        #expect(try RawClient.parse(connection.output).body == "a\r\n0123456789\r\n1\r\na\r\n0\r\n\r\n")
+        #expect(try connection.reply().body == "a\r\n0123456789\r\n1\r\na\r\n0\r\n\r\n")
         #expect(connection.writes == [true, true, true] && !connection.isOutputFinished)
     }
 
@@ -74,7 +73,7 @@ struct ConnectionRuleTests {
         ] {
             let connection = connection(asked: "\(method) / HTTP/1.1\r\n\r\n")
             connection.respond(.text("body", status: status))
-            let reply = try RawClient.parse(connection.output)
+            let reply = try connection.reply()
             #expect(reply.body.isEmpty && reply.headers["content-length"] == length)
         }
     }
@@ -84,7 +83,7 @@ struct ConnectionRuleTests {
         let lying = connection(asked: "GET / HTTP/1.1\r\n\r\n")
         lying.respond(Response(status: .ok, headers: [.contentLength: "9", .transferEncoding: "chunked"]))
         #expect(
-            try RawClient.parse(lying.output).headers == ["content-length": "0", "date": "today", "server": "Starling"])
+            try lying.reply().headers == ["content-length": "0", "date": "today", "server": "Starling"])
 
         let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
         connection.respond(Response(status: .ok, body: ResponseBody(contentLength: 4) { _ in }))
@@ -151,7 +150,7 @@ struct ConnectionRuleTests {
         ])
     func refusals(request: String, status: Int, reason: String) throws {
         let connection = connection(asked: request + "GET / HTTP/1.1\r\n\r\n")
-        let reply = try RawClient.parse(connection.output)
+        let reply = try connection.reply()
         #expect(reply.status == status && reply.body.contains(reason) && connection.requests.isEmpty)
         connection.wait(Deadlines.lastResponse)
         #expect(connection.closedByReset == false)
@@ -181,6 +180,6 @@ struct ConnectionRuleTests {
         for connection in [idle, busy] { connection.feed(.stop) }
         #expect(!idle.isOpen && busy.isOpen)
         busy.respond()
-        #expect(try RawClient.parse(busy.output).headers["connection"] == "close" && busy.requests.count == 1)
+        #expect(try busy.reply().headers["connection"] == "close" && busy.requests.count == 1)
     }
 }

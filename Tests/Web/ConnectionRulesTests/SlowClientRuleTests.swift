@@ -1,0 +1,100 @@
+import HTTPMessages
+import Testing
+
+@testable import HTTPServer
+
+@Suite("The rules for slow clients")
+struct SlowClientRuleTests {
+    @Test("one that sends or reads a little now and then is too slow, and a phone with a bad line is not")
+    func speed() {
+        var speed = MinimumSpeed()
+        func isMissed(moving count: Int) -> Bool {
+            speed.note(moved: count)
+            return speed.isMissed(after: MinimumSpeed.period / 2)
+        }
+        #expect([0, MinimumSpeed.bytes].map(isMissed) == [false, false], "nothing for a minute, and then it goes on")
+        #expect([10, 10].map(isMissed) == [false, true])
+    }
+
+    private func uploading(_ headers: String = "") -> SimulatedConnection {
+        let connection = SimulatedConnection()
+        connection.send("POST / HTTP/1.1\r\nContent-Length: 9000000\r\n\(headers)\r\n")
+        return connection
+    }
+
+    @Test("a body that comes a byte at a time is not waited for for ever")
+    func slowBody() {
+        let connection = uploading()
+        for _ in 0..<11 {
+            connection.wait(.seconds(10))
+            connection.send("a")
+            #expect(connection.read() == .success(Array("a".utf8)))
+        }
+        connection.wait(.seconds(10))
+        #expect(connection.read() == .failure(.slowBody) && connection.isOpen)
+        connection.wait(.seconds(5))
+        #expect(!connection.isOpen)
+    }
+
+    @Test("time in which the server does not read counts for nobody")
+    func busyServer() {
+        let connection = uploading()
+        let part = [UInt8](repeating: 0, count: GatewayLimits.bufferedBytes)
+        connection.feed(.received(part))
+        connection.wait(.seconds(2_000))
+        #expect(connection.read() == .success(part) && connection.isOpen)
+    }
+
+    @Test("a client that waits until it may send its body is not slow")
+    func waitsForServer() {
+        let connection = uploading("Expect: 100-continue\r\n")
+        connection.wait(.seconds(200))
+        #expect(connection.read() == nil && connection.output == "HTTP/1.1 100 Continue\r\n\r\n")
+        connection.wait(.seconds(1))
+        connection.send("a")
+        #expect(connection.reads == [.success(Array("a".utf8))])
+    }
+
+    @Test("a head that grows by a byte now and then does not keep its connection")
+    func slowHead() {
+        let connection = SimulatedConnection()
+        connection.send("GET / HTTP/1.1\r\nX-Long: ")
+        for _ in 0..<GatewayLimits.idleSeconds / 5 {
+            #expect(connection.isOpen)
+            connection.send("a")
+            connection.wait(.seconds(5))
+        }
+        #expect(!connection.isOpen)
+    }
+
+    @Test(
+        "a client that reads nothing loses its connection, and one that reads slowly does not", arguments: [0, 1_000])
+    func slowReader(bytesInTenSeconds: Int) {
+        let connection = SimulatedConnection()
+        connection.room = 0
+        connection.send("GET / HTTP/1.1\r\n\r\n")
+        connection.respond(Response(status: .ok, body: ResponseBody(bytes: [UInt8](repeating: 0, count: 1 << 20))))
+        for _ in 0..<30 {
+            connection.wait(.seconds(10))
+            connection.drain(bytesInTenSeconds)
+        }
+        #expect(connection.closedByReset == (bytesInTenSeconds == 0 ? true : nil))
+    }
+
+    @Test("only a limited number of bytes is dropped, and never the body of the next request")
+    func bounds() {
+        let connection = SimulatedConnection()
+        connection.send(
+            "POST /1 HTTP/1.1\r\nContent-Length: 2\r\n\r\nab"
+                + "POST /2 HTTP/1.1\r\nContent-Length: \(1 << 30)\r\n\r\ncd")
+        connection.respond()
+        #expect(connection.requests.map(\.path) == ["/1", "/2"])
+        #expect(connection.read() == .success(Array("cd".utf8)), "the answer was the first request's")
+        connection.respond()
+        let part = [UInt8](repeating: 0, count: 1 << 20)
+        for _ in 0..<GatewayLimits.droppedBytes / part.count { connection.feed(.received(part)) }
+        #expect(connection.isOpen)
+        connection.send("x")
+        #expect(!connection.isOpen)
+    }
+}
