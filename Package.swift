@@ -226,7 +226,6 @@ let programs: [Target] = [
     program(
         "chaos-clients", ["ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient", "CommandArguments"],
         path: "Chaos/Clients"),
-    program("bare-http", ["StarlingSockets"], path: "Benchmarks/bare-http"),
     program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
     module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
     program(
@@ -328,7 +327,7 @@ let webTests = folder(
             "HTTPServerTests",
             [
                 "TestGateway", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog", "TupleSpace", "Zlib",
-                "HTTPMessages", "ServerLogging", "StarlingSockets", "WebBasics",
+                "HTTPMessages", "ServerLogging", "StarlingSockets", "WebBasics", "CMemory",
             ]),
         tests(
             "MicroblogHTTPTests",

@@ -1,4 +1,4 @@
-"""script/bench microblog: posts over HTTP against a bare handler, home timelines among many posts, and many open streams."""
+"""script/bench microblog: posts over HTTP against nginx, home timelines among many posts, and many open streams."""
 
 import argparse
 import datetime
@@ -16,7 +16,7 @@ from typing import Any
 
 import bars
 import machine
-import peer_http
+import peer_nginx
 import report
 import wrk
 from cluster import Cluster
@@ -26,13 +26,13 @@ from processes import Processes, Say, pin
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
 from streams import Streams
 
-DESCRIPTION = """Measures posts over HTTP at the leader of three servers, in turn with a bare handler that decodes the same JSON; how much
+DESCRIPTION = """Measures posts over HTTP at the leader of three servers, in turn with nginx, which only confirms them; how much
 slower they are while others sign in; the home timeline of somebody who follows 500 others, before and after many more posts; and how long
 a post takes to 5,000 open streams. Takes about five minutes with a million posts."""
 SCRIPT = "Benchmarks/microblog/post.lua"
-BARE, MASTODON, TUPLES = "bare handler", "starling, Mastodon API", "starling, /v1 tuples"
+NGINX, MASTODON, TUPLES = "nginx", "starling, Mastodon API", "starling, /v1 tuples"
 LEAST, MOST_MILLISECONDS, MOST_STREAM_SECONDS, MOST_SLOWER = 0.5, 20, 1, 0.1
-# The leader, or the bare handler; and everything else: clients and the other servers, which elsewhere are other machines.
+# The leader, or nginx; and everything else: clients and the other servers, which elsewhere are other machines.
 DOOR, REST = {0}, {1}
 PASSWORD = "a horse on the battery"
 SMALL = 20_000
@@ -182,7 +182,6 @@ def slower(options: argparse.Namespace, processes: Processes, url: str, target: 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
         processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
-    peer_http.build(processes)
     described = machine.describe(work)
     timelines: dict[int, float] = {}
     for posts in sorted({min(SMALL, options.posts), options.posts}):
@@ -203,11 +202,11 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         say(f"home among {posts:,} posts: {timelines[posts]:.2f} ms at the 99th percentile")
         if posts < options.posts:
             cluster.discard()
-    bare, door = peer_http.start(processes, work)
+    nginx, door = peer_nginx.start(processes, work)
 
     body = {MASTODON: json.dumps({"status": MESSAGE}), TUPLES: json.dumps({"tuple": ["alice", "general", MESSAGE]})}
     targets = {
-        BARE: (f"{door}/api/v1/statuses", body[MASTODON]),
+        NGINX: (f"{door}/api/v1/statuses", body[MASTODON]),
         MASTODON: (f"{url}/api/v1/statuses", body[MASTODON]),
         TUPLES: (f"{url}/v1/spaces/blog/tuples", body[TUPLES]),
     }
@@ -217,7 +216,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     say(f"posting is {100 * hashing:.0f} % slower while others sign in")
     for name, server in cluster.servers.items():
         pin(server, DOOR if name == leader else REST)
-    pin(bare, DOOR)
+    pin(nginx, DOOR)
     others = machine.BusyShare(processes.core_seconds)
     rates: dict[str, list[float]] = {system: [] for system in targets}
     for repeat in range(options.repeats):
@@ -249,10 +248,8 @@ def figures(page: Page) -> list[Figure]:
     """Rows (figure, measured as text, asked as text, whether it is met)."""
     rows = []
     for system in (MASTODON, TUPLES):
-        ratio = statistics.median(a / b for a, b in zip(page["rates"][system], page["rates"][BARE], strict=True))
-        rows.append(
-            (f"posts a second, {system}, to the bare handler", f"{100 * ratio:.0f} %", f"at least {100 * LEAST:.0f} %", ratio >= LEAST)
-        )
+        ratio = statistics.median(a / b for a, b in zip(page["rates"][system], page["rates"][NGINX], strict=True))
+        rows.append((f"posts a second, {system}, to nginx", f"{100 * ratio:.0f} %", f"at least {100 * LEAST:.0f} %", ratio >= LEAST))
     for posts, late in page["timelines"].items():
         rows.append(
             (
@@ -286,13 +283,13 @@ def markdown(page: Page, image: str) -> str:
         [
             f"# {page['title']}",
             "",
-            f"{page['date']}. Medians of {len(page['rates'][BARE])} repetitions, the systems in turn.",
+            f"{page['date']}. Medians of {len(page['rates'][NGINX])} repetitions, the systems in turn.",
             "",
             *figures_table(figures(page)),
             "",
             f"![Posts a second]({image})",
             "",
-            f"{page['connections']} clients post at the leader. The bare handler decodes the JSON and does nothing with it. Either has "
+            f"{page['connections']} clients post at the leader. nginx only sends a fixed response. Either has "
             "one core of its own; "
             "the clients and the other two servers, which elsewhere are other machines, share another. Through the Mastodon API the "
             "author's session is judged, the post is on the disks of two servers and in this one's index, and the answer is the whole "

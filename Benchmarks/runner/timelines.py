@@ -13,7 +13,7 @@ from pathlib import Path
 
 import bars
 import machine
-import peer_http
+import peer_nginx
 import report
 import wrk
 from cluster import Cluster
@@ -24,12 +24,12 @@ from processes import Processes, Say, pin
 from report import footer, table, write_files
 
 DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, for the public and the home timeline of the Mastodon API,
-and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn. With --bare, so is
-a handler that only sends the bytes of that home timeline, and only decodes the posts. Takes three minutes."""
+and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn. With --nginx, so is
+nginx, which only sends the bytes of that home timeline, and only confirms the posts. Takes three minutes."""
 PAGE, PUBLIC, HOME, POST = "page", "public timeline", "home timeline", "post"
 # Servers keep the last answer for as long as nothing changes, but not for whoever names a consistency.
 CHANGED = "home timeline after a change"
-BEFORE, AFTER, BARE = "before", "after", "bare handler"
+BEFORE, AFTER, NGINX = "before", "after", "nginx"
 TIMELINE, STATUSES = "/api/v1/timelines/home", "/api/v1/statuses"
 
 ASKED = (PAGE, PUBLIC, HOME, CHANGED, POST)
@@ -47,7 +47,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench timelines", description=DESCRIPTION)
     add = parser.add_argument
     add("--before", metavar="PATH", help="the program that is compared with")
-    add("--bare", action="store_true", help="compare with the bare handler of Benchmarks/bare-http")
+    add("--nginx", "--bare", action="store_true", help="compare with nginx, which sends fixed responses")
     add("--together", action="store_true", help="load all programs at the same time: lower rates, but steadier ratios on a noisy machine")
     add("--connections", type=positive(int), default=64, help="clients at once (64)")
     add("--seconds", type=positive(int), default=3, help="how long a run lasts (3)")
@@ -78,7 +78,7 @@ class Side:
             pin(server, DOOR if name == self.leader else REST)
 
     def home(self) -> bytes:
-        """What the bare handler sends, too."""
+        """What nginx sends, too."""
         request = urllib.request.Request(self.url + TIMELINE, headers={"Authorization": f"Bearer {self.token}"})
         with urllib.request.urlopen(request, timeout=30) as answer:
             return bytes(answer.read())
@@ -87,9 +87,9 @@ class Side:
         return rate(self.url, self.token, what, options, processes)
 
 
-class BareHandler:
+class Nginx:
     def __init__(self, processes: Processes, place: Path, home: bytes) -> None:
-        process, self.url = peer_http.start(processes, place, home)
+        process, self.url = peer_nginx.start(processes, place, home)
         pin(process, DOOR)
 
     def rate(self, what: str, options: argparse.Namespace, processes: Processes) -> float:
@@ -111,8 +111,6 @@ def rate(url: str, token: str, what: str, options: argparse.Namespace, processes
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
         processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
-    if options.bare:
-        peer_http.build(processes)
     described = machine.describe(work)
     programs = {AFTER: options.starling} | ({BEFORE: options.before} if options.before else {})
     sides: dict[str, Side] = {}
@@ -121,10 +119,10 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         sides[name] = Side(options, processes, work / name, program, say)
     for side in sides.values():
         side.pin()
-    asked: dict[str, Side | BareHandler] = {**sides}
-    if options.bare:
-        asked[BARE] = BareHandler(processes, work, sides[AFTER].home())
-    rates: Rates = {what: {name: [] for name in asked if name != BARE or what in (HOME, CHANGED, POST)} for what in ASKED}
+    asked: dict[str, Side | Nginx] = {**sides}
+    if options.nginx:
+        asked[NGINX] = Nginx(processes, work, sides[AFTER].home())
+    rates: Rates = {what: {name: [] for name in asked if name != NGINX or what in (HOME, CHANGED, POST)} for what in ASKED}
     # Posts come last: the more there are, the longer some answers take.
     for what, measured in rates.items():
         for repeat in range(options.repeats):
@@ -143,7 +141,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "posts": options.posts,
         "connections": options.connections,
         "rates": rates,
-        "versions": {name: fingerprint(program) for name, program in programs.items()},
+        "versions": {name: fingerprint(program) for name, program in programs.items()}
+        | ({NGINX: peer_nginx.version(processes)} if options.nginx else {}),
     }
     say(f"written: {write(page, options.out)}")
     return 0
@@ -162,7 +161,7 @@ def markdown(page: Page, image: str) -> str:
             what,
             *(bars.figure(statistics.median(measured[name])) if name in measured else "" for name in (BEFORE, AFTER)),
             ratio(measured, BEFORE),
-            ratio(measured, BARE),
+            ratio(measured, NGINX),
         )
         for what, measured in page["rates"].items()
     ]
@@ -173,7 +172,7 @@ def markdown(page: Page, image: str) -> str:
             f"{page['date']}. {page['connections']} clients ask the leader, which has a core of its own, among {page['posts']:,} posts. "
             "The reader of the home timeline follows 500 people. Medians; the ratio is the median of the pairs' ratios.",
             "",
-            *table(("asked for", "before, a second", "after", "ratio", "compared with the bare handler"), rows),
+            *table(("asked for", "before, a second", "after", "ratio", "compared with nginx"), rows),
             "",
             f"![Answers a second]({image})",
             "",

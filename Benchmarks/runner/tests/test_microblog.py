@@ -3,7 +3,7 @@ import unittest
 import microblog
 
 
-def page(bare, posts, late, told=0.1, hashing=0.01):
+def page(nginx, posts, late, told=0.1, hashing=0.01):
     return {
         "title": "t",
         "date": "2026-01-01",
@@ -14,7 +14,7 @@ def page(bare, posts, late, told=0.1, hashing=0.01):
         "timelines": {"1000": late},
         "streams": {"5000": told},
         "hashing": hashing,
-        "rates": {microblog.BARE: [bare], microblog.MASTODON: [posts], microblog.TUPLES: [posts]},
+        "rates": {microblog.NGINX: [nginx], microblog.MASTODON: [posts], microblog.TUPLES: [posts]},
     }
 
 

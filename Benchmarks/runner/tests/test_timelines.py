@@ -19,8 +19,8 @@ class TimelinesTest(unittest.TestCase):
         text = timelines.markdown({**PAGE, "rates": rates}, "timelines.svg")
         self.assertIn("| home timeline | 100 | 400 | 4.00 |  |", text)
 
-    def test_compares_with_the_bare_handler(self):
-        rates = {timelines.POST: {"after": [30, 60, 20], "bare handler": [100, 100, 100]}}
+    def test_compares_with_nginx(self):
+        rates = {timelines.POST: {"after": [30, 60, 20], "nginx": [100, 100, 100]}}
         self.assertIn("| post |  | 30 |  | 0.30 |", timelines.markdown({**PAGE, "rates": rates}, "timelines.svg"))
 
     def test_measures_one_program_alone(self):
