@@ -17,6 +17,8 @@ void do_work(uv_prepare_t *handle) {
     } else {
         uv_idle_stop(&loop->no_wait);
     }
+    // libuv computes from its clock how long it may wait for the next timer.
+    uv_update_time(&loop->uv);
 }
 
 void *run(void *argument) {
@@ -44,6 +46,8 @@ starling_loop *starling_loop_new(int *error) {
     // These calls need no further descriptor, so they cannot fail.
     uv_async_init(&loop->uv, &loop->waker, nullptr);
     uv_idle_init(&loop->uv, &loop->no_wait);
+    uv_check_init(&loop->uv, &loop->after_wait);
+    loop->after_wait.data = loop;
     uv_prepare_init(&loop->uv, &loop->before_wait);
     loop->before_wait.data = loop;
     uv_prepare_start(&loop->before_wait, do_work);

@@ -2,7 +2,9 @@
 
 #include <uv.h>
 
+#include <algorithm>
 #include <string>
+#include <vector>
 
 #include "CStarlingSockets.h"
 
@@ -17,6 +19,9 @@ struct starling_loop {
     uv_idle_t no_wait;
     starling_loop_work work;
     void *context;
+    /// The streams that have read their share in this turn. `after_wait` lets them read again.
+    std::vector<starling_stream *> yielding;
+    uv_check_t after_wait;
 
     // The streams of a loop share these buffers, so that an idle stream needs none.
     char input[64 << 10];
@@ -31,9 +36,10 @@ template <class Handle> uv_handle_t *as_handle(Handle *handle) { return reinterp
 
 /// Starts a timer that fires once, and never early.
 inline void start_timer(uv_timer_t *timer, uint64_t milliseconds, uv_timer_cb fire) {
-    // libuv's clock is as old as the loop's turn, and is rounded down to milliseconds.
-    uv_update_time(timer->loop);
-    uv_timer_start(timer, fire, milliseconds + 1, 0);
+    // The loop's clock is `uv_hrtime` at an earlier moment of this turn, rounded down to milliseconds. It must not be updated here:
+    // libuv 1.44 runs timers until none is due, so timers that set themselves again could keep it from its sockets for ever.
+    uint64_t now = std::max(uv_hrtime() / 1'000'000, uv_now(timer->loop));
+    uv_timer_start(timer, fire, now - uv_now(timer->loop) + milliseconds + 1, 0);
 }
 
 /// Closes two handles of an object, and deletes the object when libuv has finished with both.

@@ -14,6 +14,25 @@ uv_stream_t *socket_of(starling_stream *stream) { return reinterpret_cast<uv_str
 template <class Handle> starling_stream *stream_of(Handle *handle) { return static_cast<starling_stream *>(handle->data); }
 std::string_view view(starling_bytes bytes) { return {static_cast<const char *>(bytes.start), bytes.count}; }
 
+void update_reading(starling_stream *stream);
+
+/// Pauses reading until the loop's next turn. Otherwise libuv would read up to 32 buffers of one stream before it serves another.
+void yield(starling_stream *stream) {
+    stream->is_yielding = true;
+    update_reading(stream);
+    stream->loop->yielding.push_back(stream);
+    // libuv calls this after all reads of the turn, and before it deletes the streams that were closed meanwhile.
+    uv_check_start(&stream->loop->after_wait, [](uv_check_t *check) {
+        auto &yielding = static_cast<starling_loop *>(check->data)->yielding;
+        for (auto stream : yielding) {
+            stream->is_yielding = false;
+            if (stream->is_usable()) update_reading(stream);
+        }
+        yielding.clear();
+        uv_check_stop(check);
+    });
+}
+
 void did_read(uv_stream_t *socket, ssize_t count, const uv_buf_t *buffer) {
     auto stream = stream_of(socket);
     if (count == UV_EOF) return stream->end_input();
@@ -23,11 +42,12 @@ void did_read(uv_stream_t *socket, ssize_t count, const uv_buf_t *buffer) {
     if (!stream->ssl) stream->notify(STARLING_STREAM_RECEIVED, bytes);
     // This is no `else`, because the owner may have just recognized the bytes as the start of TLS.
     if (stream->ssl) stream->decrypt(bytes);
+    if (bytes.size() == buffer->len && stream->is_usable()) yield(stream);
 }
 
 void update_reading(starling_stream *stream) {
     if (!stream->is_connected) return;
-    if (stream->is_paused || stream->has_input_ended || !stream->is_usable()) {
+    if (stream->is_paused || stream->is_yielding || stream->has_input_ended || !stream->is_usable()) {
         uv_read_stop(socket_of(stream));
         return;
     }
@@ -73,6 +93,15 @@ void enqueue(starling_stream *stream, Parts parts, size_t skipped, size_t total)
     uv_buf_t buffer{write->bytes.data(), write->bytes.size()};
     if (int result = uv_write(&write->request, socket_of(stream), &buffer, 1, did_write)) return stream->fail(-result);
     write.release();
+}
+
+void reset(int descriptor) {
+    linger at_once{1, 0};
+    setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+    // A child process holds copies of all descriptors until its `exec`. Meanwhile, `close` alone would let the kernel go on sending.
+    // Connecting to no address dissolves the connection for all copies: see connect(2).
+    sockaddr nowhere{AF_UNSPEC, {}};
+    connect(descriptor, &nowhere, sizeof nowhere);
 }
 
 }  // namespace
@@ -206,8 +235,7 @@ void starling_stream_finish(starling_stream *stream) {
 
 void starling_stream_close(starling_stream *stream, bool resets) {
     if (resets) {
-        linger at_once{1, 0};
-        setsockopt(starling_stream_descriptor(stream), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+        reset(starling_stream_descriptor(stream));
     } else if (!stream->is_finished && starling_stream_unsent(stream) == 0) {
         stream->send_close_notify();
     }

@@ -25,7 +25,7 @@ struct starling_stream {
     void *context;
 
     uint64_t written;
-    bool is_outgoing, is_connected, is_paused, has_input_ended, is_finished, has_dropped_write, has_failed, is_closed;
+    bool is_outgoing, is_connected, is_paused, is_yielding, has_input_ended, is_finished, has_dropped_write, has_failed, is_closed;
 
     SSL *ssl;
     /// The part of the loop's input buffer that OpenSSL has not read yet.

@@ -30,7 +30,7 @@ public final class EventLoop: SerialExecutor {
         }
 
         private let contents = UnsafeMutablePointer<Contents>.allocate(capacity: 1)
-        /// The thread sanitizer does not understand `Mutex`, and would report all work from other threads.
+        /// The thread sanitizer understands this mutex without help, unlike a `Mutex`.
         private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
 
         init() {

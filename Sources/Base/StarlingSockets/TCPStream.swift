@@ -14,7 +14,8 @@ public final class TCPStream {
         case received([UInt8])
         /// A write that had to wait in the queue is now in the kernel. Only such writes are reported.
         case sent
-        /// The peer has closed its direction of the connection. Output remains possible.
+        /// The peer has closed its direction of the connection. Output remains possible. libuv also reports a reset in this way if it
+        /// arrives together with data, so this event does not prove that the input is complete.
         case inputEnded
         /// An error has stopped both input and output. The owner can still use the timer and `counts`.
         case failed(SocketError)

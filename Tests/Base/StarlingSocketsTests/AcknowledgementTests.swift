@@ -1,6 +1,8 @@
-import StarlingSockets
+import Glibc
 import Testing
 import Waiting
+
+@testable import StarlingSockets
 
 /// A take is final once its reply counts as acknowledged. If that were wrong, the tuple would be lost.
 @Suite("The count of acknowledged bytes")
@@ -25,7 +27,26 @@ struct AcknowledgementTests {
         }
     }
 
-    @Test("is 0 on a new outgoing connection, although the kernel counts its SYN")
+    @Test("is exactly the number of bytes in the peer's buffer, although the kernel counts a SYN")
+    func partly() async throws {
+        try await withPair { client, server in
+            let bytes = pattern(8 << 20)
+            for probe in [client, server] { try await probe.use { $0.isReading = false } }
+            for (writer, reader) in [(client, server), (server, client)] {
+                try await writer.use { $0.write(bytes) }
+                try await eventually("equal counts") {
+                    let arrived = try await reader.use { stream in
+                        var count: CInt = 0
+                        _ = ioctl(stream.descriptor, UInt(FIONREAD), &count)
+                        return UInt64(count)
+                    }
+                    return try await writer.use { arrived > 0 && $0.counts?.acknowledged == arrived }
+                }
+            }
+        }
+    }
+
+    @Test("is 0 on a new outgoing connection")
     func outgoing() async throws {
         try await withPair { client, _ in
             let (before, after) = try await client.use { stream in

@@ -81,6 +81,16 @@ struct TCPStreamTests {
         }
     }
 
+    @Test("resets its connection even while a child process holds a copy of its descriptor")
+    func resetWithCopy() async throws {
+        try await withPair { client, server in
+            let copy = try await server.use { fcntl($0.descriptor, F_DUPFD_CLOEXEC, 0) }
+            defer { close(copy) }
+            try await server.use { $0.close(reset: true) }
+            #expect(try await client.failure().code == ECONNRESET)
+        }
+    }
+
     @Test("fails if nobody listens, or if it is used before it is connected")
     func connecting() async throws {
         let port = try Port()
