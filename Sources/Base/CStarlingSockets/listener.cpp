@@ -26,11 +26,17 @@ bool spares_other_connections(int error) {
     return false;
 }
 
+void accept_waiting(uv_poll_t *poll, int status, int);
+
 /// The socket stays readable while the process has no free descriptor, so the loop would spin without a pause.
 void pause_after(starling_listener *listener, int error) {
     uv_poll_stop(&listener->poll);
-    auto resume = [](uv_timer_t *timer) { starling_listener_resume(static_cast<starling_listener *>(timer->data)); };
-    start_timer(&listener->retry, retry_milliseconds, resume);
+    start_timer(&listener->retry, retry_milliseconds, [](uv_timer_t *timer) {
+        auto listener = static_cast<starling_listener *>(timer->data);
+        starling_listener_resume(listener);
+        // Without a free descriptor, `accept` fails even if no client waits. So the failures go on for as long as the shortage does.
+        accept_waiting(&listener->poll, 0, 0);
+    });
     listener->callbacks.failed(listener->context, error);
 }
 

@@ -15,21 +15,33 @@ public final class TCPListener: Sendable {
     }
 
     private let descriptor: CInt
+    private let recoveryTime: Duration
+    private let onRecovery: @Sendable () -> Void
     private let loop: EventLoop
     /// The limit minus the open connections. Accepting pauses at 0.
     private let vacancies: Atomic<Int>
     /// The loop's thread alone reads and changes the state, so it needs no lock.
     nonisolated(unsafe) private var state = State.unwatched
+    /// When accepting last failed; nil if it has recovered since. The loop's thread alone uses this, too.
+    nonisolated(unsafe) private var failedAt: ContinuousClock.Instant?
 
     /// - Parameters:
     ///   - limit: how many connections may be open together. It must be positive. At the limit, new clients stay in the socket's backlog.
-    ///   - receiver: the loop calls it with each connection or error. If accepting fails, for example for lack of descriptors, the
-    ///     listener tries again every 100 milliseconds.
-    public init(_ socket: ListeningSocket, on loop: EventLoop, limit: Int = .max, receiver: @escaping Receiver) {
+    ///   - recoveryTime: how long accepting must work before it counts as recovered. A process that is short of descriptors has a free one
+    ///     whenever a connection ends.
+    ///   - receiver: the loop calls it with each connection. If accepting fails, for example for lack of descriptors, the listener tries
+    ///     again every 100 milliseconds. The receiver gets only the first error.
+    ///   - onRecovery: the loop calls it when accepting has recovered. The next error is then reported again.
+    public init(
+        _ socket: ListeningSocket, on loop: EventLoop, limit: Int = .max, recoveryTime: Duration = .seconds(5),
+        receiver: @escaping Receiver, onRecovery: @escaping @Sendable () -> Void = {}
+    ) {
         precondition(limit > 0, "a listener must admit at least one connection")
         descriptor = socket.descriptor
         vacancies = Atomic(limit)
         self.loop = loop
+        self.recoveryTime = recoveryTime
+        self.onRecovery = onRecovery
         loop.execute { self.watch(for: receiver) }
     }
 
@@ -53,7 +65,7 @@ public final class TCPListener: Sendable {
     private func watch(for receiver: @escaping Receiver) {
         let callbacks = starling_listener_callbacks(
             accepted: { Unmanaged<TCPListener>.object(at: $0).admit($1, from: SocketAddress($2)) },
-            failed: { Unmanaged<TCPListener>.object(at: $0).deliver(.failure(SocketError(code: $1))) })
+            failed: { Unmanaged<TCPListener>.object(at: $0).noteFailure(SocketError(code: $1)) })
         let context = Unmanaged.passUnretained(self).toOpaque()
         var code: CInt = 0
         if let watcher = starling_listener_new(loop.handle, descriptor, callbacks, context, &code) {
@@ -72,6 +84,20 @@ public final class TCPListener: Sendable {
 
     private func deliver(_ result: Result<AcceptedSocket, SocketError>) {
         if case .watched(_, let receiver, _) = state { receiver(result) }
+    }
+
+    private func noteFailure(_ error: SocketError) {
+        guard exchange(&failedAt, with: .now) == nil else { return }
+        deliver(.failure(error))
+        awaitRecovery()
+    }
+
+    private func awaitRecovery() {
+        guard case .watched = state, let failedAt else { return }
+        let remaining = failedAt + recoveryTime - .now
+        guard remaining <= .zero else { return loop.execute(after: remaining) { self.awaitRecovery() } }
+        self.failedAt = nil
+        onRecovery()
     }
 
     /// A new connection may have taken the vacancy while this call was queued.

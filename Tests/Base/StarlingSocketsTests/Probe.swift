@@ -64,6 +64,7 @@ actor Probe: StreamOwner {
 final class Port: Sendable {
     private final class Results: Sendable {
         let all = Mutex<(sockets: [AcceptedSocket], errors: [SocketError])>(([], []))
+        let recoveries = Atomic(0)
     }
 
     let address: SocketAddress
@@ -74,13 +75,16 @@ final class Port: Sendable {
         let wanted = try #require(SocketAddress(ip: ip, port: port))
         let socket = try ListeningSocket(at: wanted, forcesDualStack: true)
         address = socket.address
-        listener = TCPListener(socket, on: try Loops.server, limit: limit) { [results] result in
+        listener = TCPListener(socket, on: try Loops.server, limit: limit, recoveryTime: .milliseconds(300)) {
+            [results] result in
             results.all.withLock {
                 switch result {
                 case .success(let socket): $0.sockets.append(socket)
                 case .failure(let error): $0.errors.append(error)
                 }
             }
+        } onRecovery: { [results] in
+            results.recoveries.add(1, ordering: .relaxed)
         }
     }
 
@@ -88,6 +92,7 @@ final class Port: Sendable {
 
     var waitingCount: Int { results.all.withLock { $0.sockets.count } }
     var errors: [SocketError] { results.all.withLock { $0.errors } }
+    var recoveries: Int { results.recoveries.load(ordering: .relaxed) }
 
     func next() async throws -> AcceptedSocket {
         try await eventually("a connection") {

@@ -64,23 +64,32 @@ struct TCPListenerTests {
         #expect(ListeningSocket(inherited: -1) == nil)
     }
 
-    @Test("pauses while no descriptor is free, and then accepts the waiting connection")
+    @Test("waits without spinning while no descriptor is free, and reports each shortage and its end once")
     func noDescriptors() async {
         await #expect(processExitsWith: .success) {
-            let (port, client) = (try Port(), DeafClient())
+            let port = try Port()
             let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
             var usual = rlimit()
             getrlimit(resource, &usual)
             var none = rlimit(rlim_cur: 0, rlim_max: usual.rlim_max)
-            setrlimit(resource, &none)
-            let start = ContinuousClock.now
-            try client.connect(to: port.address)
-            // `Task.sleep` would crash here, because Dispatch opens a descriptor for its first timer.
-            while port.errors.count < 3, ContinuousClock.now < start + .seconds(60) { usleep(10_000) }
-            setrlimit(resource, &usual)
-            #expect(ContinuousClock.now - start >= .milliseconds(200))
-            #expect(port.errors.count >= 3 && port.errors.allSatisfy { $0.code == EMFILE })
-            _ = try await port.next()
+            for shortage in 1...2 {
+                let client = DeafClient()
+                setrlimit(resource, &none)
+                try client.connect(to: port.address)
+                // `Task.sleep` would crash here, because Dispatch opens a descriptor for its first timer.
+                let deadline = ContinuousClock.now + .seconds(60)
+                while port.errors.count < shortage, ContinuousClock.now < deadline { usleep(10_000) }
+                let start = clock()
+                usleep(500_000)
+                let microseconds = clock() - start
+                let recoveries = port.recoveries
+                setrlimit(resource, &usual)
+                #expect(microseconds < 8_000)
+                #expect(recoveries == shortage - 1)
+                _ = try await port.next()
+                try await eventually("the recovery") { port.recoveries == shortage }
+                #expect(port.errors.map(\.code) == Array(repeating: EMFILE, count: shortage))
+            }
         }
     }
 }

@@ -8,6 +8,7 @@
 // - Pointers to bytes are valid only during the call that passes them.
 // - An address points to a `sockaddr`. If this header included <sys/socket.h>, Swift would no longer find its constants in Glibc.
 // - Errors are positive values of `errno`, and 0 means success.
+// - Nothing catches C++ exceptions. So a lack of memory ends the process at once, as it does in Swift, and no frame is unwound.
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -47,7 +48,7 @@ typedef struct starling_listener starling_listener;
 typedef struct {
     /// Delivers a connection, which the callback must eventually close. Return false to stop accepting until `starling_listener_resume`.
     bool (*accepted)(void *context, int descriptor, const void *peer);
-    /// The listener tries again after a pause.
+    /// The listener tries again after a pause, whether or not a client waits.
     void (*failed)(void *context, int error);
 } starling_listener_callbacks;
 

@@ -8,8 +8,6 @@ import WebBasics
 final class ServedPort: Sendable {
     /// How long a stopping server still answers clients that have just connected or are about to ask. A handshake on a busy machine takes a while.
     private static let grace = Duration.seconds(1)
-    /// The time between two log lines about connections that cannot be accepted.
-    private static let complaintPause = Duration.seconds(60)
 
     private struct State {
         /// A connection stays here until its socket has closed and its handler has returned.
@@ -17,7 +15,6 @@ final class ServedPort: Sendable {
         var accepted = 0
         var onEmpty: CheckedContinuation<Void, Never>?
         var hasReportedTLS = false
-        var complainedAt: ContinuousClock.Instant?
     }
 
     let listener: HTTPListener
@@ -38,8 +35,11 @@ final class ServedPort: Sendable {
         TCPListener(socket, on: loops[0].events, limit: listener.connections.limit) { [self] result in
             switch result {
             case .success(let accepted): serve(accepted)
-            case .failure(let error): complain(error)
+            case .failure(let error):
+                listener.logger.warning("new connections wait at port \(socket.address.port): \(error)")
             }
+        } onRecovery: { [self] in
+            listener.logger.notice("port \(socket.address.port) accepts new connections again")
         }
     }
 
@@ -113,15 +113,5 @@ final class ServedPort: Sendable {
         guard !state.withLock({ exchange(&$0.hasReportedTLS, with: true) }) else { return }
         listener.logger.notice(
             "a client used https:// at port \(socket.address.port), which has no certificate: only http:// works there")
-    }
-
-    private func complain(_ error: SocketError) {
-        let now = ContinuousClock.now
-        let isDue = state.withLock { state in
-            guard state.complainedAt.map({ now >= $0 + Self.complaintPause }) ?? true else { return false }
-            state.complainedAt = now
-            return true
-        }
-        if isDue { listener.logger.warning("new connections wait at port \(socket.address.port): \(error)") }
     }
 }
