@@ -52,6 +52,21 @@ struct TakeTests {
         }
     }
 
+    @Test("many connections that are reset give all their tuples back")
+    func manyResets() async throws {
+        let large = Tuple([.string(String(repeating: "x", count: 20_000))])
+        for _ in 0..<100 { _ = try await store.write(large, to: "s", key: nil) }
+        try await withServer(store: store) { client in
+            let body = #"{"template":[null]}"#
+            let head = RawClient.head(
+                "POST", "/v1/spaces/s/take", headers: ["Content-Type": "application/json"], body: body)
+            let takers = try (0..<100).map { _ in try DeafClient(port: client.port, sending: head + body) }
+            try await eventually("all tuples are taken") { await store.heldCount == 100 }
+            for taker in takers { taker.close() }
+            try await eventually("all tuples are back") { try await count() == 100 }
+        }
+    }
+
     @Test("a server that stops gives nothing back that has arrived")
     func stops() async throws {
         // After some requests the client's machine acknowledges late, with the next one if it comes soon.

@@ -11,18 +11,30 @@ actor HTTPConnection: StreamOwner {
         let task: Task<Void, Never>
         /// The id by which a page asks whether this request has arrived.
         let requestID: String?
-        var reader: CheckedContinuation<[UInt8]?, any Error>?
-        var writers: [CheckedContinuation<Void, any Error>] = []
+        var reader: HandlerLine.Waiter<[UInt8]?>?
+        /// The result of a read whose task was cancelled. The next read gets it, or the body would lack a part.
+        var unclaimed: Result<[UInt8]?, ConnectionError>?
+        var writers: [HandlerLine.Waiter<Void>] = []
         var onHangUp: [@Sendable () -> Void] = []
         var messages: AsyncStream<String>.Continuation?
 
         mutating func wakeAll(throwing error: any Error) {
-            reader.take()?.resume(throwing: error)
+            reader.take()?.continuation.resume(throwing: error)
             wakeWriters(.failure(error))
         }
 
+        mutating func wakeReader(_ result: Result<[UInt8]?, ConnectionError>) {
+            if let reader = reader.take() { reader.continuation.resume(with: result) } else { unclaimed = result }
+        }
+
+        mutating func cancel(_ id: UInt64) {
+            if reader?.id == id { reader.take()?.continuation.resume(throwing: CancellationError()) }
+            guard let index = writers.firstIndex(where: { $0.id == id }) else { return }
+            writers.remove(at: index).continuation.resume(throwing: CancellationError())
+        }
+
         mutating func wakeWriters(_ result: Result<Void, any Error>) {
-            for writer in writers { writer.resume(with: result) }
+            for writer in writers { writer.continuation.resume(with: result) }
             writers = []
         }
     }
@@ -115,7 +127,7 @@ actor HTTPConnection: StreamOwner {
         case .setTimer(let time): stream?.setTimer(time - state.now)
         case .close(let reset): close(reset: reset)
         case .handle(let head, let body, let id): startHandler(head, body: body, id: id)
-        case .bodyRead(let result): handler?.reader.take()?.resume(with: result)
+        case .bodyRead(let result): handler?.wakeReader(result)
         case .partWritten(let result): handler?.wakeWriters(result.mapError { $0 })
         case .hungUp: for call in handler?.onHangUp ?? [] { call() }
         case .settle(let reply, let isDelivered): if isDelivered { reply.delivered() } else { reply.lost() }
@@ -157,11 +169,11 @@ actor HTTPConnection: StreamOwner {
         case .read(let reader):
             guard handler?.reader == nil else { return call.refuse() }
             handler?.reader = reader
-            feed(.readBody)
+            if let result = handler?.unclaimed.take() { handler?.wakeReader(result) } else { feed(.readBody) }
         case .write(let bytes, let writer):
             handler?.writers.append(writer)
             feed(.writePart(bytes))
-        case .cancelWaits: handler?.wakeAll(throwing: CancellationError())
+        case .cancel(let id): handler?.cancel(id)
         case .watch(let onHangUp): if state.isHungUp { onHangUp() } else { handler?.onHangUp.append(onHangUp) }
         case .listen(let messages): if stream == nil { messages.finish() } else { handler?.messages = messages }
         }
