@@ -1,3 +1,4 @@
+import Glibc
 import Synchronization
 import Testing
 import WebBasics
@@ -126,6 +127,39 @@ final class OpenConnectionTests: Sendable {
         #expect(open.allSatisfy(isOpen), "the first has read its answer")
         connections.noteUnread(333, open[0])
         #expect(open.map(isOpen) == [false, true, true, true])
+    }
+
+    @Test("a large unread response ends as many small ones as it takes to keep the limit")
+    func largeUnread() throws {
+        let connections = OpenConnections(limit: 100, unreadBytes: 1_000)
+        let open = try (1...6).map {
+            try connection(of: "192.0.2.1", among: connections, .awaited(since: Self.second(Int64($0))))
+        }
+        for one in open.prefix(5) { connections.noteUnread(200, one) }
+        connections.noteUnread(700, open[5])
+        #expect(open.map(isOpen) == [false, false, false, false, true, true])
+    }
+
+    @Test(
+        "a new connection or a slow reader costs about as much in a large crowd as in a small one",
+        arguments: [false, true])
+    func costInCrowd(isReader: Bool) throws {
+        func threadTime() -> Duration {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+        }
+        let costs = try [100, 32_000].map { share in
+            let connections = OpenConnections(limit: 4 * share, share: share)
+            let add = { try self.connection(of: "192.0.2.1", among: connections, .awaited(since: Self.second(0))) }
+            let open = try (0..<share).map { _ in try add() }
+            let start = threadTime()
+            for _ in 0..<300 {
+                if isReader { connections.noteUnread(1, open[0]) } else { _ = try add() }
+            }
+            return threadTime() - start
+        }
+        #expect(costs[1] < costs[0] * 3 + .milliseconds(5))
     }
 
     @Test("the limit per address also holds with hundreds of connections")

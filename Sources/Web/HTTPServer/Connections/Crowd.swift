@@ -7,7 +7,6 @@ struct Crowd {
     private static let sample = 64
 
     var count: Int { members.count }
-    var all: ContiguousArray<OpenConnection> { members }
 
     subscript(_ id: ObjectIdentifier) -> OpenConnection? { places[id].map { members[$0] } }
 
@@ -25,10 +24,10 @@ struct Crowd {
     }
 
     /// The connection whose end does the least harm; nil if none may end.
-    func leastMissed(but one: OpenConnection, at now: ContinuousClock.Instant) -> OpenConnection? {
+    func leastMissed(but one: OpenConnection? = nil, at now: ContinuousClock.Instant) -> OpenConnection? {
         let looked =
             count <= Self.sample
-            ? members : ContiguousArray((0..<Self.sample).map { _ in members.randomElement() ?? one })
+            ? members : ContiguousArray((0..<Self.sample).compactMap { _ in members.randomElement() })
         return looked.lazy.filter { $0 !== one }.compactMap { member in
             member.phase.dispensability(at: now).map { (member, $0) }
         }

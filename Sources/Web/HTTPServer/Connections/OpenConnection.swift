@@ -42,7 +42,7 @@ final class OpenConnection: Sendable {
         set { state.withLock { $0.address = newValue } }
     }
 
-    /// Bytes of responses that stay in memory until the client reads them.
+    /// Bytes of responses that stay in memory until the client reads them. `OpenConnections` sets it.
     var unread: Int {
         get { state.withLock { $0.unread } }
         set { state.withLock { $0.unread = newValue } }

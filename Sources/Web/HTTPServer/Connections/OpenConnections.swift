@@ -17,17 +17,43 @@ package final class OpenConnections: Sendable {
     private let unreadBytes: Int
     private let now: @Sendable () -> ContinuousClock.Instant
 
+    /// The connections of one address.
+    private struct Holding {
+        var all = Crowd()
+        /// The connections that have unread bytes, and the sum of these bytes.
+        private(set) var behind = Crowd()
+        private(set) var unread = 0
+
+        mutating func add(_ connection: OpenConnection) {
+            all.add(connection)
+            unread += connection.unread
+            if connection.unread > 0 { behind.add(connection) }
+        }
+
+        mutating func remove(_ connection: OpenConnection) {
+            all.remove(connection)
+            unread -= connection.unread
+            behind.remove(connection)
+        }
+
+        mutating func set(unread bytes: Int, of connection: OpenConnection) {
+            remove(connection)
+            connection.unread = bytes
+            add(connection)
+        }
+    }
+
     private struct State {
         var all = Crowd()
-        var byAddress: [String: Crowd] = [:]
+        var byAddress: [String: Holding] = [:]
 
         mutating func move(_ connection: OpenConnection, to address: String?) {
             if let former = connection.address {
                 byAddress[former]?.remove(connection)
-                if byAddress[former]?.count == 0 { byAddress[former] = nil }
+                if byAddress[former]?.all.count == 0 { byAddress[former] = nil }
             }
             connection.address = address
-            if let address { byAddress[address, default: Crowd()].add(connection) }
+            if let address { byAddress[address, default: Holding()].add(connection) }
         }
 
         mutating func remove(_ connection: OpenConnection) {
@@ -84,10 +110,11 @@ package final class OpenConnections: Sendable {
             guard isNew || state.all[connection.id] != nil else { return nil }
             state.all.add(connection)
             state.move(connection, to: address)
-            let crowd = crowd(around: address, in: state)
-            let least = crowd?.leastMissed(but: connection, at: now())
+            // No variable may hold the crowd during the removal, which would then copy all of its members.
+            let isCrowded = crowd(around: address, in: state) != nil
+            let least = crowd(around: address, in: state)?.leastMissed(but: connection, at: now())
             if let least { state.remove(least) }
-            connection.isExtra = crowd != nil && least == nil
+            connection.isExtra = isCrowded && least == nil
             return least
         }
         least?.close()
@@ -95,25 +122,29 @@ package final class OpenConnections: Sendable {
 
     /// The connections of which one must end to admit a new one; nil if the limit is not reached.
     private func crowd(around address: String?, in state: borrowing State) -> Crowd? {
-        if let address, let own = state.byAddress[address], own.count > share { return own }
+        if let address, let own = state.byAddress[address]?.all, own.count > share { return own }
         return state.all.count > limit - reserve ? state.all : nil
     }
 
     // MARK: - Responses that nobody reads
 
-    /// Notes that the client reads too slowly. If its address has too much in memory, the connection that has waited longest ends.
+    /// Notes that the client reads too slowly. While its address has too much in memory, the connections that have waited longest end.
     func noteUnread(_ bytes: Int, _ connection: OpenConnection) {
-        connection.unread = bytes
-        guard bytes > 0 else { return }
-        let least: OpenConnection? = state.withLock { state in
-            let unread = connection.address.flatMap { state.byAddress[$0] }?.all.filter { $0.unread > 0 } ?? []
-            guard unread.reduce(0, { $0 + $1.unread }) > unreadBytes else { return nil }
-            let oldest = unread.compactMap { one in one.phase.dispensability(at: now()).map { (one, $0) } }.min {
-                $0.1 < $1.1
-            }?.0
-            if let oldest { state.remove(oldest) }
-            return oldest
+        let ending: [OpenConnection] = state.withLock { state in
+            guard let address = connection.address else {
+                connection.unread = bytes
+                return []
+            }
+            state.byAddress[address]?.set(unread: bytes, of: connection)
+            var ending: [OpenConnection] = []
+            while state.byAddress[address]?.unread ?? 0 > unreadBytes,
+                let oldest = state.byAddress[address]?.behind.leastMissed(at: now())
+            {
+                state.remove(oldest)
+                ending.append(oldest)
+            }
+            return ending
         }
-        least?.close()
+        for connection in ending { connection.close() }
     }
 }
