@@ -14,16 +14,16 @@ public struct CommandConfiguration: Sendable {
     public var subcommands: [any ParsableCommand.Type] { groups.flatMap(\.subcommands) }
 
     /// - Parameters:
-    ///   - commandName: nil turns the type's name, such as `TakeAll`, into `take-all`. Pass "" for a shell's root,
-    ///     because users type no program name at a prompt.
+    ///   - commandName: the word that users type. By default, a type such as `TakeAll` has the name `take-all`. A shell's
+    ///     root has an empty name, because users type no program name at a prompt.
     ///   - abstract: one sentence, which the parent's help shows, too.
     ///   - usage: a handwritten synopsis for the help. With nil, it is derived from the arguments.
     ///   - discussion: the help's text after the abstract.
     ///   - version: the answer of every command to `--version`. Only the root's is used.
     ///   - shouldDisplay: whether the parent's help and completions list the command.
-    ///   - subcommands: listed under the heading "Subcommands".
-    ///   - groupedSubcommands: listed under the groups' names.
-    ///   - defaultSubcommand: runs if the next word names no subcommand.
+    ///   - subcommands: the help lists them under the heading "Subcommands".
+    ///   - groupedSubcommands: the help lists them under the groups' names.
+    ///   - defaultSubcommand: the subcommand that runs if the next word names no subcommand.
     public init(
         commandName: String? = nil, abstract: String, usage: String? = nil, discussion: String = "",
         version: String? = nil, shouldDisplay: Bool = true, subcommands: [any ParsableCommand.Type] = [],

@@ -43,7 +43,7 @@ struct TemplateRenderer {
         scopes.removeLast()
     }
 
-    /// Only the first word of a path is looked up in the enclosing scopes.
+    /// This function searches the scopes for the path's first word, from the inside out. The other words name fields within that value.
     private func value(at path: FieldPath) -> ViewValue? {
         guard let first = path.first else { return scopes.last }
         for scope in scopes.reversed() {

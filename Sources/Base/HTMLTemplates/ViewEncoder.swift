@@ -1,4 +1,4 @@
-/// Reads a view through `Encodable`, which is several times as fast as `Mirror`.
+/// Collects the values of a view for its template. `Mirror` would take several times as long.
 final class ViewEncoder: Encoder {
     /// The error for enums without raw values, and for subclasses. No tag could read them.
     private struct NestedContainers: Error, CustomStringConvertible {

@@ -23,12 +23,16 @@ public struct Deque<Element> {
         deque.append(contentsOf: elements)
     }
 
-    @inlinable public mutating func popFirst() -> Element? { isEmpty ? nil : removeFirst() }
+    @inlinable public mutating func popFirst() -> Element? {
+        guard !isEmpty else { return nil }
+        makeUnique()
+        return ring.takeFirst()
+    }
 
     /// - Precondition: The deque is not empty.
     @discardableResult
     @inlinable public mutating func removeFirst() -> Element {
-        precondition(!isEmpty, "The deque is empty")
+        precondition(!isEmpty, "There is no element to remove")
         makeUnique()
         return ring.takeFirst()
     }
@@ -36,14 +40,14 @@ public struct Deque<Element> {
     /// - Precondition: The deque is not empty.
     @discardableResult
     @inlinable public mutating func removeLast() -> Element {
-        precondition(!isEmpty, "The deque is empty")
+        precondition(!isEmpty, "There is no element to remove")
         makeUnique()
         return ring.takeLast()
     }
 
     /// - Precondition: `number` is in `0...count`.
     @inlinable public mutating func removeFirst(_ number: Int) {
-        precondition(number >= 0 && number <= count, "The deque does not have this number of elements")
+        precondition(number >= 0 && number <= count, "Cannot remove so many elements")
         guard number > 0 else { return }
         makeUnique()
         ring.dropFirst(number)
@@ -51,7 +55,7 @@ public struct Deque<Element> {
 
     /// - Precondition: `number` is in `0...count`.
     @inlinable public mutating func removeLast(_ number: Int) {
-        precondition(number >= 0 && number <= count, "The deque does not have this number of elements")
+        precondition(number >= 0 && number <= count, "Cannot remove so many elements")
         guard number > 0 else { return }
         makeUnique()
         ring.dropLast(number)
@@ -94,12 +98,12 @@ extension Deque: RandomAccessCollection {
     /// Changes an element in place, so appending to an array in a deque does not copy the array.
     @inlinable public subscript(position: Int) -> Element {
         @inline(__always) get {
-            precondition(position >= 0 && position < count, "The position is out of range")
+            precondition(position >= 0 && position < count, "No element has this position")
             defer { withExtendedLifetime(storage) {} }
             return ring.address(position).pointee
         }
         @inline(__always) _modify {
-            precondition(position >= 0 && position < count, "The position is out of range")
+            precondition(position >= 0 && position < count, "No element has this position")
             makeUnique()
             yield &ring.address(position).pointee
         }
