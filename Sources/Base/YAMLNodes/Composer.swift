@@ -33,6 +33,8 @@ struct Composer {
         let before = (nodes: nodes, textBytes: textBytes)
         let content: YAMLNode.Content
         var height = 0
+        // An alias means the anchor that began last, even if an earlier node has the same anchor.
+        if let anchor = first.anchor { anchors[anchor] = nil }
         switch first.kind {
         case .alias(let name):
             guard let target = anchors[name] else { throw YAMLError(.unknownAlias(name), line: first.line) }
@@ -48,7 +50,7 @@ struct Composer {
         let measured = Measured(
             node: YAMLNode(content: content, line: first.line), height: height, nodes: nodes - before.nodes,
             textBytes: textBytes - before.textBytes)
-        if let anchor = first.anchor { anchors[anchor] = measured }
+        if let anchor = first.anchor, anchors[anchor] == nil { anchors[anchor] = measured }
         return measured
     }
 

@@ -1,4 +1,4 @@
-import CStarlingYAML
+internal import CStarlingYAML
 
 /// One step of libyaml's parser, copied out of its memory.
 struct Event {

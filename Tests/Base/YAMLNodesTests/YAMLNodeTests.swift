@@ -24,6 +24,7 @@ import YAMLNodes
     @Test("An alias has the value of the latest anchor, and its own line") func aliases() throws {
         let root = try YAMLNode.parse("a: &x 1\nb: &x [2]\nc: *x\n")
         #expect(root?["c"]?.content == root?["b"]?.content && root?["c"]?.line == 3)
+        #expect(try YAMLNode.parse("a: &x [&x 1]\nb: *x\n")?["b"]?.scalar?.text == "1")
     }
 
     @Test(
@@ -34,6 +35,7 @@ import YAMLNodes
             ("a: &list [1]\n*list : 2\n", .keyIsNotScalar, 2),
             ("a: 1\nb: *c\n", .unknownAlias("c"), 2),
             ("&self [*self]", .unknownAlias("self"), 1),
+            ("- &self 1\n- &self [*self]", .unknownAlias("self"), 2),
             ("a: 1\n---\nb: 2\n", .secondDocument, 2),
         ])
     func unclear(text: String, problem: YAMLError.Problem, line: Int) {
