@@ -1,6 +1,7 @@
 #include "CCurl.h"
 #include "Library.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <openssl/x509_vfy.h>
 #include <stdio.h>
@@ -13,6 +14,8 @@ enum {
     // More readable sockets than these are not examined before a connection is reused.
     examined_sockets = 2048,
     receive_buffer_bytes = 64 << 10,
+    // The pause that replaces a wait that has failed.
+    failed_wait_microseconds = 10000,
 };
 
 struct starling_http_pool {
@@ -31,6 +34,8 @@ struct starling_http_transfer {
     bool was_sent;
     // Whether the transfer stopped before it sent anything, because the host had given up the connection.
     bool needs_other_connection;
+    // The `errno` of the last socket that could not be opened, or 0. libcurl does not keep it.
+    int socket_error;
     char error[256];
 };
 
@@ -53,11 +58,12 @@ static size_t take_body(char *bytes, size_t size, size_t count, void *context) {
 }
 
 static int open_socket(void *context, int purpose, struct curl_address *address) {
-    starling_http_pool *pool = context;
+    starling_http_transfer *transfer = context;
     int descriptor = socket(address->family, address->type | SOCK_CLOEXEC, address->protocol);
     struct epoll_event event = {.events = EPOLLIN, .data.fd = descriptor};
-    if (descriptor < 0 || epoll_ctl(pool->sockets, EPOLL_CTL_ADD, descriptor, &event) == 0) return descriptor;
-    close(descriptor);
+    if (descriptor >= 0 && epoll_ctl(transfer->pool->sockets, EPOLL_CTL_ADD, descriptor, &event) == 0) return descriptor;
+    transfer->socket_error = errno;
+    if (descriptor >= 0) close(descriptor);
     return -1;
 }
 
@@ -132,7 +138,7 @@ static int set_route(starling_http_transfer *transfer, const starling_http_reque
     SET(CURLOPT_CONNECTTIMEOUT_MS, request->connect_milliseconds);
     SET(CURLOPT_MAXAGE_CONN, transfer->pool->idle_seconds);
     SET(CURLOPT_OPENSOCKETFUNCTION, open_socket);
-    SET(CURLOPT_OPENSOCKETDATA, transfer->pool);
+    SET(CURLOPT_OPENSOCKETDATA, transfer);
     return code;
 }
 
@@ -163,6 +169,9 @@ static int set_message(starling_http_transfer *transfer, const starling_http_req
     // libcurl would normalize a target in the URL, and that would break signatures.
     SET(CURLOPT_REQUEST_TARGET, request->target);
     SET(CURLOPT_HTTPHEADER, transfer->headers);
+    SET(CURLOPT_EXPECT_100_TIMEOUT_MS, request->continue_milliseconds);
+    // libcurl 7.88 would unpack the codings that `Transfer-Encoding` names, although the request allows none.
+    SET(CURLOPT_HTTP_CONTENT_DECODING, 0L);
     SET(CURLOPT_BUFFERSIZE, (long)receive_buffer_bytes);
     SET(CURLOPT_READFUNCTION, read_body);
     SET(CURLOPT_READDATA, &transfer->callbacks);
@@ -235,6 +244,7 @@ starling_http_transfer *starling_http_next_finished(starling_http_pool *pool, st
         if (transfer->needs_other_connection && restart(transfer)) continue;
         result->code = code;
         result->system_error = (int)number(transfer, CURLINFO_OS_ERRNO);
+        if (!result->system_error) result->system_error = transfer->socket_error;
         result->proxy_status = (int)number(transfer, CURLINFO_HTTP_CONNECTCODE);
         // libcurl starts with X509_V_ERR_UNSPECIFIED, and leaves it there if the name is wrong.
         result->has_bad_chain = number(transfer, CURLINFO_SSL_VERIFYRESULT) > X509_V_ERR_UNSPECIFIED;
@@ -247,8 +257,8 @@ starling_http_transfer *starling_http_next_finished(starling_http_pool *pool, st
 // MARK: - Pools
 
 starling_http_pool *starling_http_open(long kept_connections, long idle_seconds, int *code) {
-    *code = starling_curl_missing;
-    if (!starling_curl_load()) return NULL;
+    *code = starling_curl_load();
+    if (*code) return NULL;
     starling_block_sigpipe();
     *code = starling_curl_no_memory;
     starling_http_pool *pool = malloc(sizeof *pool);
@@ -276,7 +286,8 @@ void starling_http_advance(starling_http_pool *pool) {
 }
 
 void starling_http_wait(starling_http_pool *pool, int milliseconds) {
-    starling_curl.multi_poll(pool->multi, NULL, 0, milliseconds, NULL);
+    // poll fails at once if it gets more entries than the process may have descriptors, and each upload has two entries.
+    if (starling_curl.multi_poll(pool->multi, NULL, 0, milliseconds, NULL) != 0) usleep(failed_wait_microseconds);
 }
 
 void starling_http_wake(starling_http_pool *pool) { starling_curl.multi_wakeup(pool->multi); }

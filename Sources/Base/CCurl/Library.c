@@ -1,9 +1,12 @@
+#include "CCurl.h"
 #include "Library.h"
 
 #include <dlfcn.h>
 #include <openssl/ssl.h>
 #include <pthread.h>
 #include <signal.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
 
 struct starling_curl starling_curl;
 
@@ -19,6 +22,13 @@ static int find_functions(void *library) {
 #undef FIND
 }
 
+// dlopen gives the reason of a failure only as text.
+static bool has_free_descriptor(void) {
+    int descriptor = eventfd(0, EFD_CLOEXEC);
+    if (descriptor >= 0) close(descriptor);
+    return descriptor >= 0;
+}
+
 // A failure is not remembered, so that an operator can install libcurl without restarting the server.
 int starling_curl_load(void) {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -29,7 +39,7 @@ int starling_curl_load(void) {
         is_loaded = library && find_functions(library) && starling_curl.global_init(CURL_GLOBAL_DEFAULT) == 0;
         starling_curl.shares_openssl = is_loaded && dlsym(library, "SSL_CTX_new") == (void *)SSL_CTX_new;
     }
-    int result = is_loaded;
+    int result = is_loaded ? starling_curl_ok : has_free_descriptor() ? starling_curl_missing : starling_curl_no_memory;
     pthread_mutex_unlock(&lock);
     return result;
 }

@@ -49,7 +49,9 @@ enum {
     CURLOPT_USE_SSL = 119,
     CURLOPT_SSL_SESSIONID_CACHE = 150,
     CURLOPT_CONNECTTIMEOUT_MS = 156,
+    CURLOPT_HTTP_CONTENT_DECODING = 158,
     CURLOPT_PROTOCOLS = 181,
+    CURLOPT_EXPECT_100_TIMEOUT_MS = 227,
     CURLOPT_SUPPRESS_CONNECT_HEADERS = 265,
     CURLOPT_MAXAGE_CONN = 288,
     CURLOPT_WRITEDATA = 10001,
@@ -126,7 +128,7 @@ extern struct starling_curl {
     int shares_openssl;
 } starling_curl;
 
-/// Returns whether libcurl can be used. Any thread may call it.
+/// Returns `starling_curl_ok`, or the reason why libcurl cannot be used. Any thread may call it.
 int starling_curl_load(void);
 
 /// Blocks SIGPIPE on this thread. With `CURLOPT_NOSIGNAL`, a write to a closed connection could end the process otherwise.

@@ -55,7 +55,10 @@ static int perform(void *handle, const starling_smtp_request *request, starling_
     SET(CURLOPT_SERVER_RESPONSE_TIMEOUT, request->timeout_seconds);
     // libcurl verifies the certificate and its name by default.
     SET(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
-    if (request->requires_tls) SET(CURLOPT_USE_SSL, CURLUSESSL_ALL);
+    if (request->requires_tls) {
+        SET(CURLOPT_USE_SSL, CURLUSESSL_ALL);
+        SET(CURLOPT_SSL_CTX_FUNCTION, starling_trust_apply);
+    }
     if (authority.count) SET(CURLOPT_CAINFO_BLOB, &authority);
     else if (system_authorities()) SET(CURLOPT_CAINFO, system_authorities());
     if (*request->user) {
@@ -77,10 +80,13 @@ static int perform(void *handle, const starling_smtp_request *request, starling_
 
 int starling_smtp_send(const starling_smtp_request *request, starling_smtp_failure *failure) {
     memset(failure, 0, sizeof *failure);
-    void *handle = starling_curl_load() ? starling_curl.easy_init() : NULL;
-    if (!handle) return starling_curl_missing;
+    int code = starling_curl_load();
+    if (code) return code;
+    if (request->requires_tls && !starling_curl.shares_openssl) return starling_curl_other_tls;
+    void *handle = starling_curl.easy_init();
+    if (!handle) return starling_curl_no_memory;
     starling_block_sigpipe();
-    int code = perform(handle, request, failure);
+    code = perform(handle, request, failure);
     starling_curl.easy_cleanup(handle);
     if (code && !*failure->error) snprintf(failure->error, sizeof failure->error, "%s", starling_curl.easy_strerror(code));
     return code;

@@ -1,4 +1,5 @@
 import StarlingSockets
+import Synchronization
 import WebBasics
 
 /// Finds an address of a host at which a machine answers. A site's name often lists all its machines, also one that has just died.
@@ -7,7 +8,15 @@ import WebBasics
 enum AddressRace {
     /// How long an address may take before the next one is tried, too (RFC 8305, section 5).
     private static let headStart = Duration.milliseconds(250)
-    private static let loop = try? EventLoop(name: "address-race")
+    private static let startedLoop = Mutex<EventLoop?>(nil)
+
+    /// Nil while the process lacks the descriptors or the thread for a loop. The next race tries again.
+    private static var loop: EventLoop? {
+        startedLoop.withLock { loop in
+            if loop == nil { loop = try? EventLoop(name: "address-race") }
+            return loop
+        }
+    }
 
     /// The same addresses, beginning with the first that accepts a connection. The order stays if none does, or if libcurl needs no help.
     static func ordered(_ addresses: [IPAddress], port: Int, within time: Duration) async -> [IPAddress] {

@@ -1,26 +1,38 @@
-import Foundation
 import Glibc
 import WebBasics
+import ZeroMQ
 
 /// Asks the system for the addresses of names. An answer may take long, and a question cannot be cancelled, so each question has its own thread.
 final class NameLookup: Sendable {
+    /// Runs a function on a new thread. It returns false if the process cannot have another thread.
+    typealias StartThread = @Sendable (@escaping @Sendable () -> Void) -> Bool
+
     /// The maximum number of open questions. Others wait for their turn. A quarter is reserved for names that were found quickly last time.
     static let limit = 64
 
     private let turns = HostTurns(inAll: limit)
     private let ask: @Sendable (String) -> [IPAddress]
+    private let start: StartThread
 
     /// - Parameter ask: may take any time.
-    init(ask: @escaping @Sendable (String) -> [IPAddress] = { NameLookup.askSystem($0) }) { self.ask = ask }
+    init(ask: @escaping @Sendable (String) -> [IPAddress], start: @escaping StartThread = NameLookup.startSystemThread)
+    {
+        self.ask = ask
+        self.start = start
+    }
+
+    private static func startSystemThread(_ body: @escaping @Sendable () -> Void) -> Bool {
+        (try? startThread(named: "name-lookup", body)) != nil
+    }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.
     func addresses(of name: String) async -> [IPAddress] {
         let (answers, answer) = AsyncStream.makeStream(of: [IPAddress].self)
         // An open question keeps its place until it is answered, even if nobody waits for it any more.
-        let question = Task { [turns, ask] in
+        let question = Task { [turns, ask, start] in
             await turns.run(name) {
                 let found = await withCheckedContinuation { continuation in
-                    Thread.detachNewThread { continuation.resume(returning: ask(name)) }
+                    if !start({ continuation.resume(returning: ask(name)) }) { continuation.resume(returning: []) }
                 }
                 answer.yield(found)
                 return ((), !found.isEmpty)

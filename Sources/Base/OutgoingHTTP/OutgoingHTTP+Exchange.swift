@@ -1,4 +1,4 @@
-import CCurl
+internal import CCurl
 
 extension OutgoingHTTP {
     /// Runs an exchange within the limits for its whole time and for silence.
@@ -20,8 +20,12 @@ extension OutgoingHTTP {
             defer { group.cancelAll() }
             return await group.next()
         }
-        guard let first else { throw OutgoingFailure(.cancelled, of: host) }
-        return try first.get()
+        if case .success(let reply)? = first { return reply }
+        // A cancelled lookup finds no address, which says nothing about the name.
+        guard case .failure(let failure)? = first, !Task.isCancelled else {
+            throw OutgoingFailure(.cancelled, of: host)
+        }
+        throw failure
     }
 
     /// Returns when a time limit is reached, or when the task is cancelled.

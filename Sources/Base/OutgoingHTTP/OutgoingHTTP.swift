@@ -108,6 +108,7 @@ public final class OutgoingHTTP: Sendable {
         if !request.headers.contains(where: { $0.name.lowercased() == "user-agent" }) {
             request.headers.append((name: "User-Agent", value: agent))
         }
+        if streams.upload != nil { request.headers.append((name: "Expect", value: "100-continue")) }
         var limits = limits
         limits.inAll = min(timeout ?? limits.inAll, limits.inAll)
         limits.silence = silence ?? limits.silence

@@ -5,6 +5,8 @@ package struct OutgoingStreams: Sendable {
     package struct Upload: Sendable {
         let byteCount: Int
         let read: @Sendable (Range<Int>) -> [UInt8]
+        /// How long the upload waits for `100 Continue`. Some servers never send it.
+        var patience = Duration.seconds(1)
 
         /// - Parameter read: returns the bytes in this range, or the first of them. An empty result ends the request with a failure.
         package init(byteCount: Int, read: @escaping @Sendable (Range<Int>) -> [UInt8]) {
@@ -14,7 +16,9 @@ package struct OutgoingStreams: Sendable {
     }
 
     /// Replaces the request's body. If the server refuses the upload before its end, the rest is not sent.
-    /// The refusal may be lost if the server resets the connection at once, instead of closing it in stages (RFC 9112, section 9.6).
+    ///
+    /// libcurl drops a response that it has not read when sending fails. So the upload begins only after the server has accepted the request's head.
+    /// A later refusal may still be lost if the server resets the connection, instead of closing it in stages (RFC 9112, section 9.6).
     package var upload: Upload?
     /// Gets the body of a response with status 200 piece by piece. That body is not collected, and has no limit.
     package var sink: (@Sendable ([UInt8]) -> Void)?

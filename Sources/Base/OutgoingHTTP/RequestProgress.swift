@@ -9,6 +9,9 @@ final class RequestProgress: Sendable {
         case isLate
     }
 
+    /// Swift keeps the memory of a cancelled sleep until its time is up, about 1 KB for each finished request.
+    static let longestSleep = Duration.seconds(1)
+
     /// How long a pause may be.
     private let silence: Duration
     /// The time at which the answer must be complete.
@@ -35,7 +38,8 @@ final class RequestProgress: Sendable {
     func isSilentAtEnd() async throws -> Bool {
         while true {
             switch state(at: .now) {
-            case .moves(let limit): try await Task.sleep(until: limit, clock: .continuous)
+            case .moves(let limit):
+                try await Task.sleep(until: min(limit, .now + Self.longestSleep), clock: .continuous)
             case .isSilent: return true
             case .isLate: return false
             }

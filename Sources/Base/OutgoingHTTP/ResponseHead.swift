@@ -35,9 +35,16 @@ struct ResponseHead {
 
     /// Whether the head names at most one length, and that is a number. libcurl believes the last of several, and ignores one that is too large.
     var hasValidLength: Bool {
-        let lengths = Set(headers.lazy.filter { $0.name.lowercased() == "content-length" }.map { UInt($0.value) })
+        let lengths = Set(values(of: "content-length").map { UInt($0) })
         return lengths.count <= 1 && lengths.allSatisfy { $0.map { $0 <= Int.max } == true }
     }
+
+    /// Whether the body has no transfer coding except chunks. Our requests allow no other, and libcurl must not unpack one.
+    var hasPlainBody: Bool {
+        values(of: "transfer-encoding").allSatisfy { ["chunked", "identity"].contains($0.lowercased()) }
+    }
+
+    private func values(of name: String) -> [String] { headers.filter { $0.name.lowercased() == name }.map(\.value) }
 
     private static func isSpace(_ byte: UInt8) -> Bool { byte <= UInt8(ascii: " ") }
 

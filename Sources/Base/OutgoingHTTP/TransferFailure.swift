@@ -1,4 +1,4 @@
-import CCurl
+internal import CCurl
 import Glibc
 
 /// The reason why a transfer brought no complete response, in words. libcurl's own texts contain codes and addresses instead.

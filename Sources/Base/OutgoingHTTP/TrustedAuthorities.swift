@@ -1,4 +1,4 @@
-import CCurl
+internal import CCurl
 import Glibc
 import InputFiles
 import Synchronization
@@ -45,7 +45,7 @@ final class TrustedAuthorities: Sendable {
         self.extra = String(decoding: extra, as: UTF8.self)
     }
 
-    /// The machine's list is read again after a change, so that a new authority counts without a restart. Nil if memory is short.
+    /// The machine's list is read again after a change, so that a new authority counts without a restart. Nil if memory or file descriptors are short.
     var current: Store? {
         let list = lists.first { access($0, R_OK) == 0 }
         let stamp = FileStamp(of: list ?? "")

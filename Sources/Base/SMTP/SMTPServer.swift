@@ -1,4 +1,4 @@
-import CCurl
+internal import CCurl
 import Foundation
 import InputFiles
 import Synchronization
@@ -100,7 +100,7 @@ package struct SMTPServer: Equatable, Sendable {
 
     private static func cause(_ code: Int, _ refusal: String) -> SMTPFailure.Cause {
         switch code {
-        case starling_curl_missing: .noLibrary
+        case starling_curl_missing, starling_curl_other_tls: .noLibrary
         case starling_curl_unknown_host, starling_curl_no_connection, starling_curl_timeout: .connection
         case starling_curl_failed_handshake, starling_curl_no_tls: .encryption
         case starling_curl_untrusted_certificate, starling_curl_bad_authority: .certificate

@@ -43,6 +43,8 @@ typedef struct {
     /// NULL without TLS. It must live until the transfer is removed.
     starling_trust *trust;
     long connect_milliseconds;
+    /// How long the body waits for `100 Continue`, if the headers ask for that response.
+    long continue_milliseconds;
     /// Whether the request may be sent again if a reused connection closes without a response.
     bool is_repeatable;
     starling_http_callbacks callbacks;
