@@ -19,7 +19,7 @@ public struct CommandConfiguration: Sendable {
     ///   - abstract: one sentence, which the parent's help shows, too.
     ///   - usage: a handwritten synopsis for the help. With nil, it is derived from the arguments.
     ///   - discussion: the help's text after the abstract.
-    ///   - version: the answer of every command to `--version`. Only the root's is used.
+    ///   - version: the answer of every command to `--version`. The parser reads it only from the root command.
     ///   - shouldDisplay: whether the parent's help and completions list the command.
     ///   - subcommands: the help lists them under the heading "Subcommands".
     ///   - groupedSubcommands: the help lists them under the groups' names.
