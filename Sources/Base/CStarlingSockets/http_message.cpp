@@ -4,6 +4,7 @@
 #include "http_message.hpp"
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/http/rfc7230.hpp>
 #include <vector>
 
 namespace {
@@ -34,7 +35,8 @@ public:
     }
 
     starling_http_head head() const override {
-        return {method, target, fields.data(), fields.size(), status, minor_version, this->keep_alive(), !this->is_done()};
+        bool keeps_alive = !says_close && (minor_version == 1 || says_keep_alive) && !this->need_eof();
+        return {method, target, fields.data(), fields.size(), status, minor_version, keeps_alive, !this->is_done()};
     }
 
     bool is_complete() const override { return this->is_done(); }
@@ -47,7 +49,7 @@ private:
     starling_http_range method{}, target{};
     std::vector<starling_http_field> fields;
     int status = 0, minor_version = 0;
-    bool has_framing = false;
+    bool has_framing = false, says_close = false, says_keep_alive = false;
     uint64_t rest = 0;
 
     /// Beast copies only folded values, which the caller has refused. So each part lies within the input.
@@ -66,6 +68,14 @@ private:
         has_framing = true;
     }
 
+    /// Beast ignores `close` in HTTP/1.0, and obeys `Proxy-Connection`. RFC 9112, 9.3 allows neither.
+    void note_connection(string_view value) {
+        for (auto option : http::opt_token_list(value)) {
+            says_close |= boost::beast::iequals(option, "close");
+            says_keep_alive |= boost::beast::iequals(option, "keep-alive");
+        }
+    }
+
     void on_request_impl(http::verb, string_view verb, string_view path, int version, error_code &error) override {
         method = locate(verb, error);
         target = locate(path, error);
@@ -81,6 +91,7 @@ private:
         bool is_trailer = this->is_header_done();
         if (is_trailer) return;
         check_framing(field, value, error);
+        if (field == http::field::connection) note_connection(value);
         if (fields.size() >= limits.fields) error = http::error::header_limit;
         fields.push_back({locate(name, error), locate(value, error)});
     }

@@ -2,6 +2,7 @@
 // bytes were split, and no line can end at another place than it does for a proxy (RFC 9112, 2.2 and 5.2).
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 
 #include "http_message.hpp"
@@ -85,9 +86,23 @@ private:
         return std::nullopt;
     }
 
-    /// The section's last line is new.
+    /// Beast also accepts white space after a chunk's size, and any number of zeros before it. Other parsers do not.
+    static bool has_plain_size(std::string_view line) {
+        constexpr size_t most_digits = 16;
+        size_t digits = 0;
+        while (std::isxdigit(static_cast<unsigned char>(line[digits]))) digits++;
+        return digits > 0 && digits <= most_digits && (line[digits] == ';' || line[digits] == '\r');
+    }
+
+    static bool is_last_chunk(std::string_view line) {
+        char after_zeros = line[line.find_first_not_of('0')];
+        return after_zeros == ';' || after_zeros == '\r';
+    }
+
+    /// The section's last line is new. It ends with CRLF.
     Step take_line(std::string_view section) {
-        bool is_empty = checked - line_start == 2;
+        auto line = section.substr(line_start);
+        bool is_empty = line.size() == 2;
         line_start = checked;
         if (expecting == Expecting::chunk_end) {
             expecting = Expecting::chunk_size;
@@ -95,6 +110,7 @@ private:
         }
         bool is_in_list = expecting == Expecting::fields || expecting == Expecting::trailers;
         if (is_in_list && !is_empty) return {};
+        if (expecting == Expecting::chunk_size && !has_plain_size(line)) return {STARLING_HTTP_MALFORMED};
         auto outcome = message->parse(section, parsed);
         if (outcome == Outcome::too_large) return {STARLING_HTTP_TOO_LARGE};
         if (outcome == Outcome::malformed || (is_in_list && outcome == Outcome::needs_more)) return {STARLING_HTTP_MALFORMED};
@@ -104,7 +120,7 @@ private:
             expecting = Expecting::fields;
             return {};
         }
-        if (expecting == Expecting::chunk_size && message->chunk_rest() == 0) {
+        if (expecting == Expecting::chunk_size && is_last_chunk(line)) {
             expecting = Expecting::trailers;
             return {};
         }

@@ -4,7 +4,7 @@ internal import CStarlingSockets
 /// Trailers produce no event.
 ///
 /// It refuses all framing that a proxy could understand differently: folded lines, lines that do not end with CRLF, more than one field
-/// for the body's length, and transfer codings other than `chunked`.
+/// for the body's length, transfer codings other than `chunked`, and chunk sizes with white space or more than 16 digits.
 public final class HTTPParser {
     public enum Kind: Sendable {
         case requests

@@ -17,6 +17,7 @@ struct HTTPParserTests {
         (post + "content-length:\t003 \r\n\r\n\r\n\0", "\r\n\0|"),
         ("\r\n" + post + "Content-Length: 1\r\n\r\na\r\n\r\n" + post + "\r\n", "a||"),
         (chunked + "0\r\n\r\n", "|"),
+        (chunked + "0000000000000001\r\na\r\n0000000000000000\r\n\r\n", "a|"),
         (chunked + chunks + chunked + chunks, "abc|abc|"),
         (post + "Transfer-Encoding: Chunked\r\n\r\n0A\r\n0123456789\r\n1\r\n\n\r\n000\r\n\r\n", "0123456789\n|"),
         (chunked + "3;a=\"b c\";d\r\nabc\r\n0;e\r\nF: g\r\nH: i\r\n\r\n", "abc|"),
@@ -38,7 +39,7 @@ struct HTTPParserTests {
         "\r\n", "x\r\n", "0x3\r\nabc\r\n0\r\n\r\n", "-3\r\n", " 3\r\n", "10000000000000003\r\n", "3\nabc", "3;a\nb\r\n",
         "3;a=\"\n\"\r\n",
         "3\r\nabcd", "3\r\nabc\n", "3\r\nabc\r\n\r\n", "0\r\nA: b\r\n c\r\n\r\n", "0\r\nA\r\n\r\n", "0x\r\n\r\n",
-        "0\r\n\n",
+        "0\r\n\n", "3 ;a\r\n", "0\t;a\r\n\r\n", "00000000000000003\r\n", "3;a=\"\r\n", "3;a=\"\r\n\"\r\nabc",
     ].map { chunked + $0 }
 
     private static let badLines: [String] = [
@@ -106,6 +107,25 @@ struct HTTPParserTests {
         #expect(!outcome.bodies.contains(UInt8(ascii: "|")))
     }
 
+    @Test("accepts exactly the bytes of RFC 9112 in methods, names, values, lengths and chunk sizes")
+    func alphabets() {
+        let digits = Array("0123456789".utf8)
+        let letters = Array(UInt8(ascii: "a")...UInt8(ascii: "z"))
+        let token = digits + letters + letters.map { $0 - 32 } + "!#$%&'*+-.^_`|~".utf8
+        let places: [(before: String, after: String, allowed: [UInt8])] = [
+            ("G", "T / HTTP/1.1\r\n\r\n", token), (Self.post + "A", "B: c\r\n\r\n", token + ":".utf8),
+            (Self.post + "A: b", "c\r\n\r\n", [9] + Array(0x20...0x7e) + Array(0x80...0xff)),
+            (Self.post + "Content-Length: 1", "1\r\n\r\n", digits),
+            (Self.chunked + "1", "1\r\n", digits + "abcdefABCDEF;".utf8),
+        ]
+        for (before, after, allowed) in places {
+            let accepted = (0...UInt8.max).filter { byte in
+                parse(Array(before.utf8) + [byte] + after.utf8, with: HTTPParser(.requests)) { .max }.problem == nil
+            }
+            #expect(accepted == allowed.sorted(), "after \(before.debugDescription)")
+        }
+    }
+
     @Test("reports the parts of a head")
     func parts() throws {
         let request = try #require(try head("\r\nPUT /a?b HTTP/1.1\r\nA:  b c \r\na:\r\nContent-Length: 1\r\n\r\n"))
@@ -123,7 +143,9 @@ struct HTTPParserTests {
         "knows whether the connection stays open",
         arguments: [
             ("1.1", "A: b", true), ("1.1", "Connection: TE, Close", false), ("1.0", "A: b", false),
-            ("1.0", "Connection: keep-alive", true),
+            ("1.0", "Connection: keep-alive", true), ("1.0", "Connection: keep-alive, close", false),
+            ("1.0", "Connection: close\r\nConnection: keep-alive", false),
+            ("1.0", "Proxy-Connection: keep-alive", false),
         ])
     func keepAlive(_ version: String, _ field: String, _ expected: Bool) throws {
         #expect(try head("GET / HTTP/\(version)\r\n\(field)\r\n\r\n")?.keepsAlive == expected)
