@@ -17,6 +17,7 @@ struct ConnectionRuleTests {
         "the connection ends after a response if the client expects that, and the response says what happens",
         arguments: [
             ("HTTP/1.1\r\n", nil), ("HTTP/1.1\r\nConnection: TE, close\r\n", "close"), ("HTTP/1.0\r\n", "close"),
+            ("HTTP/1.0\r\nConnection: keep-alive, close\r\n", "close"),
             ("HTTP/1.0\r\nConnection: Keep-Alive\r\n", "keep-alive"), ("HTTP/1.1\r\nUpgrade: h2c\r\n", "close"),
         ] as [(String, String?)])
     func persistence(rest: String, said: String?) throws {
@@ -54,6 +55,22 @@ struct ConnectionRuleTests {
         connection.room = 0
         connection.respond()
         #expect(connection.phaseWhenUnread?.dispensability(at: .now) != nil)
+    }
+
+    @Test("unread bytes also count if they are written behind others")
+    func moreUnread() {
+        let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
+        connection.room = 0
+        connection.respond(Self.stream)
+        connection.feed(.writePart([UInt8](repeating: 0, count: 5_000)))
+        #expect(connection.unread > 5_000)
+    }
+
+    @Test(
+        "the refusal of HEAD has no body", arguments: ["Host: a\r\nHost: b\r\n", "Transfer-Encoding: chunked\r\n\r\nz"])
+    func refusedHead(rest: String) throws {
+        let reply = try connection(asked: "HEAD / HTTP/1.1\r\n\(rest)\r\n").reply()
+        #expect(reply.status == 400 && reply.body.isEmpty)
     }
 
     @Test("an empty part does not end a stream")

@@ -36,6 +36,17 @@ struct SentReplyTests {
         #expect(sent.removeAll() == ["large"] && sent.isEmpty)
     }
 
+    @Test("it is lost when its client reads below the minimum speed", arguments: [(99, true), (100, false)])
+    func trickle(bytesPerSecond: Int64, isLost: Bool) {
+        var sent = SentReplies<String>()
+        sent.add("large", upTo: 1_000_000, at: seconds(0))
+        let losses = (1...Int64(300)).map { time in
+            _ = sent.arrived(by: counts(UInt64(time * bytesPerSecond)), at: seconds(time))
+            return sent.areLost(at: seconds(time))
+        }
+        #expect(losses.contains(true) == isLost)
+    }
+
     /// A connection whose response to a take the client's machine has not acknowledged.
     private func unacknowledged(_ headers: String = "") -> SimulatedConnection {
         let connection = SimulatedConnection()
@@ -98,6 +109,17 @@ struct SentReplyTests {
         for connection in [silent, aborted, failed] {
             #expect(connection.fates == [false] && connection.closedByReset == true)
         }
+    }
+
+    @Test("a response whose last byte is written arrives, even if its handler then fails")
+    func failsAfterLastByte() {
+        let connection = SimulatedConnection()
+        connection.send("POST /take HTTP/1.1\r\n\r\n")
+        connection.expectReply()
+        connection.respond(Response(status: .ok, body: ResponseBody(contentLength: 1) { _ in }))
+        connection.feed(.writePart([1]))
+        connection.feed(.abort)
+        #expect(connection.fates == [true])
     }
 
     @Test("a client that has closed its half gets no tuple", arguments: [true, false])

@@ -7,8 +7,8 @@ import Testing
 /// Drives `HTTPConnectionState` in virtual time, with a socket that the test controls. The test plays both the client and the handler.
 final class SimulatedConnection {
     private var state: HTTPConnectionState
-    private var now = ContinuousClock.now
-    private var timer: ContinuousClock.Instant?
+    private var now = HTTPConnectionState.Instant.now
+    private var timer: HTTPConnectionState.Instant?
     private var written = 0
     private var queued: [UInt8] = []
     private var acknowledged = 0
@@ -36,6 +36,9 @@ final class SimulatedConnection {
     private var phase: OpenConnection.Phase?
     /// The phase that the server knew when it last heard of unread bytes.
     private(set) var phaseWhenUnread: OpenConnection.Phase?
+    /// The number of unread bytes that the server last heard of.
+    private(set) var unread = 0
+    private(set) var socketWrites = 0
     private(set) var isReading = true
     private(set) var isHungUp = false
     private(set) var isOutputFinished = false
@@ -104,6 +107,7 @@ final class SimulatedConnection {
         while let effect = state.nextEffect() {
             switch effect {
             case .write(let head, let body, let tail):
+                socketWrites += 1
                 queued += head + body + tail
                 written += head.count + body.count + tail.count
                 flush()
@@ -127,7 +131,9 @@ final class SimulatedConnection {
             case .settle(_, let isDelivered): fates.append(isDelivered)
             case .message(let text): messages.append(text)
             case .notePhase(let phase): self.phase = phase
-            case .noteUnread(let bytes): if bytes > 0 { phaseWhenUnread = phase }
+            case .noteUnread(let bytes):
+                unread = bytes
+                if bytes > 0 { phaseWhenUnread = phase }
             case .startTLS, .endMessages, .reportTLSWithoutCertificate: break
             }
         }

@@ -55,6 +55,17 @@ struct SlowClientRuleTests {
         #expect(connection.reads == [.success(Array("a".utf8))])
     }
 
+    @Test(
+        "a handler that reads only after its response has begun does not wait for ever for a client that expects 100 Continue"
+    )
+    func tooLateToContinue() {
+        let connection = uploading("Expect: 100-continue\r\n")
+        connection.respond(Response(status: .ok, body: ResponseBody { _ in }))
+        #expect(connection.read() == nil)
+        connection.wait(MinimumSpeed.period)
+        #expect(connection.reads == [.failure(.slowBody)] && !connection.output.contains("Continue"))
+    }
+
     @Test("a head that grows by a byte now and then does not keep its connection")
     func slowHead() {
         let connection = SimulatedConnection()

@@ -58,6 +58,14 @@ struct WebSocketRuleTests {
         #expect(connection.bytes == [0x8a, 1, 1, 0x8a, 1, 100])
     }
 
+    @Test("the pings of one read are answered with one write")
+    func manyPings() {
+        let connection = open()
+        let before = connection.socketWrites
+        connection.feed(.received((1...100).flatMap { Self.frame(0x89, [$0]) }))
+        #expect(connection.bytes == (1...100).flatMap { [0x8a, 1, $0] } && connection.socketWrites == before + 1)
+    }
+
     @Test("the head of a frame has the shortest form of its length")
     func lengths() {
         let heads = [125, 126, 65_535, 65_536].map { WebSocketFrame(.text, [UInt8](repeating: 0, count: $0)).head }

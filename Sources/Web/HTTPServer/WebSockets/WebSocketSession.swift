@@ -19,7 +19,7 @@ struct WebSocketSession {
 
     enum Step: Equatable {
         case message(String)
-        case send(WebSocketFrame)
+        case pong(WebSocketFrame)
         /// The client has broken a rule.
         case close(Closure)
         /// The answer is nil if the client has only confirmed the server's close.
@@ -46,7 +46,7 @@ struct WebSocketSession {
     /// Nil if more bytes must arrive.
     mutating func next(mayPong: Bool) -> Step? {
         while true {
-            if mayPong, !isClosing, let pong = pong.take() { return .send(pong) }
+            if mayPong, !isClosing, let pong = pong.take() { return .pong(pong) }
             let frame: WebSocketFrame?
             do {
                 frame = try reader?.next()

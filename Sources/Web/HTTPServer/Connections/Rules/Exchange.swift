@@ -40,6 +40,11 @@ struct Exchange {
     var expectedReply: ExpectedReply?
 
     var wantsBody: Bool { isReceiving && bodyFailure == nil && body.count < GatewayLimits.bufferedBytes }
+
+    /// Whether all bytes of the response are written, although the handler has not ended it.
+    var isWhollyWritten: Bool {
+        heldHead.isEmpty && (answer == .begun(.none) || answer == .begun(.length(remaining: 0)))
+    }
 }
 
 /// The connection calls exactly one of these closures, once it is known whether a response has arrived.

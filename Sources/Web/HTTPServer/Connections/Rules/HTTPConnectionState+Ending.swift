@@ -25,6 +25,10 @@ extension HTTPConnectionState {
         guard stage != .closed else { return }
         if case .aborting(let until) = stage, until <= now + time { return }
         if exchange?.answer == .begun(.endOfConnection) { isResponseCut = true }
+        // The client cannot tell that a handler failed after the last byte of its response, so that reply is not lost.
+        if exchange?.isWhollyWritten == true, let reply = exchange?.expectedReply.take() {
+            replies.add(reply, upTo: written, at: now)
+        }
         leave(for: .aborting(until: now + time))
         if !replies.isEmpty { emit(.askKernel) }
     }

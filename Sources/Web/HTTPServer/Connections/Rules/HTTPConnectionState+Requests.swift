@@ -44,7 +44,7 @@ extension HTTPConnectionState {
 
     mutating func parseRequests() {
         var arrived: (request: HTTPRequest, id: String?)?
-        var isStarved = false
+        var (isStarved, isHead) = (false, false)
         do throws(APIError) {
             while stage == .open, exchange?.wantsBody ?? (unsent == 0) {
                 guard let event = try nextEvent() else {
@@ -52,14 +52,16 @@ extension HTTPConnectionState {
                     break
                 }
                 switch event {
-                case .head(let head): arrived = try begin(head)
+                case .head(let head):
+                    isHead = head.method == "HEAD"
+                    arrived = try begin(head)
                 case .body(let bytes): take(bytes)
                 case .end: endRequest()
                 }
             }
         } catch {
             // No handler has seen a request whose body is broken from the start.
-            return exchange == nil || arrived != nil ? refuse(error) : failBody(.malformedBody)
+            return exchange == nil || arrived != nil ? refuse(error, isHead: isHead) : failBody(.malformedBody)
         }
         if isStarved, isInputEnded { return exchange == nil || arrived != nil ? end() : failBody(.cutOff) }
         if exchange?.isReceiving == true { noteWaiting(isStarved && exchange?.awaitsContinue == false) }
@@ -110,8 +112,8 @@ extension HTTPConnectionState {
     }
 
     /// Answers a request that no handler can get. Nobody knows where it ends, so the connection ends, too.
-    private mutating func refuse(_ error: APIError) {
-        exchange = Exchange(isLast: true, isReceiving: false)
+    private mutating func refuse(_ error: APIError, isHead: Bool = false) {
+        exchange = Exchange(isHead: isHead, isLast: true, isReceiving: false)
         respond(error.response)
     }
 
@@ -119,9 +121,10 @@ extension HTTPConnectionState {
 
     mutating func readBody() {
         isReaderWaiting = true
-        guard stage == .open, exchange?.awaitsContinue == true, exchange?.answer == .awaited else { return }
+        guard stage == .open, exchange?.awaitsContinue == true else { return }
+        // From now on the body has a deadline, even if it is too late for the permission.
         exchange?.awaitsContinue = false
-        emit(.write(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8)))
+        if exchange?.answer == .awaited { emit(.write(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
     }
 
     /// Returns whether the reader got bytes.

@@ -72,8 +72,7 @@ extension HTTPConnectionState {
         guard stage == .open, case .begun(let framing)? = exchange?.answer else { return }
         if case .length(let remaining) = framing, remaining > 0 { return abort() }
         let rest = takeHeldHead() + (framing == .chunks ? Self.lastChunk : [])
-        // Even an empty write tells how many bytes the client must acknowledge.
-        if !rest.isEmpty || exchange?.expectedReply != nil { emit(.write(rest)) }
+        if !rest.isEmpty { emit(.write(rest)) }
         completeResponse()
     }
 
@@ -84,7 +83,7 @@ extension HTTPConnectionState {
 
     private mutating func completeResponse() {
         guard let exchange else { return }
-        writtenReply = exchange.expectedReply
+        if let reply = exchange.expectedReply { if isAwaitingAnswer { writtenReply = reply } else { track(reply) } }
         self.exchange?.expectedReply = nil
         (isReaderWaiting, isWriterWaiting) = (false, false)
         if exchange.isLast {
@@ -114,8 +113,8 @@ extension HTTPConnectionState {
     }
 
     /// A socket takes a response whether or not anybody is there. So only the kernel's count of acknowledged bytes shows that it has arrived.
-    mutating func track(_ reply: ExpectedReply, upTo end: UInt64) {
-        replies.add(reply, upTo: end, at: now)
+    mutating func track(_ reply: ExpectedReply) {
+        replies.add(reply, upTo: written, at: now)
         deadlines.restartReplyChecks()
         // On a fast network, the response is already acknowledged.
         emit(.askKernel)

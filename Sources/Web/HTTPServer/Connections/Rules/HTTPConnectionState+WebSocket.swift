@@ -15,16 +15,26 @@ extension HTTPConnectionState {
     mutating func parseFrames() {
         // Answer only the latest ping of a client that sends several and does not read.
         let mayPong = unsent == 0
+        // One read can hold ten thousand pings, and a write for each would delay the loop's other connections.
+        var pongs: [UInt8] = []
+        func writePongs() {
+            if !pongs.isEmpty { emit(.write(pongs)) }
+            pongs = []
+        }
         while !isAwaitingAnswer, let step = webSocket?.next(mayPong: mayPong) {
             switch step {
             case .message(let text): emit(.message(text))
-            case .send(let frame): write(frame)
-            case .close(let closure): closeWebSocket(closure)
+            case .pong(let frame): pongs += frame.head + frame.payload
+            case .close(let closure):
+                writePongs()
+                closeWebSocket(closure)
             case .closedByClient(let answer):
+                writePongs()
                 if let answer { write(answer) }
                 endWebSocket()
             }
         }
+        writePongs()
         if !isAwaitingAnswer, isInputEnded { endWebSocket() }
     }
 

@@ -122,6 +122,8 @@ struct HTTPConnectionState {
     var dropped = 0
     /// Bytes that wait for the socket to take them.
     private(set) var unsent = 0
+    /// All bytes that were written since the connection began.
+    private(set) var written: UInt64 = 0
     private(set) var isReading = true
 
     private var phase: OpenConnection.Phase
@@ -164,8 +166,9 @@ struct HTTPConnectionState {
         case .timerFired: timerFired()
         case .wrote(let unsent, let written):
             unanswered -= 1
+            self.written = written
             note(unsent: unsent)
-            if unanswered == 0, let reply = writtenReply.take() { track(reply, upTo: written) }
+            if unanswered == 0, let reply = writtenReply.take() { track(reply) }
         case .kernel(let counts):
             unanswered -= 1
             if stage != .closed { consider(counts) }
@@ -243,12 +246,14 @@ struct HTTPConnectionState {
     }
 
     private mutating func note(unsent: Int) {
-        let wasBehind = self.unsent > 0
+        let before = self.unsent
         self.unsent = unsent
-        guard (unsent > 0) != wasBehind, stage != .closed else { return }
+        // The server's count may be too high until the queue is empty, but never too low.
+        guard unsent > before || unsent == 0 && before > 0, stage != .closed else { return }
         // The phase comes first, because a connection that is being served is never ended for its unread bytes.
         if unsent > 0 { updatePhase() }
         emit(.noteUnread(unsent))
+        guard before == 0 || unsent == 0 else { return }
         deadlines.noteClient(isBehind: unsent > 0, at: now)
         if unsent == 0 { deadlines.restartIdleTime(at: now, isBrowser: isBrowser) }
     }
