@@ -34,12 +34,13 @@ int write_output(BIO *bio, const char *bytes, size_t count, size_t *taken) {
 BIO *new_bio(starling_stream *stream) {
     static BIO_METHOD *const method = [] {
         auto made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "starling stream");
+        if (!made) return made;
         BIO_meth_set_read_ex(made, read_input);
         BIO_meth_set_write_ex(made, write_output);
         BIO_meth_set_ctrl(made, [](BIO *, int command, long, void *) -> long { return command == BIO_CTRL_FLUSH; });
         return made;
     }();
-    auto bio = BIO_new(method);
+    auto bio = method ? BIO_new(method) : nullptr;
     if (!bio) return nullptr;
     BIO_set_data(bio, stream);
     BIO_set_init(bio, 1);
@@ -72,8 +73,12 @@ void flush_reply(starling_stream *stream) {
 
 void encrypt_record(starling_stream *stream, std::string_view text) {
     if (text.empty() || !stream->is_usable()) return;
+    // The session ticket of TLS 1.3 goes with the first response, which saves a packet. Afterwards, the option shows that it was sent.
+    bool has_ticket = !(SSL_get_options(stream->ssl) & SSL_OP_NO_TICKET) && SSL_new_session_ticket(stream->ssl) == 1;
     size_t count;
+    // The BIO takes all bytes, so the write is never partial.
     if (SSL_write_ex(stream->ssl, text.data(), text.size(), &count) != 1) fail_with_tls_error(stream);
+    if (has_ticket) SSL_set_options(stream->ssl, SSL_OP_NO_TICKET);
     if (stream->loop->encrypted.size() >= portion_bytes) flush(stream);
 }
 

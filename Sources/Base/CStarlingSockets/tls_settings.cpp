@@ -8,8 +8,13 @@
 
 namespace {
 
-/// By default, OpenSSL frees its tables in `exit`, while the loops still use them. Only its first call can prevent that.
-__attribute__((constructor)) void keep_openssl_until_the_end() { OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr); }
+/// Only OpenSSL's first call can turn these defaults off, and it does so for the whole process:
+/// - OpenSSL would free its tables in `exit`, while the loops still use them.
+/// - It would obey the machine's openssl.cnf, which can allow weak signatures, demand certificates from browsers, or remove algorithms.
+__attribute__((constructor)) void start_openssl() { OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT | OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
+
+/// 112 bits of security: no SHA-1, and no RSA keys of fewer than 2,048 bits.
+constexpr int security_level = 2;
 
 int choose_protocol(SSL *, const unsigned char **chosen, unsigned char *chosen_count, const unsigned char *offers,
                     unsigned offers_count, void *) {
@@ -24,20 +29,21 @@ int choose_protocol(SSL *, const unsigned char **chosen, unsigned char *chosen_c
     return SSL_TLSEXT_ERR_NOACK;
 }
 
-/// Sets versions, ciphers and groups explicitly, so that the machine's openssl.cnf does not change them.
+/// Sets versions, ciphers, groups and signatures explicitly, because the defaults differ between builds of OpenSSL.
 bool configure(SSL_CTX *context, starling_tls_role role) {
-    // Debian's level 2 would refuse to load RSA keys of 1,024 bits.
-    SSL_CTX_set_security_level(context, 1);
+    SSL_CTX_set_security_level(context, security_level);
     SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
-    SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
+    SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_CIPHER_SERVER_PREFERENCE |
+                                     SSL_OP_PRIORITIZE_CHACHA);
     // Browsers resume sessions with tickets, which need no memory here.
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    // The handshake of TLS 1.3 sends no ticket. A stream sends one with its first write, unless `SSL_OP_NO_TICKET` is set.
+    SSL_CTX_set_num_tickets(context, 0);
     if (role == STARLING_TLS_WEB_SERVER) {
         SSL_CTX_set_alpn_select_cb(context, choose_protocol, nullptr);
     } else {
         // A resumed session shows no certificate, so the owner could not judge it.
         SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
-        SSL_CTX_set_num_tickets(context, 0);
         SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
         SSL_CTX_set_cert_verify_callback(context, starling_verify_peer, nullptr);
     }
@@ -47,6 +53,10 @@ bool configure(SSL_CTX *context, starling_tls_role role) {
     return has_groups &&
            SSL_CTX_set_min_proto_version(context, role == STARLING_TLS_WEB_SERVER ? TLS1_2_VERSION : TLS1_3_VERSION) &&
            SSL_CTX_set_max_proto_version(context, TLS1_3_VERSION) &&
+           SSL_CTX_set1_sigalgs_list(context,
+                                     "ECDSA+SHA256:ECDSA+SHA384:ECDSA+SHA512:ed25519:"
+                                     "rsa_pss_rsae_sha256:rsa_pss_rsae_sha384:rsa_pss_rsae_sha512:"
+                                     "RSA+SHA256:RSA+SHA384:RSA+SHA512") &&
            SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") &&
            SSL_CTX_set_cipher_list(context,
                                    "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"

@@ -1,8 +1,10 @@
 import Foundation
+import Repository
 import StarlingCrypto
 import StarlingSockets
 import Synchronization
 import Testing
+import Waiting
 
 @Suite("TLS")
 struct TLSTests {
@@ -72,6 +74,42 @@ struct TLSTests {
         }
     }
 
+    /// Fails in OpenSSL, as other code on a loop's thread might, and leaves the error in the thread's queue.
+    private static func leaveError() {
+        typealias Open = @convention(c) (UnsafePointer<CChar>, UnsafePointer<CChar>) -> UnsafeRawPointer?
+        #expect(unsafeBitCast(dlsym(dlopen(nil, RTLD_NOW), "BIO_new_file"), to: Open.self)("/no such file", "r") == nil)
+    }
+
+    @Test("is not broken by an error that other code has left in OpenSSL's queue")
+    func staleError() async throws {
+        let (port, identity) = (try Port(), try Identity())
+        let (serving, dialing) = (try identity.settings(.peerServer), try identity.settings(.peerClient))
+        let (client, server) = (try await port.dial(), try await port.accept { _, _ in Self.leaveError() })
+        defer { for probe in [client, server] { probe.close() } }
+        try await server.use { $0.startTLS(serving) { _ in true } }
+        try await client.use { $0.startTLS(dialing) { _ in true } }
+        try await client.wait(for: "secured")
+        // Reads end within records. OpenSSL then reports that it needs more, unless an error is in the queue.
+        let bytes = pattern(1 << 20)
+        try await client.use { $0.write(bytes) }
+        try await eventually("all bytes, or a failure") {
+            let (count, failures) = (await server.received.count, await server.failures)
+            return count == bytes.count || !failures.isEmpty
+        }
+        #expect(await server.failures.isEmpty)
+    }
+
+    @Test("refuses a certificate with a weak key or signature", arguments: ["rsa:1024", "rsa:2048 -sha1"])
+    func weakCertificate(_ options: String) throws {
+        let folder = try OpenSSLFolder()
+        try folder.run("req -x509 -newkey rsa:2048 -nodes -keyout root.key -subj /CN=root -out root")
+        try folder.run(
+            "req -CA root -CAkey root.key -newkey \(options) -nodes -keyout key -subj /CN=a -outform DER -out own")
+        try folder.run("pkey -in key -outform DER -out der")
+        let (chain, key) = ([try folder.read("own")], try folder.read("der"))
+        #expect(throws: TLSSettings.Problem.badCertificate) { try TLSSettings(.webServer, chain: chain, key: key) }
+    }
+
     // MARK: With OpenSSL's own client
 
     /// Runs `openssl s_client` against a server that starts TLS at the first bytes, says hello, and closes.
@@ -86,7 +124,7 @@ struct TLSTests {
             switch event {
             case .received: stream.startTLS(settings) { _ in true }
             case .secured:
-                stream.write(Array("hello\n".utf8))
+                for part in ["hel", "lo\n"] { stream.write(Array(part.utf8)) }
                 stream.close()
             default: stream.close()
             }
@@ -107,6 +145,8 @@ struct TLSTests {
             (["-tls1_3"], "Cipher is TLS_AES_128_GCM_SHA256"),
             (["-tls1_2"], "Cipher is ECDHE-ECDSA-AES128-GCM-SHA256"),
             (["-groups", "ffdhe2048:P-256"], "prime256v1"),
+            // The server's order counts in TLS 1.2, and P-384 would triple the cost.
+            (["-tls1_2", "-groups", "P-384:P-256"], "Server Temp Key: ECDH, prime256v1"),
         ])
     func served(_ arguments: [String], _ expected: String) async throws {
         let output = try await talk(to: try Identity().settings(.webServer), arguments)
@@ -117,10 +157,12 @@ struct TLSTests {
     }
 
     @Test(
-        "refuses old versions, ciphers without authentication, and peers without a certificate",
+        "refuses old versions, weak ciphers, groups and signatures, and peers without a certificate",
         arguments: [
             (TLSSettings.Role.webServer, ["-tls1_1", "-cipher", "ALL:@SECLEVEL=0"], "alert protocol version"),
             (.webServer, ["-tls1_2", "-cipher", "ECDHE:!AESGCM:!CHACHA20"], "alert handshake failure"),
+            (.webServer, ["-tls1_2", "-sigalgs", "ECDSA+SHA224"], "alert handshake failure"),
+            (.webServer, ["-groups", "ffdhe2048"], "alert handshake failure"),
             (.peerServer, ["-tls1_2"], "alert protocol version"),
             (.peerServer, ["-tls1_3"], "alert certificate required"),
         ])
@@ -136,5 +178,17 @@ struct TLSTests {
         let settings = try Identity().settings(.webServer)
         #expect(try await talk(to: settings, [version, "-sess_out", file]).contains("New, TLS"))
         #expect(try await talk(to: settings, [version, "-sess_in", file]).contains("Reused, TLS"))
+    }
+
+    @Test(
+        "gives web clients one session ticket, and peers none",
+        arguments: [(TLSSettings.Role.webServer, 1), (.peerServer, 0)])
+    func tickets(_ role: TLSSettings.Role, _ count: Int) async throws {
+        let (folder, client) = (try OpenSSLFolder(), try Identity())
+        try folder.write(client.chain[0], to: "certificate")
+        try folder.write(client.key, to: "key")
+        let arguments = ["-tls1_3", "-msg", "-cert", "\(folder.path)/certificate", "-key", "\(folder.path)/key"]
+        let output = try await talk(to: try Identity().settings(role), arguments)
+        #expect(output.contains("closed\n") && output.ranges(of: ", NewSessionTicket").count == count, "\(output)")
     }
 }
