@@ -8,6 +8,8 @@ import ZeroMQ
 public struct CertificateAuthority: Sendable, CustomStringConvertible {
     public let certificate: Certificate
     private let key: CertificateKey
+    /// The file of the certificate; nil if this process has made the authority.
+    private var file: String?
 
     /// Tolerates clocks that differ, for example because one was set to local time.
     private static let leeway: TimeInterval = 86_400
@@ -27,16 +29,16 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
         }
     }
 
-    /// - Throws: if the certificate is not an authority's, or the key is not its own. `place` names the source of both in errors.
-    init(certificate: Certificate, key: CertificateKey, place: String) throws(InputError) {
-        guard certificate.isAuthority else {
-            throw InputError(place, "is a node's certificate, not an authority's")
-        }
-        guard certificate.belongs(to: key) else {
-            throw InputError(place, "the key beside it belongs to another certificate")
-        }
-        self.certificate = certificate
-        self.key = key
+    /// Reads what `write(to:)` wrote.
+    /// - Throws: if the certificate is not an authority's, or the key is not its own.
+    public init(readFrom directory: String) throws(InputError) {
+        let (file, keyFile) = (
+            CertificateFiles.authorityFile(in: directory), CertificateFiles.authorityKeyFile(in: directory)
+        )
+        (certificate, key) = (try PEM.certificates(at: file)[0], try PEM.key(at: keyFile))
+        guard certificate.isAuthority else { throw InputError(file, "is a node's certificate, not an authority's") }
+        guard certificate.belongs(to: key) else { throw InputError(keyFile, "is not the key of \(file)") }
+        self.file = file
     }
 
     /// Certifies a new TLS key (P-256) of a member.
@@ -56,13 +58,19 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
         let draft = CertificateDraft(
             .server, named: name, for: [.uri(MemberKeyName.uri(for: member))] + hosts.map(Self.name),
             from: max(now - Self.leeway, certificate.notValidBefore), to: end)
+        let made: NodeCertificate
         do {
             let key = try P256PrivateKey()
             let leaf = try draft.issued(for: key.publicKey, by: certificate, with: self.key)
-            return NodeCertificate(chain: [leaf], key: CertificateKey(key))
+            made = NodeCertificate(chain: [leaf], key: CertificateKey(key))
         } catch {
             throw InputError("certificate of \(name)", "cannot be made: \(error)")
         }
+        // Another program may have made the authority, with limits that exclude this certificate.
+        if let file, let reason = made.leaf.objection(under: certificate, through: [], at: now) {
+            throw InputError(file, "servers would refuse the certificate that it issues for \(name): \(reason)")
+        }
+        return made
     }
 
     private static func name(of host: String) -> AlternativeName {

@@ -31,6 +31,11 @@ public enum CertificateCheck {
                 throw InputError(
                     subject, "its authority \"\(expired.subjectName)\" \(timeProblem(expired, now: now) ?? "")")
             }
+            if let signer = signer(of: chain, among: authorities),
+                let reason = leaf.objection(under: signer, through: Array(chain.dropFirst()), at: now)
+            {
+                throw InputError(subject, "is refused with its authority \"\(signer.subjectName)\": \(reason)")
+            }
             let trusted = authorities.map { "\"\($0.subjectName)\"" }.joined(separator: ", ")
             throw InputError(
                 subject,
@@ -41,6 +46,24 @@ public enum CertificateCheck {
         return member
     }
 
+    /// Says why servers that trust these authorities would refuse a member's own chain; nil if they would accept it.
+    ///
+    /// It is also nil if none of the authorities has signed the chain, because the other servers may trust other authorities.
+    static func problem(ofOwn chain: [Certificate], authorities: [Certificate], now: Date) -> String? {
+        if let weakness = chain.weakness { return weakness }
+        guard signer(of: chain, among: authorities) != nil else { return nil }
+        do {
+            _ = try member(of: chain.map(\.der), authorities: authorities, now: now)
+            return nil
+        } catch {
+            return error.description
+        }
+    }
+
+    private static func signer(of chain: [Certificate], among authorities: [Certificate]) -> Certificate? {
+        authorities.first { authority in chain.contains { $0.isSigned(by: authority) } }
+    }
+
     static func timeProblem(_ certificate: Certificate, now: Date) -> String? {
         if certificate.notValidAfter < now { return "expired on \(certificate.notValidAfter.dayAndTime)" }
         if certificate.notValidBefore > now {
@@ -48,5 +71,12 @@ public enum CertificateCheck {
                 "is not valid before \(certificate.notValidBefore.dayAndTime), and it is \(now.dayAndTime) by this machine's clock"
         }
         return nil
+    }
+}
+
+extension [Certificate] {
+    /// The first weakness of a key or a signature, with the name of its certificate.
+    var weakness: String? {
+        compactMap { one in one.weakness.map { "certificate of \"\(one.subjectName)\": \($0)" } }.first
     }
 }

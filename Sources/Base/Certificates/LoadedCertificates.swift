@@ -39,19 +39,14 @@ extension CertificateFiles {
         if let problem = CertificateCheck.timeProblem(chain[0], now: now) {
             throw InputError(certificate, "\(problem): `starling cert node` makes a new one")
         }
+        if let problem = CertificateCheck.problem(ofOwn: chain, authorities: authorities, now: now) {
+            throw InputError(certificate, "servers that trust \(authority) would refuse it: \(problem)")
+        }
         return LoadedCertificates(own: NodeCertificate(chain: chain, key: privateKey), authorities: authorities)
     }
 }
 
 extension CertificateAuthority {
-    /// Reads what `write(to:)` wrote.
-    public init(readFrom directory: String) throws(InputError) {
-        let path = CertificateFiles.authorityFile(in: directory)
-        try self.init(
-            certificate: PEM.certificates(at: path)[0],
-            key: PEM.key(at: CertificateFiles.authorityKeyFile(in: directory)), place: path)
-    }
-
     /// Writes two new files into a directory. The key is readable by its owner only.
     /// - Returns: the paths of the files.
     /// - Throws: if one of them exists.

@@ -37,7 +37,7 @@ enum PEM {
         do {
             return try CertificateKey(der: block.bytes ?? [])
         } catch {
-            throw InputError(path, "holds no private key that can be read: \(error)")
+            throw InputError(path, "holds no private key that can be used: \(error)")
         }
     }
 

@@ -17,6 +17,8 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
         /// The key is malformed, too short, or of an unsupported kind.
         case unusableKey(reason: String)
         case keyOfAnotherCertificate
+        /// Browsers would refuse the key or the signature of one of the certificates.
+        case weakCertificate(reason: String)
     }
 
     /// Reads two files, which may be the same.
@@ -49,25 +51,28 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
         }
         key = try PEM.key(in: keys, at: keyPath)
         let privateKey = Result { [key] () throws(CryptoError) in try CertificateKey(der: key.bytes ?? []) }
-        (chain, leaf) = Self.sorted(found, key: try? privateKey.get())
-        defect = Self.defect(of: leaf, with: privateKey)
+        let (blocks, read) = Self.sorted(found, key: try? privateKey.get())
+        (chain, leaf) = (blocks, read.first)
+        defect = Self.defect(of: read, with: privateKey)
     }
 
-    private static func defect(of leaf: Certificate?, with key: Result<CertificateKey, CryptoError>) -> Defect? {
-        guard let leaf else { return .unreadableCertificate }
+    private static func defect(of chain: [Certificate], with key: Result<CertificateKey, CryptoError>) -> Defect? {
+        guard let leaf = chain.first else { return .unreadableCertificate }
         return switch key {
         case .failure(let error): .unusableKey(reason: error.description)
-        case .success(let key): leaf.belongs(to: key) ? nil : .keyOfAnotherCertificate
+        case .success(let key) where !leaf.belongs(to: key): .keyOfAnotherCertificate
+        case .success: chain.weakness.map { .weakCertificate(reason: $0) }
         }
     }
 
     private static func suffix(_ hint: String?) -> String { hint.map { ": \($0)" } ?? "" }
 
     /// Finds the server's own certificate, and sorts the others behind it. Authorities deliver them in any order.
-    private static func sorted(_ blocks: [PEMBlock], key: CertificateKey?) -> ([PEMBlock], Certificate?) {
+    /// - Returns: the blocks, and their certificates. There are no certificates if one of them cannot be read.
+    private static func sorted(_ blocks: [PEMBlock], key: CertificateKey?) -> ([PEMBlock], [Certificate]) {
         var rest: [(certificate: Certificate, block: PEMBlock)] = []
         for block in blocks {
-            guard let certificate = try? Certificate(der: block.bytes ?? []) else { return (blocks, nil) }
+            guard let certificate = try? Certificate(der: block.bytes ?? []) else { return (blocks, []) }
             rest.append((certificate, block))
         }
         // Without a key that fits, it is the certificate that has issued none of the others.
@@ -83,7 +88,7 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
             sorted.append(found)
             next = rest.firstIndex { found.certificate.namesAsIssuer($0.certificate) } ?? rest.startIndex
         }
-        return (sorted.map(\.block), sorted.first?.certificate)
+        return (sorted.map(\.block), sorted.map(\.certificate))
     }
 
     // MARK: - Contents
@@ -99,6 +104,8 @@ public struct PageCertificate: Equatable, Sendable, CustomStringConvertible {
     public var hosts: [String] { leaf?.hosts ?? [] }
     public var notValidBefore: Date { leaf?.notValidBefore ?? .distantPast }
     public var notValidAfter: Date { leaf?.notValidAfter ?? .distantFuture }
+    /// The curve or algorithm of the key, such as `P-256`.
+    public var keyKind: String { leaf?.keyKind ?? "" }
     /// Whether no authority has issued the certificate.
     public var isSelfSigned: Bool { leaf.map { $0.namesAsIssuer($0) } ?? false }
 

@@ -4,8 +4,6 @@ import Foundation
 extension Certificate {
     /// The most certificates between a certificate and its authority.
     public static let maximumIntermediates = 8
-    /// OpenSSL's level 2 demands 112 bits of security. It refuses SHA-1, and RSA keys of fewer than 2,048 bits.
-    private static let securityLevel: Int32 = 2
 
     /// Verifies the chain from this certificate to an authority (RFC 5280, section 6): signatures, dates, constraints and critical extensions.
     ///
@@ -13,16 +11,31 @@ extension Certificate {
     /// - Parameter intermediates: certificates that are not trusted, in any order.
     public func isIssued(byOneOf authorities: [Certificate], through intermediates: [Certificate], at now: Date) -> Bool
     {
-        guard let seconds = Int(exactly: now.timeIntervalSince1970.rounded(.down)) else { return false }
         // Among authorities of the same name, OpenSSL would try only one, unless key identifiers tell them apart.
-        return authorities.contains { authority in
-            OpenSSL.run { (try? isIssued(by: authority, through: intermediates, at: seconds)) ?? false }
+        authorities.contains { objection(under: $0, through: intermediates, at: now) == nil }
+    }
+
+    /// OpenSSL's reason for refusing the chain to one authority; nil if the chain is valid.
+    public func objection(under authority: Certificate, through intermediates: [Certificate], at now: Date) -> String? {
+        guard let seconds = Int(exactly: now.timeIntervalSince1970.rounded(.down)) else { return "the time is unknown" }
+        do {
+            try OpenSSL.run { () throws(CryptoError) in
+                try verify(under: authority, through: intermediates, at: seconds)
+            }
+            return nil
+        } catch {
+            return error.description
         }
     }
 
-    private func isIssued(
-        by authority: Certificate, through intermediates: [Certificate], at seconds: Int
-    ) throws(CryptoError) -> Bool {
+    /// Whether the other certificate's key has signed this one. That alone is no reason to trust it.
+    public func isSigned(by other: Certificate) -> Bool {
+        namesAsIssuer(other) && OpenSSL.run { X509_verify(pointer, X509_get0_pubkey(other.pointer)) == 1 }
+    }
+
+    private func verify(
+        under authority: Certificate, through intermediates: [Certificate], at seconds: Int
+    ) throws(CryptoError) {
         let store = try OpenSSL.require(X509_STORE_new())
         defer { X509_STORE_free(store) }
         try OpenSSL.require(X509_STORE_add_cert(store, authority.pointer))
@@ -39,6 +52,8 @@ extension Certificate {
         X509_VERIFY_PARAM_set_time(parameters, seconds)
         X509_VERIFY_PARAM_set_depth(parameters, Int32(Self.maximumIntermediates))
         X509_VERIFY_PARAM_set_auth_level(parameters, Self.securityLevel)
-        return withExtendedLifetime(intermediates) { X509_verify_cert(context) == 1 }
+        guard withExtendedLifetime(intermediates, { X509_verify_cert(context) }) == 1 else {
+            throw CryptoError(String(cString: X509_verify_cert_error_string(Int(X509_STORE_CTX_get_error(context)))))
+        }
     }
 }

@@ -2,8 +2,7 @@ internal import CStarlingOpenSSL
 
 /// The private key of a certificate: RSA of 2,048 to 8,192 bits, P-256, P-384, P-521 or Ed25519. It contains a secret.
 public struct CertificateKey: Sendable {
-    private static let curves = ["prime256v1", "secp384r1", "secp521r1"]
-    private static let curveNameBytes = 64
+    private static let kinds = ["RSA", "P-256", "P-384", "P-521", "Ed25519"]
 
     let key: Key
 
@@ -13,24 +12,17 @@ public struct CertificateKey: Sendable {
     public init(der: [UInt8]) throws(CryptoError) {
         key = try OpenSSL.run { () throws(CryptoError) in
             let key = try Key(der) { d2i_AutoPrivateKey(nil, $0, $1) }
-            if key.algorithm == EVP_PKEY_RSA {
-                try key.requireSafeRSA()
-            } else if key.algorithm != EVP_PKEY_ED25519, !Self.curves.contains(Self.curve(of: key)) {
-                throw CryptoError("the key is none of RSA, P-256, P-384, P-521 and Ed25519")
+            let kind = KeyKind.name(of: key.pointer)
+            guard Self.kinds.contains(kind) else {
+                throw CryptoError("the key is \(kind), but must be one of \(Self.kinds.joined(separator: ", "))")
             }
+            if key.algorithm == EVP_PKEY_RSA { try key.requireSafeRSA() }
             // The decoder does not compare the private numbers with the public ones. Every handshake would fail later.
             guard let signature = try? key.signature(of: [0]), key.isValid(signature, of: [0]) else {
                 throw CryptoError("the key is damaged")
             }
             return key
         }
-    }
-
-    /// Empty unless the key is on a named curve.
-    private static func curve(of key: Key) -> String {
-        var (name, count) = ([UInt8](repeating: 0, count: curveNameBytes), 0)
-        guard EVP_PKEY_get_group_name(key.pointer, &name, curveNameBytes, &count) == 1 else { return "" }
-        return String(decoding: name.prefix(count), as: UTF8.self)
     }
 
     /// The key in PKCS #8.

@@ -31,8 +31,8 @@ struct CertificateKeyTests {
     @Test(
         "are refused if they are weak, or of a kind that TLS does not use",
         arguments: [
-            ("RSA -pkeyopt rsa_keygen_bits:1024", "has 1024 bits"), ("X25519", "is none of"),
-            ("EC -pkeyopt ec_paramgen_curve:secp256k1", "is none of"),
+            ("RSA -pkeyopt rsa_keygen_bits:1024", "has 1024 bits"), ("X25519", "is X25519, but"),
+            ("EC -pkeyopt ec_paramgen_curve:secp256k1", "is secp256k1, but"), ("ED448", "is Ed448, but"),
         ])
     func weak(kind: String, reason: String) throws {
         let folder = try OpenSSLFolder()

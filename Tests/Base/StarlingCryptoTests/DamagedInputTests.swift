@@ -24,7 +24,8 @@ struct DamagedInputTests {
                     let read = try Certificate(der: $0)
                     return (
                         read.alternativeNames, read.subjectName, read.issuerName, read.isAuthority,
-                        read.belongs(to: own),
+                        read.belongs(to: own), read.keyKind, read.weakness, read.isSigned(by: authority),
+                        authority.isSigned(by: read),
                         read.namesAsIssuer(authority), read.isIssued(byOneOf: [authority], through: [], at: Samples.now)
                     )
                 }

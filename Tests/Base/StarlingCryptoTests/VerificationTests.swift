@@ -81,4 +81,29 @@ struct VerificationTests {
             try make("leaf", Self.server, by: "root", key: "rsa:1024"),
         ] { #expect(!leaf.isIssued(byOneOf: [root], through: [], at: Date())) }
     }
+
+    @Test("tell what is weak about a key or a signature, but not about the signature of a root")
+    func weaknesses() throws {
+        let root = try make("root", Self.authority, options: "-sha1")
+        #expect(try root.weakness == nil && make("leaf", Self.server, by: "root", key: "ed25519").weakness == nil)
+        #expect(
+            try make("leaf", Self.server, by: "root", options: "-sha1").weakness
+                == "its signature is too weak: it uses SHA-1")
+        #expect(
+            try make("leaf", Self.server, by: "root", key: "rsa:1024").weakness
+                == "its key is too weak: RSA with 1024 bits")
+        let explicit = "ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit"
+        #expect(
+            try make("leaf", Self.server, by: "root", key: explicit).weakness?.contains("explicit parameters") == true)
+    }
+
+    @Test("tell which authority has signed them, and why it does not help")
+    func objections() throws {
+        let (root, namesake) = (
+            try make("root", Self.authority), try make("other", Self.authority, options: "-subj /CN=root")
+        )
+        let leaf = try make("leaf", "1.2.3.4=critical,DER:0500", by: "root")
+        #expect(leaf.isSigned(by: root) && !leaf.isSigned(by: namesake))
+        #expect(leaf.objection(under: root, through: [], at: Date()) == "unhandled critical extension")
+    }
 }

@@ -15,13 +15,16 @@ final class PeerCertificates: Sendable {
         var authorities: [Certificate]
         var expires: Date
         var stamp: CertificateFiles.Stamp
-        /// The stamp of files that could not be used.
-        var refusedStamp: CertificateFiles.Stamp?
+        /// The stamp of files that could not be used, and when they were last read.
+        var refused: (stamp: CertificateFiles.Stamp, at: Date)?
         var warnedAt: Date?
     }
 
     /// The number of days before the certificate expires in which there is a warning once a day.
     private static let warningDays = 14.0
+    /// The seconds after which refused files are read again. Their stamp stays the same when their permissions are repaired, or their
+    /// certificate becomes valid.
+    static let retrySeconds = 10.0
 
     private let files: CertificateFiles
     private let member: CurvePublicKey
@@ -68,12 +71,16 @@ final class PeerCertificates: Sendable {
     /// Reads the files if they have changed, and warns if the certificate expires soon. Call this regularly.
     func renew(now: Date = Date()) {
         let stamp = files.stamp
-        let isNew = inForce.withLock { $0.stamp != stamp && $0.refusedStamp != stamp }
-        if isNew { reload(stamp) }
+        let (isChanged, refused) = inForce.withLock { ($0.stamp != stamp, $0.refused) }
+        let refusedAt = refused?.stamp == stamp ? refused?.at : nil
+        // The clock may have been set back.
+        if isChanged, refusedAt.map({ abs(now.timeIntervalSince($0)) >= Self.retrySeconds }) ?? true {
+            reload(stamp, now: now, wasRefused: refusedAt != nil)
+        }
         warn(now)
     }
 
-    private func reload(_ stamp: CertificateFiles.Stamp) {
+    private func reload(_ stamp: CertificateFiles.Stamp, now: Date, wasRefused: Bool) {
         do throws(InputError) {
             let new = try Self.load(files, member)
             inForce.withLock { $0 = new }
@@ -81,8 +88,9 @@ final class PeerCertificates: Sendable {
                 .info, "the certificate \(files.certificate) was reloaded; it is valid until \(new.expires.dayAndTime)"
             )
         } catch {
+            inForce.withLock { $0.refused = (stamp, now) }
+            guard !wasRefused else { return }
             // Perhaps only one of the files has been replaced so far.
-            inForce.withLock { $0.refusedStamp = stamp }
             log(.warning, "the changed certificates cannot be used, so the previous ones stay in use: \(error)")
         }
     }

@@ -8,6 +8,8 @@ package final class WebCertificate: Sendable {
     private struct InForce {
         var loaded: WebCertificateFiles.Loaded
         var stamp: [FileStamp]
+        /// The stamp of files that could not be used.
+        var refusedStamp: [FileStamp]?
         var lookedAt: ContinuousClock.Instant
         /// When the log last had a warning about the dates, in seconds since 1970.
         var warnedAt: UInt64?
@@ -35,24 +37,27 @@ package final class WebCertificate: Sendable {
             let now = ContinuousClock.now
             if now > state.lookedAt + .seconds(1) {
                 state.lookedAt = now
-                renew(&state)
+                renew(&state, retries: false)
             }
             return state.loaded.settings
         }
     }
 
-    private func renew(_ state: inout InForce) {
+    /// - Parameter retries: whether to read refused files again. Their stamp stays the same when their permissions are repaired.
+    private func renew(_ state: inout InForce, retries: Bool) {
         let stamp = Self.stamp(files)
-        guard stamp != state.stamp else { return }
-        state.stamp = stamp
+        let wasRefused = stamp == state.refusedStamp
+        guard stamp != state.stamp, retries || !wasRefused else { return }
+        state.refusedStamp = stamp
         do throws(GatewayError) {
             let loaded = try files.load()
             // Somebody has deleted the file.
             guard !loaded.isPlaceholder else { return }
-            state.loaded = loaded
+            (state.loaded, state.stamp, state.refusedStamp) = (loaded, stamp, nil)
             state.warnedAt = nil
             logger.notice("the certificate \(files.certificate) was reloaded")
         } catch {
+            guard !wasRefused else { return }
             // Perhaps only one of the files has been replaced so far.
             logger.warning("the changed certificate cannot be used, so the previous one stays in use: \(error)")
         }
@@ -68,7 +73,7 @@ package final class WebCertificate: Sendable {
     /// - Returns: whether the certificate has expired, or will soon.
     package func check(now: UInt64) -> Bool {
         inForce.withLock { state in
-            renew(&state)
+            renew(&state, retries: true)
             if state.warnedAt.map({ now >= $0 + 86_400 }) ?? true,
                 let warning = files.warning(about: state.loaded, now: now)
             {

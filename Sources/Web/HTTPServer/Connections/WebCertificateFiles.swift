@@ -29,6 +29,7 @@ package struct WebCertificateFiles: Sendable {
         var notValidAfter: UInt64
         var isSelfSigned: Bool
         var isPlaceholder: Bool
+        var keyKind: String
 
         /// Whether the certificate expires within two weeks, or a quarter of its lifetime if that is shorter.
         func isEnding(at now: UInt64) -> Bool {
@@ -52,7 +53,8 @@ package struct WebCertificateFiles: Sendable {
         func seconds(_ date: Date) -> UInt64 { UInt64(max(0, date.timeIntervalSince1970)) }
         return Loaded(
             settings: try settings(of: pair), notValidBefore: seconds(pair.notValidBefore),
-            notValidAfter: seconds(pair.notValidAfter), isSelfSigned: pair.isSelfSigned, isPlaceholder: isPlaceholder)
+            notValidAfter: seconds(pair.notValidAfter), isSelfSigned: pair.isSelfSigned, isPlaceholder: isPlaceholder,
+            keyKind: pair.keyKind)
     }
 
     private func settings(of pair: PageCertificate) throws(GatewayError) -> TLSSettings {
@@ -64,6 +66,8 @@ package struct WebCertificateFiles: Sendable {
         case .unreadableCertificate: throw .certificate(unreadable)
         case .unusableKey(let reason): throw .certificate("\(unusable) (\(reason))")
         case .keyOfAnotherCertificate: throw .certificate(foreign)
+        case .weakCertificate(let reason):
+            throw .certificate("\(certificate): browsers would refuse it, so get a new one: \(reason)")
         case nil: break
         }
         do {
@@ -73,7 +77,10 @@ package struct WebCertificateFiles: Sendable {
         }
     }
 
-    // MARK: - Its dates
+    // MARK: - Warnings
+
+    /// Proxies and programs accept these keys, so the server uses them.
+    private static let unpopularKeys = ["P-521", "Ed25519"]
 
     /// - Parameter now: seconds since 1970.
     /// - Returns: why browsers refuse the certificate, or will soon, and what to do; nil if it is good.
@@ -96,6 +103,10 @@ package struct WebCertificateFiles: Sendable {
         }
         if loaded.isEnding(at: now) {
             return "the certificate \(certificate) expires on \(end): \(remedy)"
+        }
+        if Self.unpopularKeys.contains(loaded.keyKind) {
+            return
+                "browsers such as Chromium refuse the certificate \(certificate), because its key is \(loaded.keyKind): get one with an RSA, P-256 or P-384 key"
         }
         guard loaded.isSelfSigned else { return nil }
         return
