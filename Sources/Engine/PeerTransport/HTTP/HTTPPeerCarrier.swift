@@ -59,7 +59,7 @@ final class HTTPPeerCarrier: PeerCarrier {
         let socket = try Self.listen(at: endpoint, backlog: limits.waitingConnections)
         boundAddress = Endpoint(host: socket.address.ip, port: socket.address.port).description
         listener = HTTPPeerListener(on: loop, limits: limits, inbox: inbox, certificates: certificates, log: warn)
-        listener.post { $0.start(at: socket) }
+        listener.post { $0.start(at: socket, report: log) }
     }
 
     private static func startLoop() throws(TransportFailed) -> EventLoop {

@@ -51,8 +51,17 @@ actor HTTPPeerListener: LoopActor {
 
     // MARK: The event loop
 
-    func start(at socket: ListeningSocket) {
-        port = TCPListener(socket, on: loop) { [self] result in assumeIsolated { $0.accept(result) } }
+    /// - Parameter report: gets a line when accepting begins to fail, and one when it works again. No filter may drop these.
+    func start(at socket: ListeningSocket, report: @escaping @Sendable (LogLevel, String) -> Void) {
+        let number = socket.address.port
+        port = TCPListener(socket, on: loop) { [self] result in
+            switch result {
+            case .success(let accepted): assumeIsolated { $0.accept(accepted) }
+            case .failure(let error): report(.warning, "new connections wait at port \(number): \(error)")
+            }
+        } onRecovery: {
+            report(.info, "port \(number) accepts new connections again")
+        }
         renewCertificates()
     }
 
@@ -61,17 +70,13 @@ actor HTTPPeerListener: LoopActor {
         counts.leave(from: entry.machine)
     }
 
-    private func accept(_ result: Result<AcceptedSocket, SocketError>) {
-        switch result {
-        case .failure(let error): log("cannot accept a peer's connection: \(error)")
-        case .success(let socket):
-            let machine = IncomingConnections.machine(at: socket.peer)
-            // Dropping the socket closes it.
-            guard port != nil, counts.enter(from: machine) == nil else { return }
-            let receiver = HTTPPeerReceiver(self)
-            receivers[ObjectIdentifier(receiver)] = (receiver, machine)
-            receiver.assumeIsolated { $0.start(socket) }
-        }
+    private func accept(_ socket: AcceptedSocket) {
+        let machine = IncomingConnections.machine(at: socket.peer)
+        // Dropping the socket closes it.
+        guard port != nil, counts.enter(from: machine) == nil else { return }
+        let receiver = HTTPPeerReceiver(self)
+        receivers[ObjectIdentifier(receiver)] = (receiver, machine)
+        receiver.assumeIsolated { $0.start(socket) }
     }
 
     private func renewCertificates() {
