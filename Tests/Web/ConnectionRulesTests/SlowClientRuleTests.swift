@@ -92,6 +92,16 @@ struct SlowClientRuleTests {
         #expect(connection.closedByReset == (bytesInTenSeconds == 0 ? true : nil))
     }
 
+    @Test("a client has time to finish its body after an early last response, so that no reset destroys that response")
+    func lingers() {
+        let connection = uploading("Connection: close\r\n")
+        connection.respond()
+        connection.wait(Deadlines.dropping - .milliseconds(1))
+        #expect(connection.isOpen && connection.isOutputFinished)
+        connection.wait(.milliseconds(1))
+        #expect(connection.closedByReset == false)
+    }
+
     @Test("only a limited number of bytes is dropped, and never the body of the next request")
     func bounds() {
         let connection = SimulatedConnection()

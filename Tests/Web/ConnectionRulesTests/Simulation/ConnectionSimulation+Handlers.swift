@@ -77,7 +77,8 @@ extension ConnectionSimulation {
             handler?.hasWholeBody = part == nil
         case .failure(let error):
             try require(!plan.isOrderly, .service, "the body of request \(number) fails: \(error)")
-            handler?.steps = records[number].status == nil ? [.respond(error.apiError.status, count: 20)] : [.fail]
+            records[number].hasFailedBody = records[number].status == nil
+            handler?.steps = records[number].hasFailedBody ? [.respond(error.apiError.status, count: 20)] : [.fail]
         }
     }
 

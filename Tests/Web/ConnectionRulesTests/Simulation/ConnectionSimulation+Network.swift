@@ -63,7 +63,8 @@ extension ConnectionSimulation {
     private var unacknowledged: Int { socket.isReset ? 0 : min(socket.taken, plan.reading.total) - socket.acknowledged }
 
     func acknowledge() throws(Violation) {
-        let (count, wasBehind) = (min(unacknowledged, plan.reading.step), socket.unsent > 0)
+        // The pace no longer matters to a server that has closed its socket.
+        let (count, wasBehind) = (min(unacknowledged, socket.isClosed ? .max : plan.reading.step), socket.unsent > 0)
         guard count > 0 else { return }
         socket.acknowledge(count)
         note("the client has \(socket.acknowledged) bytes")

@@ -55,6 +55,7 @@ extension ConnectionSimulation {
         let planned = number < records.count ? records[number].request : nil
         let isPlanned = planned?.path == request.path && planned?.method == request.method.rawValue
         try require(isPlanned && planned?.defect != .head, .order, "\(request.path) is not request \(number)")
+        try require(socket.unsent == 0, .boundedBuffers, "\(request.path) begins while a response waits for the socket")
         guard number > 0 else { return }
         let previous = records[number - 1]
         try require(

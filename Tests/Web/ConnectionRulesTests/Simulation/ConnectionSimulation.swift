@@ -125,6 +125,8 @@ final class ConnectionSimulation {
         switch effect {
         case .write(let head, let body, let tail):
             try require(!socket.isOutputFinished && !socket.isClosed, .order, "a write follows the end of the output")
+            let isPong = head.first == 0x8a
+            try require(!isPong || socket.unsent == 0, .boundedBuffers, "pongs pile up")
             socket.write(head.count + body.count + tail.count)
             try output.read(head + body + tail)
             return wrote

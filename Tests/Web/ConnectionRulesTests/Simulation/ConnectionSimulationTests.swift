@@ -46,7 +46,7 @@ struct ConnectionSimulationTests {
 
     @Test("each planted fault breaks its rule", arguments: PlantedFault.allCases)
     func plantedFaults(_ fault: PlantedFault) throws {
-        let seed = (0..<UInt64(5_000)).first {
+        let seed = (0..<UInt64(20_000)).first {
             violation(ConnectionSimulation(seed: $0, fault: fault))?.rule == fault.rule
         }
         let found = try #require(seed, "no seed finds \(fault)")

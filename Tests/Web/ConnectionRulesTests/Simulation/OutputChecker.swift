@@ -92,7 +92,8 @@ struct OutputChecker {
         record.headEnd = offset
         guard status != 101 else { return (record.responseEnd, expecting) = (offset, .frames) }
         record.announcesClose = field("Connection") == "close" || request.isHTTP10 && field("Connection") == nil
-        try require(record.announcesClose || !request.asksToClose, .order, "request \(current) asked to close")
+        let mustClose = request.asksToClose || record.hasFailedBody
+        try require(record.announcesClose || !mustClose, .order, "response \(current) must end the connection")
         let (length, isChunked) = (field("Content-Length").flatMap { Int($0) }, field("Transfer-Encoding") != nil)
         try require(
             !isChunked || length == nil && !request.isHTTP10, .responseFraming, "chunks are not allowed: \(lines)")

@@ -7,6 +7,8 @@ final class RequestRecord {
     // The handler's actions.
     var isHandled = false
     var bytesRead = 0
+    /// Whether reading the body failed before the handler responded.
+    var hasFailedBody = false
     var status: HTTPStatus?
     var bytesProduced = 0
     /// Whether the handler has said that its body is complete.

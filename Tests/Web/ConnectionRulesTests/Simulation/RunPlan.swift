@@ -105,9 +105,9 @@ struct RunPlan {
         if random.chance(oneIn: 2) { pieces.removeLast(random.number(1...random.pick([1, pieces.count]))) }
         switch random.number(0...5) {
         case 0: reading.total = random.pick([0, 100, 1_000, 50_000])
-        // The first two speeds are below the minimum.
-        case 1: reading = (random.pick([50, 900, 5_000]), 9_000...11_000, .max)
-        case 2: reading.pause = 0...2_000
+        // Only the last speed is above the minimum.
+        case 1, 2: reading = (random.pick([5, 5, 900, 5_000]), 9_000...11_000, .max)
+        case 3: reading.pause = 0...2_000
         default: break
         }
     }
