@@ -16,6 +16,7 @@ using boost::beast::string_view;
 /// Browsers send fewer fields than this, so the list seldom grows.
 constexpr size_t usual_fields = 24;
 
+/// Beast 1.81's `iequals` may read one byte past both strings. That is safe here: a value is followed by CRLF, and a literal by NUL.
 template <bool is_request> class BeastMessage final : public HTTPMessage, http::basic_parser<is_request> {
 public:
     explicit BeastMessage(starling_http_limits limits) : limits(limits) {
