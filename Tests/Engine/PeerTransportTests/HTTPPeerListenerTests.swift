@@ -10,7 +10,7 @@ import ZeroMQ
 @testable import PeerTransport
 
 /// A server's log lines.
-private final class LogLines: Sendable {
+final class LogLines: Sendable {
     private let lines = Mutex<[(level: LogLevel, text: String)]>([])
     func callAsFunction(_ level: LogLevel, _ text: String) { lines.withLock { $0.append((level, text)) } }
     var all: [(level: LogLevel, text: String)] { lines.withLock { $0 } }
