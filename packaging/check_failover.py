@@ -54,7 +54,7 @@ def check_silence(way: str, internet: Internet, silent: Machine, others: list[Ma
 
 
 def check_last_survivor(way: str, internet: Internet, silent: Machine, survivor: Machine) -> None:
-    """Without a majority, no server is ready. The survivor still serves readers."""
+    """Without a majority, no server can write. The survivor still serves readers."""
     calls = internet.visit_without(silent)
     survivor.run("! curl -skf https://localhost/health")
     # Resolvers need longer if two of three name servers are silent.
@@ -196,7 +196,8 @@ def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Ma
     reconnect(first)
     reconnect(second)
     for machine in machines:
-        machine.wait("curl -skf https://localhost/readyz")
+        # `/readyz` also succeeds at a server that is still cut off.
+        machine.wait("curl -skf https://localhost/writez")
     leaving = holder(machines)
     staying = [machine for machine in machines if machine is not leaving]
     staying[0].run(f"starling cluster remove {leaving.name}")
