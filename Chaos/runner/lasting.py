@@ -15,6 +15,8 @@ from servers import Servers
 
 # Every write that begins this many seconds after the leader's link became slow must succeed.
 HANDOVER_SECONDS = 10.0
+# A server that has handed over takes no link test for this long. With three servers, a slow downlink needs a test of both followers.
+DECLINING_SECONDS = 60.0
 PASSWORD = "four candles under a piano"
 PICTURES = 12
 
@@ -29,9 +31,11 @@ class LastingFaults:
     def run(self) -> list[str]:
         """Returns the problems."""
         self.slow_leader("uplink")
-        self.slow_leader("downlink")
+        handed_over = time.monotonic()
         self.slow_disks(800)
         self.slow_disks(2_000)
+        time.sleep(max(0.0, handed_over + DECLINING_SECONDS - time.monotonic()))
+        self.slow_leader("downlink")
         self.flood()
         self.new_volumes()
         return self.problems
