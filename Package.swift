@@ -33,6 +33,7 @@ let base = folder(
     [
         .systemLibrary(name: "CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
         .systemLibrary(name: "CMemory"),
+        .systemLibrary(name: "CLibraryVersions"),
         .systemLibrary(name: "CEditLine", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
         .systemLibrary(name: "CMD4C", pkgConfig: "md4c", providers: [.apt(["libmd4c-dev"])]),
         .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
@@ -43,6 +44,7 @@ let base = folder(
         .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CChecksum"),
+        .target(name: "CDispatchGuard"),
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
@@ -215,12 +217,13 @@ let programs: [Target] = [
     program(
         "starling",
         [
+            "CDispatchGuard",
             "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
             "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
             "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
             "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI", "LegacyClients", "Gateways",
             "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP", "CommandArguments", "ServerLogging",
-            "StarlingSockets", "YAMLNodes",
+            "StarlingSockets", "YAMLNodes", "CLibraryVersions",
         ], path: "Sources/Command"),
     program("tuplespace-benchmark", ["TupleSpace", "ByteCoding"], path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
@@ -255,7 +258,12 @@ let baseTests = folder(
         tests(
             "CertificatesTests",
             ["TestReceiver", "Certificates", "InputFiles", "ZeroMQ", "StarlingCrypto"]),
-        tests("OutgoingHTTPTests", ["TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics"]),
+        tests(
+            "OutgoingHTTPTests",
+            [
+                "TestPlan", "TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics", "CCurl", "CMemory",
+                "CDispatchGuard", "InputFiles", "SMTP", "StarlingSockets",
+            ]),
     ])
 
 let engineTests = folder(

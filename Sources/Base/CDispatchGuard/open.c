@@ -14,7 +14,7 @@ static const int unreadable_descriptor = INT_MAX;
 
 // Replaces glibc's function, for the libraries too.
 //
-// While tasks wait for a thread, libdispatch opens /proc/ID/stat of each of its threads once a second, and traps if that fails. It tolerates a
+// While work waits for a thread, libdispatch opens /proc/ID/stat of each of its threads once a second, and traps if that fails. It tolerates a
 // failed read: then it takes the thread for blocked, and may start another one.
 int open(const char *path, int flags, ...) {
     va_list arguments;

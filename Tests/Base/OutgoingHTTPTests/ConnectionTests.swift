@@ -115,7 +115,8 @@ struct ConnectionTests {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<5 { group.addTask { _ = try? await client.ask() } }
             try await eventually("two requests arrive") { receiver.requests.count >= 2 }
-            try await client.ask("GET", "https://b.example/")
+            let request = OutgoingRequest("GET", try #require(OutgoingURL("https://b.example/")))
+            _ = try await client.send(request, within: .seconds(30))
             #expect(receiver.connectionCount == 3)
             group.cancelAll()
         }
@@ -134,7 +135,11 @@ struct ConnectionTests {
         }
         let request = Task { try await OutgoingHTTP.pinned(to: listener.port).ask() }
         try await eventually("the request arrives") { isAsked.load(ordering: .acquiring) }
-        if !isAnswered { request.cancel() }
+        if !isAnswered {
+            // A timer of libcurl ends the thread's first waits. After it, only the cancellation can wake the thread.
+            try await Task.sleep(for: .milliseconds(400))
+            request.cancel()
+        }
         let reply = try? await request.value
         #expect(reply?.status == (isAnswered ? 202 : nil))
         try await eventually("the connection closes") { isClosed.load(ordering: .acquiring) }

@@ -32,4 +32,20 @@ struct NameLookupTests {
         }
         #expect(asked.withLock { $0 } == room, "a question is asked though nobody waits for the answer")
     }
+
+    @Test("A lookup that gets no thread fails, and gives up its place", .timeLimit(.minutes(1)))
+    func noThreads() async throws {
+        let hasThreads = Atomic(false)
+        let found = try #require(IPAddress("192.0.2.1"))
+        let lookup = NameLookup { _ in
+            [found]
+        } start: { body in
+            guard hasThreads.load(ordering: .sequentiallyConsistent) else { return false }
+            body()
+            return true
+        }
+        for _ in 0...NameLookup.limit { #expect(await lookup.addresses(of: "push.example") == []) }
+        hasThreads.store(true, ordering: .sequentiallyConsistent)
+        #expect(await lookup.addresses(of: "push.example") == [found])
+    }
 }

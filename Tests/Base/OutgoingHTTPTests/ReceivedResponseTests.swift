@@ -39,6 +39,17 @@ struct ReceivedResponseTests {
         #expect(try await Self.reply("\(Self.ok)Content-Encoding: gzip\r\n\r\nraw").body == Array("raw".utf8))
     }
 
+    /// libcurl accepts the second status line, but `ResponseHead` reads no final status in it.
+    @Test(
+        "is refused, and not unpacked, if it has another transfer coding than chunks",
+        arguments: [ok, "HTTP/2 0200\r\n"])
+    func transferCodings(status: String) async throws {
+        let failure = OutgoingFailure(.unanswered, "a.example does not answer: its response is not valid HTTP")
+        await #expect(throws: failure) {
+            try await Self.reply("\(status)Transfer-Encoding: gzip, chunked\r\n\r\n3\r\nraw\r\n0\r\n\r\n")
+        }
+    }
+
     @Test(
         "is a failure if it is incomplete, or no HTTP",
         arguments: [

@@ -1,5 +1,6 @@
 @testable import OutgoingHTTP
 import Foundation
+import SMTP
 import Synchronization
 import TestReceiver
 import Testing
@@ -68,26 +69,20 @@ struct SentRequestTests {
             let address = "http://127.0.0.1:\(proxy.port)"
             for name in ["http_proxy", "all_proxy"] { setenv(name, address, 1) }
             try await OutgoingHTTP.pinned(to: host.port).ask()
-            #expect(host.requests.count == 1 && proxy.requests.isEmpty)
+            let mailServer = try LoopbackListener { $0.write("554 no mail\r\n") }
+            #expect(try await SMTPServer(port: mailServer.port).sendSample()?.detail == "554 no mail")
+            #expect(host.requests.count == 1 && proxy.connectionCount == 0 && mailServer.connectionCount == 1)
             setenv("no_proxy", "*", 1)
             _ = try? await OutgoingHTTP.own([:], proxy: address).ask("GET", "http://localhost:\(host.port)/")
             #expect(host.requests.count == 1 && proxy.requests.map(\.method) == ["CONNECT"])
         }
     }
 
-    private static func upload(
-        _ byteCount: Int, to port: Int, read: @escaping @Sendable (Range<Int>) -> [UInt8]
-    ) async throws -> OutgoingReply {
-        try await OutgoingHTTP.pinned(to: port).send(
-            OutgoingRequest("POST", #require(OutgoingURL("https://a.example/"))),
-            streams: OutgoingStreams(upload: .init(byteCount: byteCount, read: read)))
-    }
-
     @Test("is a whole upload, even if its source returns small pieces")
     func uploads() async throws {
         let receiver = try await Receiver.start()
         let bytes = (0..<300_001).map { UInt8(truncatingIfNeeded: $0 >> 8 ^ $0) }
-        _ = try await Self.upload(bytes.count, to: receiver.port) { Array(bytes[$0].prefix(9_999)) }
+        _ = try await OutgoingHTTP.pinned(to: receiver.port).upload(bytes.count) { Array(bytes[$0].prefix(9_999)) }
         #expect(receiver.requests.map(\.body) == [bytes])
     }
 
@@ -97,7 +92,7 @@ struct SentRequestTests {
         let failure = OutgoingFailure(
             .unanswered, "a.example does not answer: the file to send cannot be read to its end")
         await #expect(throws: failure) {
-            try await Self.upload(10, to: receiver.port) { $0.lowerBound == 0 ? [1] : [] }
+            try await OutgoingHTTP.pinned(to: receiver.port).upload(10) { $0.lowerBound == 0 ? [1] : [] }
         }
         #expect(receiver.requests.isEmpty)
     }
@@ -113,9 +108,41 @@ struct SentRequestTests {
             while !isOver.load(ordering: .relaxed), !connection.waitForClose(within: .milliseconds(10)) {}
         }
         for _ in 0..<20 {
-            let reply = try await Self.upload(1 << 40, to: listener.port) { [UInt8](repeating: 1, count: $0.count) }
+            let reply = try await OutgoingHTTP.pinned(to: listener.port).upload(1 << 40)
             #expect(reply.status == 413 && reply.body == Array("no".utf8))
         }
+    }
+
+    @Test(
+        "is nothing of an upload whose head it refuses, so its reset cannot destroy the refusal",
+        arguments: [false, true])
+    func resetUploads(isSecure: Bool) async throws {
+        let authority = isSecure ? try TestAuthority() : nil
+        let listener = try LoopbackListener(tls: authority?.issue(for: "a.example")) { connection in
+            guard connection.readHead() != nil else { return }
+            connection.write("HTTP/1.1 413 Too Large\r\nConnection: close\r\nContent-Length: 2\r\n\r\n")
+            connection.write("no")
+        }
+        let client = try OutgoingHTTP.pinned(to: listener.port, trusting: authority)
+        for _ in 0..<20 {
+            let reply = try await client.upload(1 << 40, patience: .seconds(60)) { range in
+                Issue.record("the upload has begun")
+                return Array(repeating: 1, count: range.count)
+            }
+            #expect(reply.status == 413 && reply.body == Array("no".utf8))
+        }
+    }
+
+    @Test("is the upload as soon as it asks for it")
+    func continuedUploads() async throws {
+        let listener = try LoopbackListener { connection in
+            guard connection.readHead() != nil, connection.write("HTTP/1.1 100 Continue\r\n\r\n") else { return }
+            // The upload's bytes have the form of a head, so that the server can read them.
+            if connection.readHead()?.target == "/tea" { connection.write("HTTP/1.1 204 No Content\r\n\r\n") }
+        }
+        let bytes = Array("GET /tea HTTP/1.1\r\n\r\n".utf8)
+        let client = try OutgoingHTTP.pinned(to: listener.port)
+        #expect(try await client.upload(bytes.count, patience: .seconds(600)) { Array(bytes[$0]) }.status == 204)
     }
 
     @Test("may end an upload by closing the connection, and no SIGPIPE ends the process")
@@ -123,12 +150,8 @@ struct SentRequestTests {
         let authority = try TestAuthority()
         let listener = try LoopbackListener(tls: authority.issue(for: "a.example")) { _ = $0.readHead() }
         let client = try OutgoingHTTP.pinned(to: listener.port, trusting: authority)
-        let request = OutgoingRequest("POST", try #require(OutgoingURL("https://a.example/")))
-        let streams = OutgoingStreams(upload: .init(byteCount: 1 << 40) { [UInt8](repeating: 1, count: $0.count) })
         for _ in 0..<10 {
-            let failure = await #expect(throws: OutgoingFailure.self) {
-                try await client.send(request, streams: streams)
-            }
+            let failure = await #expect(throws: OutgoingFailure.self) { try await client.upload(1 << 40) }
             #expect(failure?.kind == .unanswered)
         }
     }

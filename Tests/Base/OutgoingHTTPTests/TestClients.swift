@@ -1,5 +1,6 @@
 @testable import OutgoingHTTP
 import Certificates
+import SMTP
 import Testing
 import WebBasics
 import ZeroMQ
@@ -40,6 +41,31 @@ extension OutgoingHTTP {
     ) async throws -> OutgoingReply {
         try await send(
             OutgoingRequest(method, #require(OutgoingURL(address)), headers: headers, body: Array(body.utf8)))
+    }
+
+    /// - Parameter patience: the time to wait for `100 Continue`.
+    func upload(
+        _ byteCount: Int, to address: String = "https://a.example/", patience: Duration = .zero,
+        read: @escaping @Sendable (Range<Int>) -> [UInt8] = { Array(repeating: 1, count: $0.count) }
+    ) async throws -> OutgoingReply {
+        var upload = OutgoingStreams.Upload(byteCount: byteCount, read: read)
+        upload.patience = patience
+        return try await send(
+            OutgoingRequest("POST", #require(OutgoingURL(address))), streams: OutgoingStreams(upload: upload))
+    }
+}
+
+extension SMTPServer {
+    /// A server on loopback, without encryption.
+    init(port: Int) {
+        self.init()
+        (host, self.port, security) = ("127.0.0.1", port, .unencrypted)
+    }
+
+    func sendSample() async throws -> SMTPFailure? {
+        let address = try #require(MailAddress("ada@a.example"))
+        let message = MailMessage(from: address, to: address, subject: "Tea", body: "At five.", id: 1, seconds: 0)
+        return await send(message, within: .seconds(60))
     }
 }
 

@@ -1,5 +1,6 @@
 @testable import OutgoingHTTP
 import Foundation
+import Repository
 import TestReceiver
 import Testing
 
@@ -42,6 +43,36 @@ struct TrustTests {
         #expect(authorities.current === authorities.current)
         try Data(TestAuthority().certificate + authority.certificate).write(to: list, options: .atomic)
         #expect(try await client.ask().status == 201)
+    }
+
+    @Test("is checked again for each connection, so a removed authority no longer counts")
+    func removedLater() async throws {
+        let (folder, authority) = (try OpenSSLFolder(), try TestAuthority())
+        try folder.write(authority.certificate, to: "list.crt")
+        let listener = try LoopbackListener(tls: authority.issue(for: "127.0.0.1")) { connection in
+            if connection.readRequest() != nil {
+                connection.write("HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")
+            }
+        }
+        let authorities = TrustedAuthorities(lists: ["\(folder.path)/list.crt"], folder: folder.path)
+        let client = OutgoingHTTP(reach: .anywhere, limits: .patient, authorities: authorities)
+        let address = "https://127.0.0.1:\(listener.port)/"
+        try await client.ask("GET", address)
+        try folder.write([], to: "list.crt")
+        let failure = await #expect(throws: OutgoingFailure.self) { try await client.ask("GET", address) }
+        #expect(failure?.kind == .untrusted && listener.connectionCount == 2)
+    }
+
+    @Test("protects the connection even if the environment asks for a log of its keys")
+    func keyLog() async {
+        await #expect(processExitsWith: .success) {
+            let (folder, authority) = (try OpenSSLFolder(), try TestAuthority())
+            try folder.write([], to: "keys")
+            setenv("SSLKEYLOGFILE", "\(folder.path)/keys", 1)
+            let receiver = try await TrustTests.receiver(authority.issue(for: "a.example"))
+            try await OutgoingHTTP.pinned(to: receiver.port, trusting: authority).ask()
+            #expect(try folder.read("keys").isEmpty)
+        }
     }
 
     @Test("is not trusted because the environment names its authority")
