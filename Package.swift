@@ -332,6 +332,9 @@ let webTests = folder(
     [
         tests("ConnectionRulesTests", ["TestPlan", "HTTPServer", "HTTPMessages", "StarlingSockets", "ByteCoding"]),
         tests(
+            "HTTPConnectionTests",
+            ["HTTPServer", "HTTPMessages", "ServerLogging", "StarlingCrypto", "StarlingSockets"]),
+        tests(
             "HTTPServerTests",
             [
                 "TestGateway", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog", "TupleSpace", "Zlib",
@@ -397,6 +400,7 @@ let verificationTests = folder(
             "SimulationTests", ["Simulation", "Blobs", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
         tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests("ChaosTests", ["chaos-clients"]),
+        tests("SanitizerTests", ["CStarlingSockets"]),
         tests(
             "FuzzingTests",
             [
