@@ -245,7 +245,7 @@ let baseTests = folder(
         tests("HTMLTemplatesTests", ["HTMLTemplates", "ByteCoding"]),
         tests("YAMLNodesTests", ["YAMLNodes"]),
         tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
-        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding"]),
+        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding", "CDispatchGuard"]),
         tests("HTTPMessagesTests", ["HTTPMessages"]),
         tests("InputFilesTests", ["InputFiles"]),
         tests("LocalizationTests", ["Localization"]),
