@@ -28,6 +28,8 @@ static void *answer(void *unused) {
     size_t number;
     while (read(channel, &number, sizeof number) == sizeof number) {
         planted_bytes = number;
+        // Free pages must not count as resident.
+        malloc_trim(0);
         struct mallinfo2 heap = mallinfo2();
         number = heap.uordblks + heap.hblkhd;
         if (write(channel, &number, sizeof number) != sizeof number) break;

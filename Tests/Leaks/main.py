@@ -41,7 +41,7 @@ def prepare() -> None:
 
 def await_ready(port: Port, ask: Callable[[], bytes]) -> None:
     def is_ready() -> bool:
-        port.process.descriptors()
+        port.process.require_alive()
         with contextlib.suppress(OSError):
             return ask().startswith(b"HTTP/1.1 200")
         return False

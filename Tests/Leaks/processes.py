@@ -58,8 +58,11 @@ class Process:
     def resident(self) -> int:
         return int(re.findall(r"RssAnon:\s+(\d+)", (self.folder / "status").read_text())[0]) << 10
 
+    def require_alive(self) -> None:
+        assert self.child.poll() is None, f"{self.name} has ended with status {self.child.returncode}:\n{self.log()}"
+
     def descriptors(self) -> int:
-        assert self.child.poll() is None, f"{self.name} has ended:\n{self.log()}"
+        self.require_alive()
         return len(list((self.folder / "fd").iterdir()))
 
     def processor_seconds(self) -> float:

@@ -32,7 +32,7 @@ def few_descriptors(process: Process) -> Iterator[None]:
 
 
 def check_shortage(ports: list[Port]) -> None:
-    """The ports belong to one process."""
+    """The ports belong to one process, and the peers' port is the last."""
     process = ports[0].process
     start = len(process.log())
 
@@ -47,22 +47,23 @@ def check_shortage(ports: list[Port]) -> None:
     with few_descriptors(process):
         crowd = [Connection(port) for port in ports for _ in range(CLIENTS)]
         until(f"{process.name} reports the shortage at each port", lambda: all(counts(complaint)))
-        waiting = [Connection(port) for port in ports]
         before = process.processor_seconds()
         # Each client that leaves frees a descriptor for a moment. That is no recovery.
         for connection in crowd[:SHORTAGE_SECONDS]:
             connection.close()
             time.sleep(1)
+        process.require_alive()
         share = (process.processor_seconds() - before) / SHORTAGE_SECONDS
         assert share < SHARE, f"{process.name} uses {share:.0%} of a core without descriptors"
         assert not any(counts(recovery)), process.log()
-        for connection in crowd[SHORTAGE_SECONDS:]:
-            connection.close()
-    for connection in waiting:
+        waiting = [Connection(port) for port in ports]
+    # The peers' port comes first, because it gives a client only two seconds.
+    for connection in reversed(waiting):
         connection.secure()
         connection.socket.sendall(REQUEST)
         connection.read_until(b"HTTP/1.1 ")
-        connection.close()
+    for connection in waiting + crowd:
+        connection.socket.close()
     until(f"{process.name} reports the recovery at each port", lambda: all(counts(recovery)))
     assert counts(complaint) == once and counts(recovery) == once, process.log()
     print(f"{process.name}, without descriptors: {share:.1%} of a core; it said so once at each port, and recovered", flush=True)
