@@ -392,6 +392,13 @@ let webTests = folder(
             ]),
     ])
 
+let fuzzedModules: [Target.Dependency] = [
+    "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
+    "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText", "Federation",
+    "Microblog", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews", "StarlingCrypto",
+    "StarlingSockets", "CStarlingSockets", "HTTPMessages", "HTTPServer", "YAMLNodes",
+]
+
 let verificationTests = folder(
     "Tests/Verification",
     [
@@ -401,14 +408,7 @@ let verificationTests = folder(
         tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests("ChaosTests", ["chaos-clients"]),
         tests("SanitizerTests", ["CStarlingSockets"]),
-        tests(
-            "FuzzingTests",
-            [
-                "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
-                "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
-                "Federation", "Microblog", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
-                "StarlingCrypto",
-            ]),
+        tests("FuzzingTests", fuzzedModules),
     ])
 
 let otherTests: [Target] = [
@@ -466,6 +466,17 @@ let package = Package(
     ].flatMap { $0 },
     cxxLanguageStandard: .cxx17
 )
+
+// The fuzzer links only with libFuzzer, so it exists only for script/fuzz. It shares its targets with FuzzingTests.
+if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
+    package.targets += [
+        module("Fuzzing", fuzzedModules, path: "Tests/Verification/FuzzingTests/Targets"),
+        .target(name: "AllocationMeter", path: "Fuzz/AllocationMeter"),
+        program("starling-fuzz", ["Fuzzing", "AllocationMeter"], path: "Fuzz/Runner"),
+    ]
+    // The targets use little of this module, and optimising it would take minutes.
+    package.targets.first { $0.name == "Microblog" }?.swiftSettings = settings + [.unsafeFlags(["-Onone"])]
+}
 
 // STARLING_TESTS limits the package to some targets and their dependencies. Commas separate the names. See script/try.
 if let wanted = Context.environment["STARLING_TESTS"] {

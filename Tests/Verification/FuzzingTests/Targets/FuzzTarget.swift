@@ -48,8 +48,10 @@ public struct FuzzTarget: Sendable {
     }
 
     public static let all: [FuzzTarget] =
-        bytes + consensus + replicas + tuples + machines + clients + logs + servers + gateways
-        + pictures + pages + federation + richText + keys
+        [
+            bytes, consensus, replicas, tuples, machines, clients, logs, servers, gateways, pictures, pages, federation,
+            richText, keys, certificates, http, webSockets, yaml,
+        ].flatMap { $0 }
 }
 
 // MARK: - Properties

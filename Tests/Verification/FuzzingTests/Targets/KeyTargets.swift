@@ -9,7 +9,11 @@ extension FuzzTarget {
                 "StarlingCrypto.P256PublicKey.init(der:)",
             ],
             // OpenSSL builds its tables on the first call.
-            factor: 256, base: 4 << 20, seeds: keySeeds, check: checkKey)
+            factor: 256, base: 4 << 20, seeds: keySeeds, check: checkKey),
+        FuzzTarget(
+            "private-keys",
+            decoders: ["StarlingCrypto.CertificateKey.init(der:)", "StarlingCrypto.RSAPrivateKey.init(der:)"],
+            factor: 256, base: 4 << 20, seeds: { KeySamples.privateKeys }, check: checkPrivateKey),
     ]
 
     private static func keySeeds() -> [[UInt8]] {
@@ -28,6 +32,19 @@ extension FuzzTarget {
         }
         guard let der = read(Array(bytes)) else { return .refused }
         try require(read(tamper(der)) == der, "a key changes when it is written")
+        return .accepted
+    }
+
+    /// Private keys stay the same when they are written and read again. An RSA key that passes for a certificate's makes valid signatures.
+    private static func checkPrivateKey(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
+        let rsa = try? RSAPrivateKey(der: Array(bytes))
+        if let der = try rsa?.der() {
+            try require((try? RSAPrivateKey(der: tamper(der)).der()) == der, "an RSA key changes when it is written")
+        }
+        guard let key = try? CertificateKey(der: Array(bytes)) else { return rsa == nil ? .refused : .accepted }
+        let der = try key.der()
+        try require((try? CertificateKey(der: tamper(der)).der()) == der, "a key changes when it is written")
+        if let rsa { try require(rsa.publicKey.isValid(try rsa.signature(of: der), of: der), "a signature is wrong") }
         return .accepted
     }
 }
