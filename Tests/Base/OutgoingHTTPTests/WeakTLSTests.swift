@@ -57,6 +57,8 @@ struct WeakTLSTests {
 
     /// Applies a configuration to the whole process, even if the process has told OpenSSL to read none.
     private static func load(_ path: String) throws {
+        // A later load of the default file would replace the configuration.
+        setenv("OPENSSL_CONF", path, 1)
         typealias Load = @convention(c) (UnsafePointer<CChar>, UnsafePointer<CChar>?, UInt) -> CInt
         let load = unsafeBitCast(try #require(dlsym(nil, "CONF_modules_load_file")), to: Load.self)
         try #require(load(path, nil, 0) == 1)
