@@ -14,18 +14,28 @@ struct VersionCommand: ParsableCommand {
         commandName: "version", abstract: "Print the version and the commit.",
         discussion: """
               starling version --json
+              starling version --libraries
 
             Servers of one cluster may have different versions: `starling cluster members` shows them.
             """)
 
     @Flag(help: "Print JSON.")
     var json = false
+    @Flag(help: "Also list the libraries in use, with their versions, and whether Starling or the system brings them.")
+    var libraries = false
 
-    func run() {
-        guard json else { return Terminal.line(Version.line) }
-        Terminal.json([
-            "name": "starling", "version": .string(Version.number),
-            "commit": Version.commit.isEmpty ? .null : .string(Version.commit),
-        ])
+    func run() throws {
+        let used = libraries ? try LibraryInUse.all() : nil
+        guard json else {
+            Terminal.line(Version.line)
+            for line in used.map(LibraryInUse.table)?.lines ?? [] { Terminal.line(line) }
+            return
+        }
+        var members: [JSON.Member] = [
+            .init("name", "starling"), .init("version", .string(Version.number)),
+            .init("commit", Version.commit.isEmpty ? .null : .string(Version.commit)),
+        ]
+        if let used { members.append(.init("libraries", .array(used.map(\.json)))) }
+        Terminal.json(.object(members))
     }
 }
