@@ -5,6 +5,7 @@ import SMTP
 import Synchronization
 import TestReceiver
 import Testing
+import Waiting
 
 /// A configuration applies to the whole process, so each case has a process of its own. The server in that process takes its weakness from the same
 /// configuration that tempts the clients.
@@ -92,7 +93,8 @@ struct WeakTLSTests {
         var server = SMTPServer(port: listener.port)
         (server.security, server.authority) = (.implicitTLS, String(decoding: authority, as: UTF8.self))
         #expect(try await server.sendSample() != nil)
-        #expect(listener.connectionCount == 2)
+        // A client may give up before the server has accepted its connection.
+        try await eventually("both clients have connected") { listener.connectionCount == 2 }
         return count.load(ordering: .sequentiallyConsistent)
     }
 }
