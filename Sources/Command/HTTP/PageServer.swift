@@ -38,16 +38,15 @@ struct PageServer: Sendable {
     /// - Parameters:
     ///   - method: nil means POST if there is a body, and otherwise GET.
     ///   - body: a JSON text.
-    ///   - file: bytes to send instead of `body`.
     ///   - token: sent as a bearer token, unless it is empty.
     func send(
-        _ path: String, _ method: String? = nil, body: String? = nil, file: [UInt8]? = nil, token: String = "",
+        _ path: String, _ method: String? = nil, body: String? = nil, token: String = "",
         within time: Duration = .seconds(30), streams: OutgoingStreams = OutgoingStreams()
     ) async throws(CLIError) -> OutgoingReply {
         var request = OutgoingRequest(
             method ?? (body == nil ? "GET" : "POST"), url.with(target: path),
             headers: [("Connection", "close"), ("Content-Type", "application/json")],
-            body: file ?? Array((body ?? "").utf8))
+            body: Array((body ?? "").utf8))
         if !token.isEmpty { request.headers.append(("Authorization", "Bearer \(token)")) }
         do {
             return try await http.send(request, streams: streams, within: time)

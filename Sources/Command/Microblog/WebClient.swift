@@ -52,13 +52,14 @@ struct WebClient: Sendable {
         let isLong = file != nil || packed != nil || sink != nil
         let pairs = query.map { "\($0.0)=\(PercentCoding.encode($0.1))" }
         let uri = path + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
+        let upload = file.map { bytes in OutgoingStreams.Upload(byteCount: bytes.count) { Array(bytes[$0]) } }
         let streams = OutgoingStreams(
-            upload: packed?.upload, sink: sink,
+            upload: packed?.upload ?? upload, sink: sink,
             progress: { soFar in if isLong, let line = Self.lastLine(soFar) { progress(line) } })
         let response: OutgoingReply
         do throws(CLIError) {
             response = try await client.send(
-                uri, method, body: fields?.text, file: file, token: token,
+                uri, method, body: fields?.text, token: token,
                 within: isLong ? PageServer.longestTime : .seconds(30), streams: streams)
         } catch {
             // Certificates are usually valid for names, and the cluster lists addresses.
