@@ -1,5 +1,6 @@
 import Cluster
 import ClusterStatus
+import Foundation
 import Glibc
 import InputFiles
 import Raft
@@ -46,6 +47,22 @@ struct JoinTarget {
         }
         if try status.isMember(invitation.name, key: kept?.keys.publicKey.z85) { return .member }
         return .joining(status.members.map(\.clientAddress).joined(separator: ","))
+    }
+
+    /// Gives a new server the key of an earlier attempt that was undone. An invitation that was used admits no other key.
+    func reuseWithdrawnKey(_ paths: SetupPlan.Paths) throws {
+        let (name, files) = (invitation.name, FileManager.default)
+        let (withdrawn, data) = (paths.withdrawnPlan(of: name), paths.data(of: name))
+        guard files.fileExists(atPath: withdrawn) else { return }
+        var plan = try PlanSource.read(withdrawn, name: name)
+        if plan.cluster == status.id, PlanSource.isEmpty(data) {
+            // The server takes its addresses from the new settings when it starts.
+            plan.operators = status.operators
+            try files.createDirectory(
+                atPath: data, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+            try plan.write(to: PlanSource.pathOfJoined(data))
+        }
+        try files.removeItem(atPath: withdrawn)
     }
 
     private static func withClient<Result>(

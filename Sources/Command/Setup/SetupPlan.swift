@@ -34,6 +34,8 @@ struct SetupPlan: Equatable {
 
         func settings(of server: String) -> String { "\(settings)/\(server).yaml" }
         func plan(of server: String) -> String { "\(settings)/\(server).plan.json" }
+        /// The plan of a server whose setup was undone. The next attempt to join needs its key.
+        func withdrawnPlan(of server: String) -> String { "\(settings)/\(server).withdrawn.json" }
         func data(of server: String) -> String { "\(data)/\(server)" }
         var clientFile: String { "\(settings)/client.json" }
         var operatorFile: String { "\(settings)/operator.json" }

@@ -25,6 +25,7 @@ struct SetupRun {
         let hasChanged = !files.changes.isEmpty
         let ordersAgain = try certificate?.prepare() ?? false
         try files.write()
+        try joining?.reuseWithdrawnKey(plan.paths)
         try givePlan()
         // The server orders its certificate as soon as it starts, so the name has to lead here by then.
         if joining == nil { try await failover.apply() }
@@ -148,12 +149,13 @@ struct SetupRun {
         return false
     }
 
-    /// Undoes the setup of a server that has received nothing, so that the same invitation can be used again.
+    /// Undoes the setup of a server that has received nothing, so that this machine can use the same invitation again.
     private func withdraw(_ own: ServerPlan, from joining: JoinTarget) async throws -> Never {
         try await joining.remove(own)
         try Service(plan.name).disable()
         let reset = SetupReset(name: plan.name, paths: plan.paths)
         try reset.perform(reset.moves(of: plan.name, SetupReset.newMark), of: plan.name)
+        try own.write(to: plan.paths.withdrawnPlan(of: plan.name))
         throw CLIError(
             .unavailable,
             "the other servers do not reach this one at \(own.own.peerAddress), so its setup was undone. Open or forward the ports \(SetupPlan.peerPort) and \(SetupPlan.clientPort), and repeat the command; behind NAT, with --address PUBLIC --listen '*'"

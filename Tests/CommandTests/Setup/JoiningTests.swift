@@ -50,6 +50,18 @@ import Testing
         #expect(error?.text.contains("starling setup --reset") == true)
     }
 
+    @Test("After a setup was undone, the next attempt has its key, but only in the same cluster")
+    func withdrawnKey() throws {
+        let other = try ClusterPlan(try ServerPlacement.parse(list: "c=10.0.0.3:7440")).servers[0]
+        for (withdrawn, expected) in [(other, nil), (cluster.servers[1], cluster.servers[1].keys)] {
+            _ = try directory.write(
+                String(decoding: try withdrawn.encoded(), as: UTF8.self), to: "etc/c.withdrawn.json")
+            try target("c").reuseWithdrawnKey(paths)
+            #expect(try paths.storedPlan(of: "c")?.keys == expected)
+            #expect(!FileManager.default.fileExists(atPath: paths.withdrawnPlan(of: "c")))
+        }
+    }
+
     @Test("The line for a new server has the flags that fit this cluster")
     func flags() throws {
         #expect(ClusterInviteCommand.flags(status.id, paths) == "")

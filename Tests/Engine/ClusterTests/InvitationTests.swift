@@ -74,7 +74,7 @@ struct InvitationTests {
         #expect(credentials.reasonNotToLetIn("b", showing: try invite(until: .max).proof) != nil)
     }
 
-    @Test("A member adds a server only if it has an invitation, and only once")
+    @Test("A member adds a server only if it has an invitation, and again only if that server withdrew")
     func joining() async throws {
         try await withCluster(1) { cluster in
             let invitation = try Invitation(
@@ -112,6 +112,24 @@ struct InvitationTests {
             }
             #expect(!added.isVoter && added.isPromoted)
             #expect(try await ask("b", invitation.proof, id: 6).1?.message.contains("called b already") == true)
+
+            func remove(_ id: UInt64, with keys: CurveKeyPair) async throws {
+                let client = try cluster.client { $0.keys = keys }
+                _ = try await client.cluster(.change([.remove(NodeID(id))]))
+                await client.close()
+                try await eventually("it is removed") { cluster[0].status.cluster.members.count == 1 }
+            }
+            func isUsed(id: UInt64, _ keys: CurveKeyPair?) async throws -> Bool {
+                try await ask("b", invitation.proof, id: id, keys).1?.message.contains("was used already") == true
+            }
+            // A server that withdrew may come again with new data, and nobody else in its place.
+            try await remove(5, with: own)
+            #expect(try await isUsed(id: 6, nil))
+            #expect(try await !isUsed(id: 7, own))
+            try await eventually("it is a member again") { cluster[0].status.cluster.members.count == 2 }
+            // A server that an operator removed stays out.
+            try await remove(7, with: cluster.plan.operatorKey.keys)
+            #expect(try await isUsed(id: 8, own))
         }
     }
 }

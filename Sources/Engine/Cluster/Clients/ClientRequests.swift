@@ -146,7 +146,27 @@ final class ClientRequests {
         var reader = ByteReader(request.payload)
         let wanted = try ClusterRequest(from: &reader)
         try reader.requireEnd("cluster request")
-        replica.clusterRequest(token(connection, request.id, isCancellable: false, &replica), wanted)
+        do throws(Failure) {
+            if let learner = withdrawing(by: wanted, in: frame, replica.configuration) {
+                try usedInvitations?.noteWithdrawal(of: learner)
+            }
+            replica.clusterRequest(token(connection, request.id, isCancellable: false, &replica), wanted)
+        } catch {
+            replies.answer(connection, request.id, .failed(error), at: replica.position)
+        }
+    }
+
+    /// The learner that asks for its own removal, as `starling setup` does if the cluster cannot reach a new server. Nil for any other request.
+    private func withdrawing(by request: ClusterRequest, in frame: Frame, _ configuration: Configuration) -> Member? {
+        guard let key = key(of: frame) else { return nil }
+        return configuration.members.first {
+            $0.publicKey == key && $0.role == .learner && request == .change([.remove($0.id)])
+        }
+    }
+
+    /// The public key that the frame's connection has proved; nil without encryption.
+    private func key(of frame: Frame) -> [UInt8]? {
+        frame.property(.userID).flatMap { CurvePublicKey(z85: $0)?.bytes }
     }
 
     /// Adds a server whose request ends with an invitation.
@@ -192,9 +212,7 @@ final class ClientRequests {
     private func joiner(_ wanted: Member, in frame: Frame) -> Member {
         var member = wanted
         // A server can prove only its own key, so take the key of the connection.
-        if credentials.isEncrypted {
-            member.publicKey = frame.property(.userID).flatMap { CurvePublicKey(z85: $0)?.bytes } ?? []
-        }
+        if credentials.isEncrypted { member.publicKey = key(of: frame) ?? [] }
         member.role = .learner
         member.nextPublicKey = nil
         member.promoteWhenCaughtUp = true
