@@ -63,7 +63,9 @@ struct ServePlan {
         peer = try Self.address(
             .peer, settings, plan.own.peerAddress, isOpen: isOpen || configuration.isEncrypted)
         client = try Self.address(.client, settings, plan.own.clientAddress, isOpen: isOpen)
-        http = try Self.address(.http, settings, plan.own.httpAddress, isOpen: isOpen)
+        // After `operator recover`, the plan of a listed server has the address of `announce-http`, at which it must not listen.
+        let own = settings[.clusterServers] == nil ? plan.own : try ServerNames(settings).own.server
+        http = try Self.address(.http, settings, own.httpAddress, isOpen: isOpen)
         configuration.peerAddress = peer.description
         configuration.clientAddress = client.description
         gateway = try Self.gateway(settings, http, data)

@@ -129,13 +129,21 @@ import Testing
         #expect(try await servers[2].end() == 6)
     }
 
-    @Test("A listed server announces its pages at another address, and prints links with it")
+    @Test("A listed server announces its pages at another address, and listens at the listed one even after a recovery")
     func announcedPages() async throws {
-        let base = Ports.base(for: 1)
-        let server = try serve(0, of: 0...0, base, flags: ["--announce-http", "localhost:9"])
+        let base = Ports.base(for: 2)
+        let announced = "localhost:\(base + 41)"
+        var server = try serve(0, of: 0...0, base, flags: ["--announce-http", announced])
         defer { server.kill() }
-        try await server.waitUntil(says: "http://localhost:9/setup?secret=")
-        try await server.waitUntil(says: "the pages are announced at localhost:9")
+        try await server.waitUntil(says: "http://\(announced)/setup?secret=")
+        try await server.waitUntil(says: "the pages are announced at \(announced)")
+
+        server.kill()
+        let recovery = try await Program.run(
+            ["operator", "recover", "--yes", "--data", "s0", "--plan", "s0/plan.json", "--out", "new"], in: directory)
+        try #require(recovery.code == 0, "\(recovery)")
+        server = try serve(0, of: 0...0, base, flags: ["--announce-http", announced])
+        try await waitUntilOK("/readyz", at: base + 40)
     }
 
     @Test("Servers change their secret, also one that was down, and the former keys then open nothing")
