@@ -83,7 +83,8 @@ final class TestCluster {
     func waitUntilReady(_ name: String, within seconds: Double = 90) async throws {
         let deadline = Date(timeIntervalSinceNow: seconds)
         while true {
-            if Ports.ask("/writez", port: base + 40 + (names.firstIndex(of: name) ?? 0)).hasPrefix("HTTP/1.1 200") {
+            // Unlike `/writez`, this route exists in all releases.
+            if Ports.ask("/health", port: base + 40 + (names.firstIndex(of: name) ?? 0)).hasPrefix("HTTP/1.1 200") {
                 return
             }
             guard Date() < deadline, running[name]?.isRunning == true else {
