@@ -109,7 +109,8 @@ struct ProxyTests {
                 let port = try cluster.httpPort(name)
                 let silence = (try Ports.Listener(port: port), Ports.IdleConnections(20, port: port))
                 let reply = try await curl("--max-time", "1.8", "\(page)/livez")
-                #expect(reply == "ok\n", "without \(name)")
+                let log = try String(contentsOfFile: "\(cluster.directory.path)/nginx.log", encoding: .utf8)
+                #expect(reply == "ok\n", "without \(name); nginx said: \(log.suffix(2_000))")
                 withExtendedLifetime(silence) {}
             }
             try cluster.start(name, settings)
