@@ -17,6 +17,8 @@ BATCH = 60
 PLAIN_WEIGHT, TLS_WEIGHT = 3, 1
 # The allocated bytes of a server vary by less than this, because of its timers and statistics.
 HEAP_TOLERANCE = 32 << 10
+# The same after thousands of connections at once, which leave queues and caches at varying sizes.
+BURST_TOLERANCE = 256 << 10
 # The same for the whole run, in which some tables reach a new size.
 TOTAL_TOLERANCE = 1 << 20
 # Pages that are partly in use stay resident. This limit is for leaks that bypass the allocator, such as the stacks of threads.
@@ -127,17 +129,17 @@ class LeakCheck:
         with silent_connections(self.cases) as count:
             for baseline in baselines:
                 baseline.await_descriptors(TIMEOUT_SECONDS)
-            growths = [baseline.growth() for baseline in baselines]
+            growths = [baseline.growth(BURST_TOLERANCE) for baseline in baselines]
         print(f"{count:,} connections have timed out: {growths} bytes", flush=True)
         return growths
 
     def check_timeouts(self) -> None:
         growths = self.measure_timeouts()
         # Queues grow once, when many connections end in the same moment.
-        if max(growths) > HEAP_TOLERANCE:
+        if max(growths) > BURST_TOLERANCE:
             growths = self.measure_timeouts()
         for process, growth in zip(self.processes, growths, strict=True):
-            self.judge(f"{process.name}, timeouts", growth)
+            self.judge(f"{process.name}, timeouts", growth, BURST_TOLERANCE)
 
     def check_idle(self) -> None:
         before = [(process.processor_seconds(), process.loop_nanoseconds()) for process in self.processes]
