@@ -36,7 +36,7 @@ class Workload:
 
 
 def compose_program() -> str:
-    found = shutil.which(OWN_COMPOSE) or shutil.which("docker-compose")
+    found = shutil.which(str(OWN_COMPOSE)) or shutil.which("docker-compose")
     if not found:
         raise SystemExit("docker-compose is missing: run script/bootstrap verify")
     return found
