@@ -51,11 +51,11 @@ struct MutexTests {
 struct PlantedFaults {
     private let limits = starling_http_limits(field_bytes: 100, head_bytes: 100, fields: 1)
 
-    @Test("Swift reads one byte after its buffer")
+    @Test("Swift writes one byte after its buffer")
     func overflowInSwift() {
-        let buffer = UnsafeMutableRawPointer.allocate(byteCount: 8, alignment: 1)
+        let buffer = UnsafeMutablePointer<UInt8>.allocate(capacity: 8)
         defer { buffer.deallocate() }
-        print(buffer.load(fromByteOffset: 8, as: UInt8.self))
+        buffer[8] = 1
     }
 
     @Test("the HTTP parser is told of one byte too many")
