@@ -124,7 +124,7 @@ def require_links(servers: list[Visitor]) -> None:
 
     wait(f"clients learn the addresses {origins}", lambda: announced() == origins, 30)
     links = re.findall(r'class="address"><a href="([^"]+)"', servers[0].page("/cluster"))
-    require({link.rstrip("/") for link in links} == origins, f"/cluster links to {links}")
+    require(set(links) == {f"{origin}/cluster" for origin in origins}, f"/cluster links to {links}")
 
 
 def check_compose() -> None:
