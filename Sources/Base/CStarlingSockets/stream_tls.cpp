@@ -73,12 +73,9 @@ void flush_reply(starling_stream *stream) {
 
 void encrypt_record(starling_stream *stream, std::string_view text) {
     if (text.empty() || !stream->is_usable()) return;
-    // The session ticket of TLS 1.3 goes with the first response, which saves a packet. Afterwards, the option shows that it was sent.
-    bool has_ticket = !(SSL_get_options(stream->ssl) & SSL_OP_NO_TICKET) && SSL_new_session_ticket(stream->ssl) == 1;
     size_t count;
     // The BIO takes all bytes, so the write is never partial.
     if (SSL_write_ex(stream->ssl, text.data(), text.size(), &count) != 1) fail_with_tls_error(stream);
-    if (has_ticket) SSL_set_options(stream->ssl, SSL_OP_NO_TICKET);
     if (stream->loop->encrypted.size() >= portion_bytes) flush(stream);
 }
 

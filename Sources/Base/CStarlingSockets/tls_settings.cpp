@@ -37,13 +37,14 @@ bool configure(SSL_CTX *context, starling_tls_role role) {
                                      SSL_OP_PRIORITIZE_CHACHA);
     // Browsers resume sessions with tickets, which need no memory here.
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-    // The handshake of TLS 1.3 sends no ticket. A stream sends one with its first write, unless `SSL_OP_NO_TICKET` is set.
-    SSL_CTX_set_num_tickets(context, 0);
     if (role == STARLING_TLS_WEB_SERVER) {
         SSL_CTX_set_alpn_select_cb(context, choose_protocol, nullptr);
+        // OpenSSL would make two for each connection. One is enough, because a resumed session gets a new one.
+        SSL_CTX_set_num_tickets(context, 1);
     } else {
         // A resumed session shows no certificate, so the owner could not judge it.
         SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
+        SSL_CTX_set_num_tickets(context, 0);
         SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
         SSL_CTX_set_cert_verify_callback(context, starling_verify_peer, nullptr);
     }
