@@ -31,7 +31,9 @@ extension FuzzTarget {
         },
     ]
 
+    /// Compares four bytes at once. Only an instrumented comparison shows them to the fuzzer, and then it finds them in seconds.
     private static func begins(_ bytes: UnsafeRawBufferPointer, _ text: String) -> Bool {
-        bytes.count >= 4 && bytes.prefix(4).elementsEqual(text.utf8)
+        bytes.count >= 4
+            && bytes.loadUnaligned(as: UInt32.self) == text.utf8.reversed().reduce(0) { $0 << 8 | UInt32($1) }
     }
 }
