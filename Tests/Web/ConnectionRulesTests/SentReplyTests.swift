@@ -6,8 +6,8 @@ import Testing
 
 @Suite("Whether a response has arrived")
 struct SentReplyTests {
-    private let start = ContinuousClock.now
-    private func seconds(_ count: Int64) -> ContinuousClock.Instant { start + .seconds(count) }
+    private let start = ConnectionTime.now
+    private func seconds(_ count: Int64) -> ConnectionTime { start + .seconds(count) }
     private func counts(_ acknowledged: UInt64) -> TCPCounts {
         .init(acknowledged: acknowledged, isEverything: false, isEstablished: true)
     }

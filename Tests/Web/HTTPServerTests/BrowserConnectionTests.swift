@@ -9,7 +9,7 @@ struct BrowserConnectionTests {
 
     @Test("a server remembers a request's id until shortly after the response; a full table reports none as missing")
     func arrivals() {
-        let (arrivals, start) = (ArrivedRequests(), ContinuousClock.now)
+        let (arrivals, start) = (ArrivedRequests(), ConnectionTime.now)
         let answered = start + .seconds(60)
         #expect(arrivals.add("one", at: start))
         arrivals.noteAnswer(to: "one", at: answered)

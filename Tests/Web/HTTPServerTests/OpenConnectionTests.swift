@@ -29,8 +29,8 @@ final class OpenConnectionTests: Sendable {
         closed.withLock { $0.first { $0.connection === connection } }?.flag.isSet.load(ordering: .relaxed) == false
     }
 
-    private static let start = ContinuousClock.now - .seconds(1_000)
-    private static func second(_ number: Int64) -> ContinuousClock.Instant { start + .seconds(number) }
+    private static let start = ConnectionTime.now + .seconds(-1_000)
+    private static func second(_ number: Int64) -> ConnectionTime { start + .seconds(number) }
 
     @Test(
         "an address at its limit loses an idle connection first, then the one that has waited longest for its client"

@@ -12,9 +12,9 @@ final class ArrivedRequests: Sendable {
         var counts: [String: Int] = [:]
         var total = 0
         /// The answered requests, the oldest first.
-        var answered = Deque<(id: String, end: ContinuousClock.Instant)>()
+        var answered = Deque<(id: String, end: ConnectionTime)>()
 
-        mutating func forget(until now: ContinuousClock.Instant) {
+        mutating func forget(until now: ConnectionTime) {
             while let (id, end) = answered.first, end <= now {
                 _ = answered.popFirst()
                 counts[id] = counts[id].flatMap { $0 > 1 ? $0 - 1 : nil }
@@ -29,7 +29,7 @@ final class ArrivedRequests: Sendable {
     init(limit: Int = GatewayLimits.arrivedRequests) { self.limit = limit }
 
     /// Returns false if the table is full. Otherwise, call `noteAnswer` later.
-    func add(_ id: String, at now: ContinuousClock.Instant) -> Bool {
+    func add(_ id: String, at now: ConnectionTime) -> Bool {
         table.withLock { table in
             table.forget(until: now)
             guard table.total < limit else { return false }
@@ -39,12 +39,12 @@ final class ArrivedRequests: Sendable {
         }
     }
 
-    func noteAnswer(to id: String, at now: ContinuousClock.Instant) {
+    func noteAnswer(to id: String, at now: ConnectionTime) {
         table.withLock { $0.answered.append((id, now + Self.memory)) }
     }
 
     /// False while the table is full, because the server is overloaded then, and may have failed to note the id.
-    func lacks(_ id: String, at now: ContinuousClock.Instant) -> Bool {
+    func lacks(_ id: String, at now: ConnectionTime) -> Bool {
         table.withLock { table in
             table.forget(until: now)
             return table.total < limit && table.counts[id] == nil

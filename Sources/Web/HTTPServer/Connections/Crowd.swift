@@ -24,7 +24,7 @@ struct Crowd {
     }
 
     /// The connection whose end does the least harm; nil if none may end.
-    func leastMissed(but one: OpenConnection? = nil, at now: ContinuousClock.Instant) -> OpenConnection? {
+    func leastMissed(but one: OpenConnection? = nil, at now: ConnectionTime) -> OpenConnection? {
         let looked =
             count <= Self.sample
             ? members : ContiguousArray((0..<Self.sample).compactMap { _ in members.randomElement() })

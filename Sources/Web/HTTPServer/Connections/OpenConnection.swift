@@ -6,9 +6,9 @@ final class OpenConnection: Sendable {
         /// The server answers a request, and does not wait for the client.
         case served
         /// There is no request.
-        case idle(since: ContinuousClock.Instant)
+        case idle(since: ConnectionTime)
         /// The server waits for the client, which has begun to send a request or to read a response.
-        case awaited(since: ContinuousClock.Instant)
+        case awaited(since: ConnectionTime)
     }
 
     /// Ends the connection, from any thread.
@@ -61,7 +61,7 @@ extension OpenConnection.Phase {
 
     /// The order in which connections can end, the smallest first: those that are idle for a while, then those that keep the server waiting, then
     /// those that were active a moment ago. Nil for a connection that must stay.
-    func dispensability(at now: ContinuousClock.Instant) -> (Int, ContinuousClock.Instant)? {
+    func dispensability(at now: ConnectionTime) -> (Int, ConnectionTime)? {
         switch self {
         case .idle(let since): (now - since > Self.pause ? 0 : 2, since)
         case .awaited(let since): (1, since)

@@ -15,7 +15,7 @@ package final class OpenConnections: Sendable {
     private let proxies: TrustedProxies
     /// The maximum bytes of responses that the clients of one address have not read.
     private let unreadBytes: Int
-    private let now: @Sendable () -> ContinuousClock.Instant
+    private let now: @Sendable () -> ConnectionTime
 
     /// The connections of one address.
     private struct Holding {
@@ -67,7 +67,7 @@ package final class OpenConnections: Sendable {
     /// - Parameter share: nil for half of the limit.
     package init(
         limit: Int, share: Int? = nil, proxies: TrustedProxies = TrustedProxies(),
-        unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
+        unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> ConnectionTime = { .now }
     ) {
         self.limit = limit
         self.share = share ?? max(1, limit / 2)

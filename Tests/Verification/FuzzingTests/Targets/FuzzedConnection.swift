@@ -20,8 +20,8 @@ struct FuzzedConnection {
     private static let longestWait = Duration.seconds(3_600)
 
     private var state: HTTPConnectionState
-    private var now = ContinuousClock.now
-    private var timer: ContinuousClock.Instant?
+    private var now = ConnectionTime.now
+    private var timer: ConnectionTime?
     private var isOutputFinished = false
     private var isInputEnded = false
     private var isReading = true

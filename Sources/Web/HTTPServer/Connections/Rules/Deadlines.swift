@@ -1,6 +1,6 @@
 /// The times at which a connection must act without any input. A connection that waits for its client always has one of them.
 struct Deadlines {
-    typealias Instant = ContinuousClock.Instant
+    typealias Instant = ConnectionTime
 
     static let idle = Duration.seconds(GatewayLimits.idleSeconds)
     static let browserIdle = Duration.seconds(GatewayLimits.browserIdleSeconds)

@@ -32,7 +32,7 @@ struct Exchange {
     var bodyFailure: ConnectionError?
     var speed = MinimumSpeed()
     /// When the server began to wait for more of the body; nil if it does not wait.
-    var waitsSince: ContinuousClock.Instant?
+    var waitsSince: ConnectionTime?
 
     var answer = Answer.awaited
     /// The response's head, until it leaves in one packet with the first part of the body.

@@ -7,7 +7,7 @@ import StarlingSockets
 /// A connection has one handler at a time. A pipelined request waits until the socket has taken the response before it, so responses keep their
 /// order, and a client that does not read costs at most one of them.
 struct HTTPConnectionState {
-    typealias Instant = ContinuousClock.Instant
+    typealias Instant = ConnectionTime
 
     enum Input {
         // From the socket.

@@ -6,23 +6,23 @@ struct SentReplies<Reply> {
     private let timeout = Duration.seconds(30)
     private var replies: [(end: UInt64, reply: Reply)] = []
     private var acknowledged: UInt64 = 0
-    private var progressed: HTTPConnectionState.Instant?
+    private var progressed: ConnectionTime?
     /// When a response last arrived or the client last reached the minimum of bytes, and the count at that time. The kernel may hold megabytes,
     /// so without the minimum a trickle of acknowledgements would keep a tuple for days.
-    private var milestone: (time: HTTPConnectionState.Instant, acknowledged: UInt64)?
+    private var milestone: (time: ConnectionTime, acknowledged: UInt64)?
 
     init() {}
 
     var isEmpty: Bool { replies.isEmpty }
 
     /// - Parameter end: the number of bytes on the connection up to the end of this response.
-    mutating func add(_ reply: Reply, upTo end: UInt64, at now: HTTPConnectionState.Instant) {
+    mutating func add(_ reply: Reply, upTo end: UInt64, at now: ConnectionTime) {
         if replies.isEmpty { (progressed, milestone) = (now, (now, acknowledged)) }
         replies.append((end, reply))
     }
 
     /// Removes and returns the responses that have arrived.
-    mutating func arrived(by counts: TCPCounts, at now: HTTPConnectionState.Instant) -> [Reply] {
+    mutating func arrived(by counts: TCPCounts, at now: ConnectionTime) -> [Reply] {
         if counts.acknowledged > acknowledged {
             acknowledged = counts.acknowledged
             progressed = now
@@ -35,7 +35,7 @@ struct SentReplies<Reply> {
         return replies.prefix(count).map(\.reply)
     }
 
-    func areLost(at now: HTTPConnectionState.Instant) -> Bool {
+    func areLost(at now: ConnectionTime) -> Bool {
         guard !replies.isEmpty, let progressed, let milestone else { return false }
         return now - progressed >= timeout || now - milestone.time >= MinimumSpeed.period
     }
