@@ -18,9 +18,10 @@ struct OperationsRoutes: Sendable {
 
     var routes: Routes {
         var routes = Routes(.information)
+        let recent = RecentLiveness()
         routes.on(.get, "/livez", by: .shared) { context in
             let isVerbose = try Self.isVerbose(context)
-            return Self.response([await cluster.liveness()], isVerbose: isVerbose)
+            return Self.response([await recent.check(cluster.liveness)], isVerbose: isVerbose)
         }
         routes.on(.get, "/readyz", by: .shared) { try await report(.ready, $0) }
         routes.on(.get, "/writez", by: .shared) { try await report(.writes, $0) }

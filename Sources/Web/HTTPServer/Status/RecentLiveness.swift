@@ -1,0 +1,20 @@
+import Synchronization
+
+/// Lets one answer of the replica thread serve all checks of the next moment. Anybody may ask `/livez`, and a flood of checks must not keep that
+/// thread from its work.
+package final class RecentLiveness: Sendable {
+    /// A replica thread that hangs is noticed this much later.
+    static let lifetime = Duration.milliseconds(100)
+
+    private let latest = Mutex<(check: HealthCheck, end: ConnectionTime)?>(nil)
+
+    package init() {}
+
+    /// A failure is never kept, so a server that has recovered is not restarted for it.
+    package func check(at now: ConnectionTime = .now, _ ask: () async -> HealthCheck) async -> HealthCheck {
+        if let latest = latest.withLock({ $0 }), now < latest.end { return latest.check }
+        let check = await ask()
+        if check.isOK { latest.withLock { $0 = (check, now + Self.lifetime) } }
+        return check
+    }
+}
