@@ -25,6 +25,9 @@ struct ClusterAdapter: ClusterView {
         return status
     }
 
+    func clusterID() async -> String { server.clusterID.description }
+    func hasLeader() async -> Bool { server.hasLeader }
+
     func metrics() async -> [MetricFamily] {
         let objectStore = (server.blobs as? ObjectStorage).map { ServerMetrics.objectStore($0.condition) }
         return ServerMetrics.families(server.status) + (objectStore ?? [])

@@ -270,6 +270,8 @@ public final class Server: Sendable {
     public var origin: DataOrigin? { directory.origin }
 
     package var status: ServerStatus { board.current }
+    package var clusterID: ClusterID { board.clusterID }
+    package var hasLeader: Bool { board.hasLeader }
 
     /// Adds the names of the listed servers that belong to another cluster to the status.
     package func note(foreignServers names: [String]) { board.note(foreignServers: names) }

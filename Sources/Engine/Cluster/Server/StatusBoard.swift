@@ -22,6 +22,9 @@ final class StatusBoard: Sendable {
         self.clock = clock
     }
 
+    var clusterID: ClusterID { status.withLock { $0.cluster.id } }
+    var hasLeader: Bool { status.withLock { $0.cluster.leader != nil } }
+
     var current: ServerStatus {
         var current = status.withLock { $0 }
         let readings = meters.current

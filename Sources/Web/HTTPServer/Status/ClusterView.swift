@@ -4,6 +4,9 @@ import TupleSpace
 /// The state of the cluster and of this server, as HTTP shows it. It is read for each request, and nothing is cached here.
 package protocol ClusterView: Sendable {
     func snapshot() async -> ClusterStatus
+    /// Two parts of the snapshot that pages need with each request. The whole snapshot costs much more.
+    func clusterID() async -> String
+    func hasLeader() async -> Bool
     /// The conditions under which this server is ready, and those under which it can write.
     func readiness() async -> [HealthCheck]
     /// Asks the replica thread. A server that cannot answer this must be restarted.
@@ -13,6 +16,11 @@ package protocol ClusterView: Sendable {
     func waiting(in space: String, limit: Int) async -> [WaitingCommand]?
     /// Performs the action, or says why not, within a few seconds. The caller must check the user's rights.
     func perform(_ action: ClusterAction) async -> ClusterActionOutcome
+}
+
+extension ClusterView {
+    package func clusterID() async -> String { "\(await snapshot().id)" }
+    package func hasLeader() async -> Bool { await snapshot().leader != nil }
 }
 
 /// An action of admins on the cluster's page.

@@ -92,7 +92,7 @@ package struct WebSessions: Sendable {
     }
 
     /// The id by which browsers and feed readers know this site. It stays the same when a backup is restored.
-    package func siteID() async -> String { await microblog.restoring.siteID(in: "\(cluster.snapshot().id)") }
+    package func siteID() async -> String { await microblog.restoring.siteID(in: cluster.clusterID()) }
 
     // MARK: - Forms
 

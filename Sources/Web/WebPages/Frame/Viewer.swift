@@ -13,12 +13,8 @@ struct Viewer: Sendable {
     var hasAccounts: Bool
     /// The token for the forms on the page.
     var formToken = ""
-    /// The file types of pictures that the viewer may choose.
-    var pictureTypes = ""
-    /// The names of their formats.
-    var pictureFormats = ""
-    /// The file types that the viewer may attach to a post.
-    var attachmentTypes = ""
+    /// Says which files the viewer may choose; nil on a site without accounts.
+    var microblog: Microblog?
     /// The default visibility of the viewer's posts.
     var visibility = Visibility.public
     var access = SiteAccess.open
@@ -43,6 +39,13 @@ struct Viewer: Sendable {
     /// The form that the viewer sent, for the page that says why it was refused.
     var sent: SentForm?
 
+    /// The file types of pictures that the viewer may choose.
+    var pictureTypes: String { microblog?.pictures.pictureTypes ?? "" }
+    /// The names of their formats.
+    var pictureFormats: String { microblog?.pictures.pictureFormats.names ?? "" }
+    /// The file types that the viewer may attach to a post.
+    var attachmentTypes: String { microblog?.pictures.attachmentTypes ?? "" }
+
     /// Whether the viewer posts under any name that they type.
     var choosesName: Bool { !hasAccounts && user == nil }
 }
@@ -52,22 +55,17 @@ extension WebPages {
         let say = Self.language(context)
         let hasAccounts = try await microblog.accounts.hasAccounts()
         guard hasAccounts || sessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
-        let (pictureTypes, pictureFormats) = (
-            microblog.pictures.pictureTypes, microblog.pictures.pictureFormats.names
-        )
         guard let user = try await sessions.user(context) else {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
-                hasAccounts: hasAccounts, pictureTypes: pictureTypes, pictureFormats: pictureFormats,
-                attachmentTypes: microblog.pictures.attachmentTypes, access: microblog.access.current,
+                hasAccounts: hasAccounts, microblog: microblog, access: microblog.access.current,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
         let preferences = microblog.accounts.preferences(of: user.name)
         return Viewer(
             user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
-            pictureTypes: pictureTypes, pictureFormats: pictureFormats,
-            attachmentTypes: microblog.pictures.attachmentTypes,
+            microblog: microblog,
             visibility: preferences.visibility, access: microblog.access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,

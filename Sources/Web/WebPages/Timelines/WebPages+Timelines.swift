@@ -30,7 +30,6 @@ extension WebPages {
     /// - Parameter tab: the tab of a person's page, or nil for other timelines.
     func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws -> Response {
         let wanted = try Self.page(context)
-        let status = await cluster.snapshot()
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
         if let original = remotePage(of: timeline, viewer) { return original }
@@ -40,7 +39,7 @@ extension WebPages {
         {
             return moved
         }
-        let (position, isStale) = try await readingAnyway(status) { (consistency) async throws(Failure) in
+        let (position, isStale) = try await readingAnyway { (consistency) async throws(Failure) in
             try await microblog.database.catchUp(consistency)
         }
         positions.advance(to: position)
@@ -148,9 +147,9 @@ extension WebPages {
 
     /// Reads the newest data. Without a majority, it reads this server's own data, which may be old.
     private func readingAnyway<T>(
-        _ status: ClusterStatus, _ read: (Consistency) async throws(Failure) -> T
+        _ read: (Consistency) async throws(Failure) -> T
     ) async throws(Failure) -> (T, isStale: Bool) {
-        if status.leader != nil {
+        if await cluster.hasLeader() {
             do throws(Failure) {
                 return (try await read(.linearizable), false)
             } catch  where [.noLeader, .busy, .outcomeUnknown].contains(error.code) {}
