@@ -124,7 +124,7 @@ let social = folder(
             "Microblog",
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Semaphores",
-                "Sodium", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP",
+                "WebBasics", "Sodium", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP",
                 "StarlingCollections", "StarlingCrypto",
             ]),
         module(

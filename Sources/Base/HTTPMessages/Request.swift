@@ -1,5 +1,5 @@
-/// A request whose body may still be arriving.
-package struct Request: Sendable {
+/// A request whose body may still be arriving. It is a class, because it is passed on many times, and never changes.
+package final class Request: Sendable {
     /// The parts of a request's target. They are still percent-encoded.
     package struct Target: Sendable {
         package let string: String

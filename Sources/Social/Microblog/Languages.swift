@@ -1,5 +1,6 @@
 import Localization
 import TupleJSON
+import WebBasics
 import WebResources
 
 /// The languages of texts for people. Each has a file in `Sources/Social/WebResources/Languages`, which maps the English texts to their translations.
@@ -18,14 +19,13 @@ package enum Languages {
 
     /// The best language for the `Accept-Language` header of a browser or an app, such as `de-AT, en;q=0.7`.
     package static func best(for wishes: String) -> Language {
-        let wanted = wishes.split(separator: ",").prefix(20).map { wish -> (code: String, weight: Double) in
-            let parts = wish.split(separator: ";").map { $0.filter { $0 != " " } }
-            let weight = parts.dropFirst().first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) }
-            return ((parts.first ?? "").prefix { $0 != "-" }.lowercased(), weight ?? 1)
+        var best = (language: english, weight: 0.0)
+        // The first of several languages with the same weight wins.
+        for wish in WeightedValue.list(wishes) where wish.weight > best.weight {
+            let code = String(Substring(wish.value.utf8.prefix { $0 != UInt8(ascii: "-") }))
+            if let language = named(code) { best = (language, wish.weight) }
         }
-        // The first of several languages with the same weight wins. The offsets are needed, because `sorted` may change their order.
-        let byWeight = wanted.enumerated().sorted { ($1.element.weight, $0.offset) < ($0.element.weight, $1.offset) }
-        return byWeight.lazy.compactMap { $0.element.weight > 0 ? named($0.element.code) : nil }.first ?? english
+        return best.language
     }
 
     private static func language(

@@ -10,26 +10,33 @@ struct Authority: Equatable, Sendable {
 
     /// Nil for a text that no browser would send.
     init?(_ text: some StringProtocol) {
-        var rest = Substring(text)
-        var isBracketed = false
-        if rest.hasPrefix("["), let end = rest.firstIndex(of: "]") {
-            isBracketed = true
-            host = rest[rest.index(after: rest.startIndex)..<end].lowercased()
-            rest = rest[rest.index(after: end)...]
+        // Each request needs this several times, and bytes are much faster than characters.
+        let bytes = text.utf8.map(\.asciiLowercased)
+        let (colon, isBracketed) = (UInt8(ascii: ":"), bytes.first == UInt8(ascii: "["))
+        var name: ArraySlice<UInt8>
+        let rest: ArraySlice<UInt8>
+        if isBracketed {
+            guard let end = bytes.firstIndex(of: UInt8(ascii: "]")) else { return nil }
+            (name, rest) = (bytes[1..<end], bytes[(end + 1)...])
         } else {
-            let name = rest.prefix { $0 != ":" }
-            rest = rest.dropFirst(name.count)
+            name = bytes.prefix { $0 != colon }
+            rest = bytes[name.endIndex...]
             // A dot at the end only marks the name as complete.
-            host = (name.hasSuffix(".") ? name.dropLast() : name).lowercased()
+            if name.last == UInt8(ascii: ".") { name.removeLast() }
         }
-        address = IPAddress(host)
-        guard !host.isEmpty, isBracketed == host.contains(":"), !isBracketed || address != nil,
-            host.utf8.count <= 253, host.utf8.allSatisfy(Self.isPlain)
-        else { return nil }
+        guard (1...253).contains(name.count), name.allSatisfy(Self.isPlain), isBracketed == name.contains(colon) else {
+            return nil
+        }
+        host = String(decoding: name, as: UTF8.self)
+        let endsInDigit = name.last.map { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
+        address = isBracketed || endsInDigit ? IPAddress(host) : nil
+        guard !isBracketed || address != nil else { return nil }
         if rest.isEmpty {
             port = nil
         } else {
-            guard let number = UInt16(rest.dropFirst()), rest.hasPrefix(":") else { return nil }
+            guard rest.first == colon, let number = UInt16(String(decoding: rest.dropFirst(), as: UTF8.self)) else {
+                return nil
+            }
             port = Int(number)
         }
     }
@@ -42,6 +49,9 @@ struct Authority: Equatable, Sendable {
         default: false
         }
     }
+
+    /// Whether the host is neither an IP address nor `localhost`.
+    var isDomain: Bool { address == nil && !isLoopback }
 
     /// Whether this host always means the client's own machine.
     var isLoopback: Bool { address?.isLoopback ?? (host == "localhost" || host.hasSuffix(".localhost")) }

@@ -38,8 +38,8 @@ package struct HostNames: Sendable {
 
     package func check(_ request: HTTPRequest) async throws(APIError) {
         // Browsers always send a name. Monitoring gets the same responses as everybody.
-        guard let called = request.authority, !called.isEmpty, !hasCertificate, !Self.isUsual(called),
-            !Self.isMonitoring(request)
+        guard let called = request.authority, !called.isEmpty, !hasCertificate, called != publicAddress?.host,
+            !Self.isUsual(called), !Self.isMonitoring(request)
         else { return }
         if let name = Authority(called) {
             // Nobody can point an IP address at another machine.
@@ -58,7 +58,8 @@ package struct HostNames: Sendable {
     /// Leads browsers from a former public address to the same page at today's.
     /// - Returns: nil if the page is to be answered here. Programs are never redirected, because they would drop their credentials on the way.
     package func redirection(of request: HTTPRequest, _ routes: Routes) async -> Response? {
-        guard let publicAddress, let called = request.authority.flatMap({ Authority($0) }),
+        guard let publicAddress, request.authority != publicAddress.host,
+            let called = request.authority.flatMap({ Authority($0) }),
             called.host != publicAddress.name, called.address == nil, !called.isLoopback,
             !Self.isForwarded(request, from: publicAddress),
             [.get, .head].contains(request.method), case let target = request.path, target.hasPrefix("/"),

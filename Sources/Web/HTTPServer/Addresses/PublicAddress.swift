@@ -5,9 +5,10 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
     package let host: String
     /// The name without the port.
     package let name: String
+    package let description: String
+    /// Whether the host is neither an IP address nor `localhost`.
+    let isDomain: Bool
     private let port: Int
-
-    package var description: String { "http\(isSecure ? "s" : "")://\(host)" }
 
     /// Nil unless the text is a scheme, a host and an optional port.
     package init?(_ text: String) {
@@ -20,6 +21,8 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
         let usual = isSecure ? 443 : 80
         port = authority.port ?? usual
         host = (name.contains(":") ? "[\(name)]" : name) + (port == usual ? "" : ":\(port)")
+        description = scheme + host
+        isDomain = authority.isDomain
     }
 
     /// Whether a browser that was given this address sends this `Host` header.

@@ -27,9 +27,7 @@ package struct RequestOrigin: Sendable {
     }
 
     /// Whether to tell browsers to use only TLS from now on (HSTS). They obey for names, but not for `localhost`.
-    var demandsTLS: Bool {
-        isSecure && Authority(host).map { $0.address == nil && !$0.isLoopback } ?? false
-    }
+    var demandsTLS: Bool { isSecure && publicAddress?.isDomain ?? Authority(host)?.isDomain ?? false }
     /// The network by which clients without a token or a cookie are counted.
     package var network: String { client?.network ?? "" }
 }
@@ -60,7 +58,9 @@ package struct OriginResolver: Sendable {
         let step = proxies.origin(request.headerFields, from: peer)
         var isSecure = step.scheme == "https"
         // A client that uses our public name also uses its scheme, even if no proxy says so. With another name, it may have bypassed the proxy.
-        if let publicAddress, let called = request.authority.flatMap({ Authority($0) }) {
+        if let publicAddress, request.authority == publicAddress.host {
+            isSecure = publicAddress.isSecure
+        } else if let publicAddress, let called = request.authority.flatMap({ Authority($0) }) {
             if publicAddress.isMeant(by: called) {
                 isSecure = publicAddress.isSecure
             } else if called.address == nil, let former = knownAddresses().first(where: { $0.isMeant(by: called) }) {

@@ -1,5 +1,6 @@
 import HTTPMessages
 import Synchronization
+import WebBasics
 import Zlib
 
 /// Compresses responses for clients that support it. A timeline shrinks to a tenth, which matters on phones.
@@ -60,11 +61,7 @@ enum Compression {
 
     /// - Parameter codings: the value of `Accept-Encoding`, such as `gzip;q=1.0, br`.
     static func isWanted(_ codings: String) -> Bool {
-        codings.split(separator: ",").contains { coding in
-            let parts = coding.lowercased().filter { $0 != " " }.split(separator: ";")
-            let weight = parts.dropFirst().first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) } ?? 1
-            return parts.first == "gzip" && weight > 0
-        }
+        WeightedValue.list(codings).contains { $0.value == "gzip" && $0.weight > 0 }
     }
 
     /// Collects the body that would be sent.

@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPMessages
+import WebBasics
 
 /// A cached page for viewers who are not signed in. Each of them gets a post form with a key of its own.
 struct CachedPage: Sendable {
@@ -18,7 +19,7 @@ struct CachedPage: Sendable {
         headers[.contentLength] = nil
         status = empty.status
         self.headers = headers
-        pieces = html.split(separator: Self.key, omittingEmptySubsequences: false).map { Array($0.utf8) }
+        pieces = html.bytes(separatedBy: Self.key)
         whole = pieces.count == 1 && status == .ok ? SharedBody(pieces[0]) : nil
     }
 

@@ -1,4 +1,5 @@
 import HTTPMessages
+import WebBasics
 
 /// A request that a browser sends for one of our pages: the page itself, a file in it, or a request of its script.
 struct BrowserRequest {
@@ -30,7 +31,7 @@ struct BrowserRequest {
         id = fields[.requestID].flatMap { RequestID.isUsable($0) ? $0 : nil }
         isForwarded = Self.isForwarded(fields)
         let hasNoScript = destination != "empty" && !fields.contains(.secCHUA)
-        isLast = (destination == "document" || hasNoScript) && agent.contains("Chrome/")
+        isLast = (destination == "document" || hasNoScript) && agent.containsBytes(of: "Chrome/")
     }
 
     static func isForwarded(_ fields: HTTPFields) -> Bool {

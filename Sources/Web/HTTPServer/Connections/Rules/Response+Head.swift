@@ -15,7 +15,8 @@ extension Response {
     /// The status line and the headers. Only the connection writes the headers about framing, so that no handler can contradict it.
     func head(_ framing: Exchange.Framing, _ persistence: Persistence, date: String) -> [UInt8] {
         var bytes: [UInt8] = []
-        bytes.reserveCapacity(1_000)
+        // The allocator keeps blocks of up to 1 KiB ready for each thread.
+        bytes.reserveCapacity(960)
         bytes.append("HTTP/1.1 ")
         bytes.append(String(status.code))
         bytes.append(" ")
@@ -45,12 +46,17 @@ extension Response {
 }
 
 extension [UInt8] {
-    fileprivate mutating func append(_ text: String) { append(contentsOf: text.utf8) }
+    fileprivate mutating func append(_ text: String) {
+        var text = text
+        text.withUTF8 { append(contentsOf: $0) }
+    }
 
     fileprivate mutating func appendField(_ name: String, _ value: String) {
         append(name)
-        append(": ")
+        append(UInt8(ascii: ":"))
+        append(UInt8(ascii: " "))
         append(value)
-        append("\r\n")
+        append(UInt8(ascii: "\r"))
+        append(UInt8(ascii: "\n"))
     }
 }
