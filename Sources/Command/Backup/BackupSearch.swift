@@ -63,8 +63,7 @@ struct BackupSearch {
     /// Whether a file that an operator saved exists; nil if this server cannot know. Under systemd, it sees neither homes nor the machine's `/tmp`.
     private static func exists(_ file: String) -> Bool? {
         if ["/tmp/", "/var/tmp/"].contains(where: file.hasPrefix),
-            let mounts = try? String(contentsOfFile: "/proc/self/mountinfo", encoding: .utf8),
-            mounts.contains("/systemd-private-")
+            SystemFile.text("/proc/self/mountinfo").contains("/systemd-private-")
         {
             return nil
         }

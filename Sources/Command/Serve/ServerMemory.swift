@@ -17,7 +17,7 @@ enum ServerMemory {
 
     /// The limits of this process's cgroup and of all cgroups around it.
     private static func containers() -> [UInt64] {
-        let groups = (try? String(contentsOfFile: "/proc/self/cgroup", encoding: .utf8)) ?? ""
+        let groups = SystemFile.text("/proc/self/cgroup")
         return groups.split(separator: "\n").flatMap { line -> [UInt64] in
             let parts = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
             guard parts.count == 3, parts[1].isEmpty || parts[1].split(separator: ",").contains("memory") else {
@@ -98,8 +98,7 @@ enum ServerMemory {
 
     /// - Returns: bytes. The files use KiB.
     private static func field(_ name: String, of file: String) -> UInt64? {
-        guard let text = try? String(contentsOfFile: file, encoding: .utf8),
-            let line = text.split(separator: "\n").first(where: { $0.hasPrefix(name) })
+        guard let line = SystemFile.text(file).split(separator: "\n").first(where: { $0.hasPrefix(name) })
         else { return nil }
         return line.split(separator: " ").dropFirst().first.flatMap { UInt64($0) }.map { $0 << 10 }
     }
