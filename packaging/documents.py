@@ -13,6 +13,7 @@ PLACES = {
     "Clients": "Clients",
     "Sources/Engine/StarlingClient/StarlingClient.docc": "swift",
     "CHANGELOG.md": "CHANGELOG.md",
+    "SECURITY.md": "SECURITY.md",
     "LICENSE": "copyright",
 }
 LINK = re.compile(r"(!?)\[([^\]]*)\]\(([^)#\s]+)(#[^)]*)?\)")
