@@ -44,7 +44,7 @@ let base = folder(
         .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CChecksum"),
-        .target(name: "CDispatchGuard"),
+        .target(name: "CDescriptorGuard"),
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
@@ -217,7 +217,7 @@ let programs: [Target] = [
     program(
         "starling",
         [
-            "CDispatchGuard",
+            "CDescriptorGuard",
             "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
             "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
             "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
@@ -245,7 +245,7 @@ let baseTests = folder(
         tests("HTMLTemplatesTests", ["HTMLTemplates", "ByteCoding"]),
         tests("YAMLNodesTests", ["YAMLNodes"]),
         tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
-        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding", "CDispatchGuard"]),
+        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding", "CDescriptorGuard"]),
         tests("HTTPMessagesTests", ["HTTPMessages"]),
         tests("InputFilesTests", ["InputFiles"]),
         tests("LocalizationTests", ["Localization"]),
@@ -262,7 +262,7 @@ let baseTests = folder(
             "OutgoingHTTPTests",
             [
                 "TestPlan", "TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics", "CCurl", "CMemory",
-                "CDispatchGuard", "InputFiles", "SMTP", "StarlingSockets",
+                "CDescriptorGuard", "InputFiles", "SMTP", "StarlingSockets",
             ]),
     ])
 

@@ -60,8 +60,9 @@ def check(program: str, options: argparse.Namespace, cleanup: contextlib.ExitSta
     adaptor = Port("adaptor", start_adaptor(program, "plain", 8011, cleanup), 8011)
     await_ready(adaptor, lambda: adaptor.ask(call("_rdp", ["never"], fields="Connection: close\r\n")))
     if options.only != "leaks":
-        for ports in [web, peers], [secure_web, secure_peers], [adaptor]:
-            check_shortage(ports)
+        check_shortage([web, peers], silent=[Port("native clients", plain, 7460)])
+        check_shortage([secure_web, secure_peers])
+        check_shortage([adaptor])
     if options.only != "shortage":
         cases = [(port, stage) for port in (web, secure_web) for stage in web_stages(port)]
         cases += [(port, stage) for port in (peers, secure_peers) for stage in peer_stages(port)]

@@ -4,7 +4,7 @@ import contextlib
 import itertools
 import resource
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from connections import Connection, Port
 
@@ -31,8 +31,8 @@ def few_descriptors(process: Process) -> Iterator[None]:
     resource.prlimit(process.child.pid, resource.RLIMIT_NOFILE, usual)
 
 
-def check_shortage(ports: list[Port]) -> None:
-    """The ports belong to one process, and the peers' port is the last."""
+def check_shortage(ports: list[Port], silent: Sequence[Port] = ()) -> None:
+    """The ports belong to one process, and the peers' port is the last. `silent` has its ports of ZeroMQ."""
     process = ports[0].process
     start = len(process.log())
 
@@ -47,6 +47,7 @@ def check_shortage(ports: list[Port]) -> None:
     with few_descriptors(process):
         crowd = [Connection(port) for port in ports for _ in range(CLIENTS)]
         until(f"{process.name} reports the shortage at each port", lambda: all(counts(complaint)))
+        native = [Connection(port) for port in silent for _ in range(CLIENTS)]
         before = process.processor_seconds()
         # Each client that leaves frees a descriptor for a moment. That is no recovery.
         for connection in crowd[:SHORTAGE_SECONDS]:
@@ -62,7 +63,9 @@ def check_shortage(ports: list[Port]) -> None:
         connection.secure()
         connection.socket.sendall(REQUEST)
         connection.read_until(b"HTTP/1.1 ")
-    for connection in waiting + crowd:
+    for connection in native:
+        assert connection.socket.recv(1) == b"\xff", "ZeroMQ does not greet a client that has waited"
+    for connection in waiting + crowd + native:
         connection.socket.close()
     until(f"{process.name} reports the recovery at each port", lambda: all(counts(recovery)))
     assert counts(complaint) == once and counts(recovery) == once, process.log()
