@@ -79,6 +79,9 @@ struct RecoverCommand: ParsableCommand {
             newCluster: new.cluster, publicKey: new.keys.publicKey.bytes,
             history: NewHistory(at: MachineClock.wallMilliseconds, emptyState: emptyState))
         Terminal.line("server \(own.name) is now the only voter of the new cluster \(new.cluster).")
+        Terminal.line(
+            "If the site has accounts, it stays closed, and drops passkeys and recovery codes. Open it with: starling admin reopen"
+        )
         Terminal.line("If the site federates, federation is paused. Resume it with: starling admin federation on")
         try finish(new, files)
     }
