@@ -4,7 +4,8 @@ import Testing
 
 @Suite("Checks of liveness")
 struct RecentLivenessTests {
-    private let (recent, start) = (RecentLiveness(), ConnectionTime.now)
+    private let recent = RecentLiveness()
+    private let start = ConnectionTime.now
 
     /// Whether the server counts as alive after some time, if the replica thread would give this answer now.
     private func isAlive(after delay: Duration, answer: Bool) async -> Bool {
