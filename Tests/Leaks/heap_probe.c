@@ -4,13 +4,13 @@
 // leak: from then on, each accepted connection loses a block of that size.
 
 #define _GNU_SOURCE
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 static int channel;
@@ -18,10 +18,11 @@ static atomic_size_t planted_bytes;
 /// Keeps the compiler from removing the planted leak.
 static void *volatile latest_leak;
 
-int accept4(int listener, void *address, unsigned *length, int flags) {
-    int descriptor = (int)syscall(SYS_accept4, listener, address, length, flags);
-    if (descriptor >= 0 && planted_bytes > 0) latest_leak = malloc(planted_bytes);
-    return descriptor;
+/// The server calls this once for each connection.
+int uv_tcp_open(void *handle, int descriptor) {
+    if (planted_bytes > 0) latest_leak = malloc(planted_bytes);
+    int (*next)(void *, int) = dlsym(RTLD_NEXT, "uv_tcp_open");
+    return next(handle, descriptor);
 }
 
 static void *answer(void *unused) {
