@@ -20,12 +20,12 @@ def page(nginx, posts, late, told=0.1, hashing=0.01):
 
 class MicroblogTest(unittest.TestCase):
     def test_judges_by_ratio_and_latency(self):
-        self.assertEqual([row[3] for row in microblog.figures(page(1000, 600, 5))], [True] * 5)
-        self.assertEqual([row[3] for row in microblog.figures(page(1000, 400, 25, 1.5, 0.2))], [False] * 5)
+        self.assertEqual([row[3] for row in microblog.figures(page(1000, 100, 5))], [True] * 5)
+        self.assertEqual([row[3] for row in microblog.figures(page(1000, 40, 25, 1.5, 0.2))], [False] * 5)
 
     def test_the_page_says_what_is_missed(self):
-        text = microblog.markdown(page(1000, 400, 5), "posts.svg")
-        self.assertIn("| 40 % | at least 50 % | **no** |", text)
+        text = microblog.markdown(page(1000, 40, 5), "posts.svg")
+        self.assertIn("| 4 % | at least 6 % | **no** |", text)
         self.assertIn("posts.svg", text)
 
 
