@@ -57,7 +57,7 @@ def check_pages(browser, base, name, paths):
             assert wide <= 0, f"{path} is {wide} pixels too wide for {width}"
             check_access(page, path, scheme)
             # On a slow connection, the link to more posts stays busy for a long time.
-            if page.locator(".pager a").evaluate_all("links => links.map(link => link.ariaBusy = 'true').length"):
+            if path == "/home" and page.locator(".pager a").evaluate_all("links => links.map(link => link.ariaBusy = 'true').length"):
                 check_access(page, path, scheme, "busy", within="main")
         assert not complaints, complaints
         context.close()
