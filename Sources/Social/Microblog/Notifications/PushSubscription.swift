@@ -74,13 +74,12 @@ package struct PushSubscription: Equatable, Sendable {
     }
 }
 
-extension BlogIndex.State {
+extension PushSubscription {
     /// The subscriptions that devices left when they signed in earlier. They have no effect, but would count again once the latest one has ended.
     /// - Parameter isEnding: whether a subscription ends now.
-    func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
-        let all = (person(name)?.records[.push] ?? [:]).compactMap { id, record in
-            PushSubscription(record).map { (id: TupleID(id), subscription: $0) }
-        }
+    fileprivate static func former(
+        among all: [(id: TupleID, subscription: PushSubscription)], _ isEnding: (TupleID, PushSubscription) -> Bool
+    ) -> [TupleID] {
         let ending = all.filter { isEnding($0.id, $0.subscription) }
         return all.filter { old in
             ending.contains { old.id < $0.id && old.subscription.endpoint == $0.subscription.endpoint }
@@ -88,11 +87,31 @@ extension BlogIndex.State {
     }
 }
 
+extension BlogIndex.State {
+    /// See `PushSubscription.former`.
+    func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
+        let all = (person(name)?.records[.push] ?? [:]).compactMap { id, record in
+            PushSubscription(record).map { (id: TupleID(id), subscription: $0) }
+        }
+        return PushSubscription.former(among: all, isEnding)
+    }
+}
+
 extension BlogDatabase {
     /// Ends the push subscription of a session.
     func endPush(of session: TokenDigest, by name: AccountName) async throws {
-        let former = index.read { $0.formerPush(of: name) { $1.session == session } }
+        let former = try await formerPush(of: session, by: name)
         try await takeAll(PushSubscription.template(of: session, by: name), BlogSpaces.own)
         for id in former { _ = try await server.take(id, from: BlogSpaces.own) }
+    }
+
+    /// Operators' commands end sessions, too, and they have no index.
+    private func formerPush(of session: TokenDigest, by name: AccountName) async throws -> [TupleID] {
+        if index.isCurrent { return index.read { $0.formerPush(of: name) { $1.session == session } } }
+        let stored = try await readAll(PersonalRecord.Kind.push.template(by: name), from: BlogSpaces.own)
+        let all = stored.compactMap { one in
+            PersonalRecord(one.tuple.fields).flatMap { PushSubscription($0) }.map { (id: one.id, subscription: $0) }
+        }
+        return PushSubscription.former(among: all) { $1.session == session }
     }
 }
