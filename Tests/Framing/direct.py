@@ -12,7 +12,7 @@ from pathlib import Path
 from cases import Case, make_case
 from reference import Request, find_requests
 from responses import Response, read_responses
-from server import PATIENCE, Starling, client_address
+from server import TIMEOUT, Starling, client_address
 
 
 def replacing(pattern: bytes, replacement: bytes) -> Callable[[bytes], bytes]:
@@ -40,7 +40,7 @@ def converse(port: int, seed: int, data: bytes) -> bytes:
     chance = random.Random(seed)
     cuts = sorted(chance.randrange(len(data)) for _ in range(chance.randrange(3)))
     received = b""
-    with socket.create_connection(("127.0.0.1", port), PATIENCE, (client_address(seed), 0)) as connection:
+    with socket.create_connection(("127.0.0.1", port), TIMEOUT, (client_address(seed), 0)) as connection:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         # The server may have refused a request and closed already.
         with contextlib.suppress(OSError):

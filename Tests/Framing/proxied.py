@@ -17,7 +17,7 @@ from direct import PLANTED_FAULTS, replacing
 from proxies import Caddy, Nginx, Proxy
 from relay import Change, relay
 from responses import Response, read_responses
-from server import PATIENCE, Starling, client_address
+from server import TIMEOUT, Starling, client_address
 
 CLIENTS = 16
 # A proxy waits for the rest of an incomplete request. Once its ordinary requests are answered, a client waits only this many seconds.
@@ -69,7 +69,7 @@ def converse(proxy: Proxy, case: Case) -> tuple[Case, list[Response]]:
     with proxy.connect(client_address(case.seed)) as connection, contextlib.suppress(OSError):
         connection.sendall(case.data)
         while True:
-            connection.settimeout(PATIENCE if len(read_responses(received)[0]) < len(case.ordinary) else SILENCE)
+            connection.settimeout(TIMEOUT if len(read_responses(received)[0]) < len(case.ordinary) else SILENCE)
             if not (more := connection.recv(1 << 16)):
                 break
             received += more

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from cases import HOST
-from server import PATIENCE, running
+from server import TIMEOUT, running
 
 MANUAL = Path(__file__).resolve().parents[2] / "docs/administration/proxies-and-tls.md"
 
@@ -52,7 +52,7 @@ class Proxy:
             yield
 
     def connect(self, source: str) -> ssl.SSLSocket:
-        return self.tls.wrap_socket(socket.create_connection(("127.0.0.1", 443), PATIENCE, (source, 0)), server_hostname=HOST)
+        return self.tls.wrap_socket(socket.create_connection(("127.0.0.1", 443), TIMEOUT, (source, 0)), server_hostname=HOST)
 
     def found_requests(self) -> dict[str, list[str | None]]:
         """The ids of the requests that the proxy has found, for each client's address. Call this after the proxy has stopped."""

@@ -12,7 +12,7 @@ from pathlib import Path
 from cases import HOST, TUPLE
 
 # Seconds to wait for something that should happen at once, on a busy machine.
-PATIENCE = 60
+TIMEOUT = 60
 
 
 def free_ports(count: int) -> list[int]:
@@ -30,7 +30,7 @@ def running(command: list[str], log: Path, is_ready: Callable[[], object], env: 
     """Runs the program in the log's folder. `is_ready` may raise OSError while the program starts."""
     with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output, cwd=log.parent, env=env) as process:
         try:
-            deadline = time.monotonic() + PATIENCE
+            deadline = time.monotonic() + TIMEOUT
             while not succeeds(is_ready):
                 if process.poll() is not None or time.monotonic() > deadline:
                     raise RuntimeError(f"{command[0]} did not start:\n{log.read_text()}")
@@ -40,7 +40,7 @@ def running(command: list[str], log: Path, is_ready: Callable[[], object], env: 
                 raise RuntimeError(f"{command[0]} has ended with {process.returncode}:\n{log.read_text()[-2_000:]}")
             # A program that stops in order writes the rest of its log.
             process.terminate()
-            process.wait(PATIENCE)
+            process.wait(TIMEOUT)
         finally:
             process.kill()
 
@@ -73,7 +73,7 @@ class Starling:
     def ask(self, path: str, body: bytes | None = None) -> None:
         headers = {"Content-Type": "application/json", "X-Request-Id": "setup"}
         request = urllib.request.Request(f"http://127.0.0.1:{self.port}{path}", body, headers)
-        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=PATIENCE).close()
+        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=TIMEOUT).close()
 
     def handled_requests(self) -> list[str]:
         """The ids of all requests that reached a handler, except those of this class and a proxy's health checks."""

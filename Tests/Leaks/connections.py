@@ -8,7 +8,7 @@ import ssl
 import struct
 from dataclasses import dataclass
 
-from processes import PATIENCE_SECONDS, Process
+from processes import WAIT_TIMEOUT, Process
 
 SO_ATTACH_FILTER = 26
 # One instruction of classic BPF: accept 0 bytes of the packet.
@@ -51,7 +51,7 @@ class Connection:
     def __init__(self, port: Port) -> None:
         self.port = port
         port.opened += 1
-        self.socket = socket.create_connection(("127.0.0.1", port.number), PATIENCE_SECONDS, (next(SOURCES), 0))
+        self.socket = socket.create_connection(("127.0.0.1", port.number), WAIT_TIMEOUT, (next(SOURCES), 0))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def secure(self) -> None:

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-PATIENCE_SECONDS = 60
+WAIT_TIMEOUT = 60
 SIZE = struct.Struct("N")
 
 
@@ -20,7 +20,7 @@ def run(*command: str) -> str:
     return done.stdout
 
 
-def until(what: str, holds: Callable[[], object], seconds: float = PATIENCE_SECONDS) -> None:
+def until(what: str, holds: Callable[[], object], seconds: float = WAIT_TIMEOUT) -> None:
     end, pause = time.monotonic() + seconds, 0.002
     while not holds():
         assert time.monotonic() < end, f"never came true: {what}"
@@ -34,7 +34,7 @@ class Process:
     def __init__(self, name: str, command: list[str], cleanup: contextlib.ExitStack) -> None:
         self.name = name
         self.probe, inherited = socket.socketpair()
-        self.probe.settimeout(PATIENCE_SECONDS)
+        self.probe.settimeout(WAIT_TIMEOUT)
         # Blocks in the caches of threads would count as allocated.
         settings = {
             "LD_PRELOAD": str(Path("heap_probe.so").resolve()),

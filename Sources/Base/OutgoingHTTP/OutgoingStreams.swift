@@ -6,7 +6,7 @@ package struct OutgoingStreams: Sendable {
         let byteCount: Int
         let read: @Sendable (Range<Int>) -> [UInt8]
         /// How long the upload waits for `100 Continue`. Some servers never send it.
-        var patience = Duration.seconds(1)
+        var continueTimeout = Duration.seconds(1)
 
         /// - Parameter read: returns the bytes in this range, or the first of them. An empty result ends the request with a failure.
         package init(byteCount: Int, read: @escaping @Sendable (Range<Int>) -> [UInt8]) {

@@ -39,6 +39,7 @@ final class RequestProgress: Sendable {
         while true {
             switch state(at: .now) {
             case .moves(let limit):
+                // Progress only moves the limit later, so nothing needs to wake this task early.
                 try await Task.sleep(until: min(limit, .now + Self.longestSleep), clock: .continuous)
             case .isSilent: return true
             case .isLate: return false

@@ -54,7 +54,7 @@ final class Transfer: @unchecked Sendable {
             body_bytes: bodyBytes > 0 || request.expectsBody ? Int64(bodyBytes) : -1, connect_to: texts[4],
             resolve: texts[5], proxy: texts[6], proxy_headers: texts[7], trust: trust?.pointer,
             connect_milliseconds: max(1, Int(limits.connecting / .milliseconds(1))),
-            continue_milliseconds: Int((streams.upload?.patience ?? .zero) / .milliseconds(1)),
+            continue_milliseconds: Int((streams.upload?.continueTimeout ?? .zero) / .milliseconds(1)),
             is_repeatable: bodyBytes == 0 && ["GET", "HEAD"].contains(request.method), callbacks: callbacks)
         var code: Int32 = 0
         guard let handle = starling_http_add(pool, &settings, &code) else {

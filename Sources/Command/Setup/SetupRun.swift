@@ -137,7 +137,7 @@ struct SetupRun {
         try noteMember()
     }
 
-    /// Whether the cluster reaches this new member within 20 seconds. Also true if the member does not answer, because false leads to its removal.
+    /// Whether the cluster reaches this new member within 20 seconds. The result is also true if the member does not answer, because false leads to its removal.
     private func isReached(_ own: ServerPlan) async -> Bool {
         for _ in 0..<100 {
             guard let status = try? await plan.ownServer(own).withClient({ try await $0.clusterStatus() }),

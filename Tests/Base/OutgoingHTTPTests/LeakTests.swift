@@ -32,6 +32,7 @@ struct LeakTests {
         let hosts = try FailingHosts()
         // The first requests load libraries, start lasting threads and fill tables.
         for _ in 0..<warmUp { try await endAtEachStage(hosts) }
+        // Swift frees a cancelled sleep only when its time is over, so both measurements wait for that.
         try await Task.sleep(for: RequestProgress.longestSleep)
         await ProcessUsage.expectRest("after the first requests")
         let before = try ProcessUsage()

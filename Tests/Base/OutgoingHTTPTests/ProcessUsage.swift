@@ -77,6 +77,7 @@ struct ProcessUsage {
     static func expectRest(_ moment: String) async {
         let rests: Void? = try? await eventually("the process rests", within: .seconds(10)) {
             let before = clock()
+            // This pause is the period that is measured.
             try await Task.sleep(for: .milliseconds(300))
             // `clock` counts the microseconds of processor time.
             return clock() - before < 10_000

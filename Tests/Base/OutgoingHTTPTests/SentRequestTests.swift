@@ -125,7 +125,7 @@ struct SentRequestTests {
         }
         let client = try OutgoingHTTP.pinned(to: listener.port, trusting: authority)
         for _ in 0..<20 {
-            let reply = try await client.upload(1 << 40, patience: .seconds(60)) { range in
+            let reply = try await client.upload(1 << 40, continueTimeout: .seconds(60)) { range in
                 Issue.record("the upload has begun")
                 return Array(repeating: 1, count: range.count)
             }
@@ -142,7 +142,7 @@ struct SentRequestTests {
         }
         let bytes = Array("GET /tea HTTP/1.1\r\n\r\n".utf8)
         let client = try OutgoingHTTP.pinned(to: listener.port)
-        #expect(try await client.upload(bytes.count, patience: .seconds(600)) { Array(bytes[$0]) }.status == 204)
+        #expect(try await client.upload(bytes.count, continueTimeout: .seconds(600)) { Array(bytes[$0]) }.status == 204)
     }
 
     @Test("may end an upload by closing the connection, and no SIGPIPE ends the process")

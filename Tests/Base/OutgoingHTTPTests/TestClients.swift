@@ -43,13 +43,13 @@ extension OutgoingHTTP {
             OutgoingRequest(method, #require(OutgoingURL(address)), headers: headers, body: Array(body.utf8)))
     }
 
-    /// - Parameter patience: the time to wait for `100 Continue`.
+    /// - Parameter continueTimeout: the time to wait for `100 Continue`.
     func upload(
-        _ byteCount: Int, to address: String = "https://a.example/", patience: Duration = .zero,
+        _ byteCount: Int, to address: String = "https://a.example/", continueTimeout: Duration = .zero,
         read: @escaping @Sendable (Range<Int>) -> [UInt8] = { Array(repeating: 1, count: $0.count) }
     ) async throws -> OutgoingReply {
         var upload = OutgoingStreams.Upload(byteCount: byteCount, read: read)
-        upload.patience = patience
+        upload.continueTimeout = continueTimeout
         return try await send(
             OutgoingRequest("POST", #require(OutgoingURL(address))), streams: OutgoingStreams(upload: upload))
     }

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from .certificates import Identity, authority, issue
-from .programs import HOST, PATIENCE, Server, attempt, plan_cluster, run, wait_until
+from .programs import HOST, TIMEOUT, Server, attempt, plan_cluster, run, wait_until
 
 # Each client takes an address and the file of the only authority that it trusts. It returns the page, or its error.
 Client = Callable[[str, Path], str]
@@ -36,7 +36,7 @@ def chromium(url: str, trusted: Path) -> str:
 
 def marionette(port: int, commands: list[tuple[str, dict[str, object]]]) -> str:
     """Sends commands in Firefox's own protocol. Returns the first error, or the last result."""
-    with socket.create_connection(("127.0.0.1", port), PATIENCE) as connection, connection.makefile("rb") as replies:
+    with socket.create_connection(("127.0.0.1", port), TIMEOUT) as connection, connection.makefile("rb") as replies:
 
         def receive() -> bytes:
             return replies.read(int(b"".join(iter(lambda: replies.read(1) or b":", b":"))))

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from .certificates import Identity, authority, issue
 from .key_table import ROWS, WORKS, Row
-from .programs import HOST, PATIENCE, Server, attempt, member_name, plan_cluster, wait_until
+from .programs import HOST, TIMEOUT, Server, attempt, member_name, plan_cluster, wait_until
 
 RELOADED, KEPT = "was reloaded", "in use: "
 
@@ -112,7 +112,7 @@ def own_authority(pair: Pair, row: Row) -> None:
 def shown_certificate(server: Server) -> str:
     """Verifies the certificate that the server shows to browsers, and returns it as PEM."""
     context = ssl.create_default_context(cafile=authority("P-256").certificate)
-    with socket.create_connection((HOST, server.web_port), PATIENCE) as plain, context.wrap_socket(plain, server_hostname=HOST) as secure:
+    with socket.create_connection((HOST, server.web_port), TIMEOUT) as plain, context.wrap_socket(plain, server_hostname=HOST) as secure:
         return ssl.DER_cert_to_PEM_cert(secure.getpeercert(binary_form=True) or b"")
 
 

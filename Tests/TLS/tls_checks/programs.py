@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-PATIENCE = 120
+TIMEOUT = 120
 HOST = "localhost"
 
 
@@ -23,7 +23,7 @@ def attempt(*words: str | Path, folder: Path | None = None, **variables: str) ->
         stderr=subprocess.STDOUT,
         text=True,
         errors="replace",
-        timeout=5 * PATIENCE,
+        timeout=5 * TIMEOUT,
         check=False,
     )
 
@@ -35,7 +35,7 @@ def run(*words: str | Path, folder: Path | None = None) -> str:
 
 
 def wait_until(condition: Callable[[], object], what: str) -> None:
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT
     while not condition():
         assert time.monotonic() < end, f"[timed out] {what}"
         time.sleep(0.05)
@@ -72,9 +72,9 @@ class Server:
 
     def is_ready(self) -> bool:
         """Whether the server and a majority have a leader. This does not verify the server's certificate."""
-        connection = http.client.HTTPConnection(HOST, self.web_port, timeout=PATIENCE)
+        connection = http.client.HTTPConnection(HOST, self.web_port, timeout=TIMEOUT)
         if self.is_secure:
-            connection = http.client.HTTPSConnection(HOST, self.web_port, timeout=PATIENCE, context=ssl._create_unverified_context())
+            connection = http.client.HTTPSConnection(HOST, self.web_port, timeout=TIMEOUT, context=ssl._create_unverified_context())
         try:
             connection.request("GET", "/readyz")
             return connection.getresponse().status == 200

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 from .certificates import new_file
 from .configurations import configuration
-from .programs import PATIENCE, attempt
+from .programs import TIMEOUT, attempt
 
 ADDRESS = "127.0.0.1"
 # Only these are good: an ephemeral key exchange on a large curve, authenticated encryption with a whole tag, and hashes from SHA-256 on.
@@ -72,7 +72,7 @@ def compresses(port: int) -> bool:
     methods = ciphers + 2 + int.from_bytes(hello[ciphers : ciphers + 2])
     hello = hello[:methods] + b"\2\1\0" + hello[methods + 2 :]
     message = b"\1" + len(hello).to_bytes(3) + hello
-    with socket.create_connection((ADDRESS, port), PATIENCE) as connection, connection.makefile("rb") as replies:
+    with socket.create_connection((ADDRESS, port), TIMEOUT) as connection, connection.makefile("rb") as replies:
         connection.sendall(b"\x16\3\1" + len(message).to_bytes(2) + message)
         reply = replies.read(int.from_bytes(replies.read(5)[3:]))
     assert reply[0] == 2, "the server has sent no hello"
@@ -81,7 +81,7 @@ def compresses(port: int) -> bool:
 
 def scan(port: int) -> Scan:
     report = new_file()
-    words = ["sslscan", "--show-sigs", "--no-check-certificate", f"--timeout={PATIENCE}", f"--xml={report}", f"{ADDRESS}:{port}"]
+    words = ["sslscan", "--show-sigs", "--no-check-certificate", f"--timeout={TIMEOUT}", f"--xml={report}", f"{ADDRESS}:{port}"]
     # sslscan needs the lax settings to offer what is weak.
     done = attempt(*words, OPENSSL_CONF=configuration("lax"))
     assert done.returncode == 0, done.stdout

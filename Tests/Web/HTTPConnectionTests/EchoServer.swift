@@ -90,6 +90,7 @@ final class EchoServer: Sendable {
                 try await whileCounted {
                     while true {
                         try await writer.write([UInt8](repeating: UInt8(ascii: "."), count: 1_000))
+                        // The pause keeps this endless stream from using a whole core.
                         try await Task.sleep(for: .milliseconds(2))
                     }
                 }

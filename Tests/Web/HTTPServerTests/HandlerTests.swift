@@ -50,6 +50,7 @@ struct HandlerTests {
     func hangUp() async throws {
         try await withListener { _, connection in
             notes.add("begun")
+            // Only a cancellation ends the long sleeps. The short one throws if the handler itself was cancelled.
             await note("wait") { try await connection.whileConnected(Task { try await Task.sleep(for: .seconds(90)) }) }
             await note("late wait") {
                 try await connection.whileConnected(Task { try await Task.sleep(for: .seconds(90)) })
