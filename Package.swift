@@ -389,6 +389,7 @@ let webTests = folder(
             [
                 "TestGateway", "TestReceiver", "Gateways", "HTTPServer", "Microblog", "Pictures", "ClusterStatus",
                 "Federation", "Raft", "TupleSpace", "Certificates", "ZeroMQ", "ServerLogging", "HTTPMessages",
+                "WebBasics",
             ]),
     ])
 

@@ -6,6 +6,7 @@ import Microblog
 import Pictures
 import Testing
 import TupleSpace
+import WebBasics
 
 /// docs/administration/limits.md has the limits that servers keep.
 @Suite("The manual's limits")
@@ -118,6 +119,7 @@ struct ManualLimitTests {
         "bytes of unread responses to one address": GatewayLimits.unreadBytes,
         "event streams, including WebSockets": GatewayLimits.streams,
         "streams that one WebSocket follows": GatewayLimits.streamsPerSocket,
+        "values of `Accept-Language` or `Accept-Encoding`; later ones are ignored": WeightedValue.limit,
         "bytes of a client's WebSocket message": GatewayLimits.messageBytes,
         "requests that wait for a tuple": GatewayLimits.waitingRequests,
         "requests to the Mastodon API, with one token": GatewayLimits.requests,
