@@ -190,4 +190,29 @@ struct SnapshotScenarioTests {
         #expect(cluster[3].commit == cluster[1].lastIndex)
         #expect(cluster.violations == [])
     }
+
+    @Test("A follower whose snapshot is outdated when it arrives gets the next one without a timeout")
+    func outdatedSnapshot() throws {
+        var cluster = TestCluster(3)
+        func writeAndCompact() throws -> SnapshotMetadata {
+            try cluster.propose(1, "entry")
+            cluster.settle()
+            let taken = cluster[1].snapshotMetadata(at: cluster[1].commit)
+            cluster.step(1, .snapshotTaken(taken, keepFrom: taken.index.next))
+            return taken
+        }
+        cluster.elect(1)
+        cluster.crash(3)
+        let first = try writeAndCompact()
+        cluster.restart(3)
+        cluster.wait(1, milliseconds: 60)
+        cluster.settle()
+        _ = try writeAndCompact()
+        #expect(cluster.snapshotsAsked.count == 1)
+        cluster.step(3, .snapshotReceived(first, from: NodeID(1)))
+        cluster.step(1, .snapshotSent(to: NodeID(3), index: first.index))
+        cluster.settle()
+        #expect(cluster.snapshotsAsked.count == 2)
+        #expect(cluster.violations == [])
+    }
 }

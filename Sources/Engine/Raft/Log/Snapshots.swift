@@ -62,14 +62,10 @@ extension Node {
     mutating func snapshotSent(to peer: NodeID, index: LogIndex?, into effects: inout Effects) {
         guard role == .leader, let i = progress.firstIndex(where: { $0.id == peer }), progress[i].state == .snapshot
         else { return }
-        if index == nil {
-            progress[i].loseTrack()
-        } else {
-            // The peer's acknowledgement says when to continue. If it is lost, heartbeats detect this.
-            let timeout = longestElectionTimeout
-            progress[i].snapshotArrived(awaitUntil: now.advanced(byMilliseconds: timeout))
-            lead(into: &effects)
-        }
+        guard let index else { return progress[i].loseTrack() }
+        // The peer's acknowledgement says when to continue. If it is lost, heartbeats detect this.
+        progress[i].snapshotArrived(index, awaitUntil: now.advanced(byMilliseconds: longestElectionTimeout))
+        lead(into: &effects)
     }
 
     // MARK: Safeguards

@@ -48,7 +48,7 @@ extension Node {
         nextHeartbeat = now.advanced(byMilliseconds: heartbeatInterval)
         for i in progress.indices {
             progress[i].pushIsDue = true
-            if let end = progress[i].snapshotAwaitedUntil, now >= end { progress[i].loseTrack() }
+            if let end = progress[i].awaitedSnapshot?.until, now >= end { progress[i].loseTrack() }
             if mayBeHeldUp(progress[i]) { sendAheadOfEntries(to: i, into: &effects) }
         }
         lead(into: &effects)

@@ -34,8 +34,9 @@ struct Progress: Sendable {
     private(set) var inflightBytes = 0
     /// In `probe`, whether the one request with entries is in flight. Heartbeats detect its loss.
     private(set) var probeIsOut = false
-    /// In `snapshot`, the time before which the acknowledgement should arrive. Nil until the stream has ended successfully.
-    private(set) var snapshotAwaitedUntil: MonotonicTime?
+    /// In `snapshot`, the index of the snapshot, and the time before which its acknowledgement should arrive. Nil until the stream has ended
+    /// successfully.
+    private(set) var awaitedSnapshot: (index: LogIndex, until: MonotonicTime)?
 
     /// When the last message of this term arrived from the member. At first, the time of the leader's election. It lies ahead if the member need not
     /// answer before then.
@@ -119,6 +120,8 @@ struct Progress: Sendable {
             // This answers a heartbeat that overtook the probe. Entries of an earlier term may still be on their way, so do not send them again yet.
             if state == .probe, next.previous >= base, match < next.previous { return }
             guard match < base else { return enter(.replicate, next: match.next) }
+            // The member has installed the snapshot, but the log was compacted meanwhile. It needs the next snapshot, and its clients wait.
+            if let awaitedSnapshot, match >= awaitedSnapshot.index { return enter(.probe, next: match.next) }
             next = max(next, match.next)
             probeIsOut = false
         }
@@ -144,8 +147,8 @@ struct Progress: Sendable {
         enter(.snapshot, next: match.next)
     }
 
-    mutating func snapshotArrived(awaitUntil time: MonotonicTime) {
-        snapshotAwaitedUntil = time
+    mutating func snapshotArrived(_ index: LogIndex, awaitUntil time: MonotonicTime) {
+        awaitedSnapshot = (index, time)
         pushIsDue = true
     }
 
@@ -159,7 +162,7 @@ struct Progress: Sendable {
         self.state = state
         self.next = next
         probeIsOut = false
-        snapshotAwaitedUntil = nil
+        awaitedSnapshot = nil
         inflight.removeAll(keepingCapacity: true)
         inflightBytes = 0
     }
