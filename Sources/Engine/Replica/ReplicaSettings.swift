@@ -118,4 +118,6 @@ public struct ReplicaMutations: OptionSet, Sendable {
     public static let timeoutsIgnoreDisks = ReplicaMutations(rawValue: 1 << 13)
     /// A leader compacts entries that the receiver of a snapshot still needs.
     public static let compactionIgnoresCatchUps = ReplicaMutations(rawValue: 1 << 14)
+    /// A leader lets heavy callers fill its uplink, although a follower gets too little of it.
+    public static let stragglersAreIgnored = ReplicaMutations(rawValue: 1 << 15)
 }

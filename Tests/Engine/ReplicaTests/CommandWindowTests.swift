@@ -46,6 +46,34 @@ struct CommandWindowTests {
         #expect(window.room == CommandWindow.defaultRoom)
     }
 
+    @Test("A small flight that leaves just before a large one arrives does not make the link look fast")
+    mutating func lateSmallFlight() {
+        window.collect(100_000, nil)
+        window.dispatch(as: 1, at: now)
+        milliseconds += 990
+        fly(500, for: 10)
+        #expect(window.room <= CommandWindow.defaultRoom)
+    }
+
+    @Test(
+        "A flood of small commands leaves half of the reserve to other callers, and gets it back when they are confirmed"
+    )
+    mutating func sharedReserve() {
+        let flows = [[1], [2]].map { Flow(user: $0, session: nil, isSmall: true) }
+        func fill(_ flow: Flow) -> Int {
+            var taken = 0
+            while window.hasReserve(for: 1_024, of: flow) {
+                window.useReserve(1_024, for: flow)
+                window.collect(1_024, nil)
+                taken += 1_024
+            }
+            return taken
+        }
+        #expect(flows.map(fill) == [CommandWindow.reserve / 2, CommandWindow.reserve / 4])
+        fly(100, for: 1)
+        #expect(fill(flows[1]) == CommandWindow.reserve / 2)
+    }
+
     @Test("A pause under a small command does not count as a slow link")
     mutating func pause() {
         fly(100, for: 400)

@@ -43,6 +43,21 @@ struct LastingFaultTests {
         #expect(cluster.servers[follower].process?.replica.overloadCause == (isUplink ? .link : .behind))
     }
 
+    @Test("A flood waits only briefly for a follower whose own link is slow")
+    func floodBesideSlowFollower() throws {
+        func written(_ mutations: ReplicaMutations) throws -> Int {
+            let (cluster, leader) = try cluster(replica: mutations)
+            cluster.beginSteadyLoad(bytes: 20_000)
+            cluster.slowLinks(bytesPerSecond: 150_000)
+            cluster.slowLinks(bytesPerSecond: 10_000) { _, to in to == (leader + 1) % 3 }
+            cluster.run(milliseconds: 30_000)
+            let load = try #require(cluster.load)
+            return load.writes.count(where: load.isDone)
+        }
+        let (waiting, ignoring) = (try written([]), try written(.stragglersAreIgnored))
+        #expect(ignoring > 100 && waiting * 10 >= ignoring * 8, "\(waiting) writes instead of \(ignoring)")
+    }
+
     @Test("If all links are slow, the leader stays, and tests the others less and less often")
     func backOff() throws {
         let (cluster, leader) = try cluster()

@@ -46,6 +46,16 @@ struct OverloadTests {
         #expect(outcome(cluster) == nil)
     }
 
+    /// A leader that keeps no log for the follower stands for one whose limit for that log is exceeded.
+    @Test(
+        "After slow links, a follower that needed a snapshot serves its clients again in time",
+        arguments: [[], .compactionIgnoresCatchUps] as [ReplicaMutations], 1...2 as ClosedRange<UInt64>)
+    func snapshotOnSlowLinks(mutations: ReplicaMutations, seed: UInt64) {
+        var options = SimulationOptions()
+        options.replicaMutations = mutations
+        #expect(Scripts.healingDuringSnapshot(seed, options) == nil)
+    }
+
     @Test("After slow disks, all writes succeed again")
     func slowDisks() {
         let cluster = loaded()

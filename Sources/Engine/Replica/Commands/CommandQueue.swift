@@ -9,8 +9,8 @@ struct CommandQueue: Sendable {
     /// Failures for commands that only deliver the acknowledgements of a refused command. The client gets the failure as the answer.
     var refusals: [CommandKey: Failure] = [:]
 
-    private var shortLane: CommandLane
-    private var longLane: CommandLane
+    /// In the order of `CommandLane.Kind`.
+    private var lanes: [CommandLane]
 
     // MARK: Followers
 
@@ -41,45 +41,43 @@ struct CommandQueue: Sendable {
     var proposed: Deque<(index: LogIndex, at: MonotonicTime)> = []
     /// Whether an entry was proposed only because a deadline had passed, and none has been applied since.
     var isExpiryProposed = false
+    var stragglers = Stragglers()
 
     init(_ settings: ReplicaSettings, seed: UInt64) {
-        shortLane = CommandLane(maximumBytes: settings.maximumBatchBytes)
-        longLane = CommandLane(maximumBytes: settings.maximumLongBytes)
+        lanes = [settings.maximumBatchBytes, settings.maximumLongBytes].map(CommandLane.init)
         var random = SplitMix(seed: seed &+ 1)
         probeSession = SessionID(random.next() | 1)
     }
 
     subscript(kind: CommandLane.Kind) -> CommandLane {
-        _read {
-            if kind == .short { yield shortLane } else { yield longLane }
-        }
-        _modify {
-            if kind == .short { yield &shortLane } else { yield &longLane }
-        }
+        _read { yield lanes[kind.rawValue] }
+        _modify { yield &lanes[kind.rawValue] }
     }
 
-    var queuedBytes: Int { shortLane.queue.bytes + longLane.queue.bytes }
+    var queuedBytes: Int { self[.short].queue.bytes + self[.long].queue.bytes }
 
-    var bytesInFlight: Int { shortLane.window.bytes + longLane.window.bytes }
+    var bytesInFlight: Int { self[.short].window.bytes + self[.long].window.bytes }
     /// May wrap around.
-    var confirmedBytes: Int { shortLane.window.confirmedBytes &+ longLane.window.confirmedBytes }
+    var confirmedBytes: Int { self[.short].window.confirmedBytes &+ self[.long].window.confirmedBytes }
 
     /// Makes flights of the commands that both windows have collected.
     mutating func dispatch(as number: UInt64, at now: MonotonicTime) {
-        shortLane.window.dispatch(as: number, at: now)
-        longLane.window.dispatch(as: number, at: now)
+        self[.short].window.dispatch(as: number, at: now)
+        self[.long].window.dispatch(as: number, at: now)
     }
 
     /// Drops everything that was collected for the former leader. Every server sends its own unanswered commands to the next one.
     mutating func changeLeader(at now: MonotonicTime) {
-        if let forwardsTo { unconfirmed[forwardsTo] = [shortLane.window.bytes, longLane.window.bytes] }
+        if let forwardsTo { unconfirmed[forwardsTo] = [self[.short].window.bytes, self[.long].window.bytes] }
         forwardsTo = nil
         batch = BatchWriter()
         accepted = AcceptedCommands()
         postponed = nil
         proposed.removeAll()
         isExpiryProposed = false
+        stragglers = Stragglers()
         for kind in CommandLane.Kind.allCases {
+            self[kind].pausesHeavyCallers = false
             while let queued = self[kind].queue.popFirst() { pending.leaveQueue(queued.key) }
             self[kind].window.abandon(at: now)
         }

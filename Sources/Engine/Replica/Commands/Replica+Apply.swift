@@ -138,6 +138,7 @@ extension Replica {
             reviewPending()
             reviewOverload()
             reviewLink()
+            reviewStragglers()
             reviewCatchUps()
             reviewReads()
             askForVoteRepair()

@@ -10,6 +10,9 @@ struct CommandLane: Sendable {
         init(ofBytes count: Int) { self = count < LongCommands.length ? .short : .long }
     }
 
+    /// A caller counts as heavy if more bytes than these are queued for it.
+    private static let lightBytes = 2 * Flow.smallBytes
+
     var window = CommandWindow()
     var queue = FairQueue()
     /// The nanoseconds after which a queued command is refused.
@@ -17,15 +20,17 @@ struct CommandLane: Sendable {
     let maximumBytes: Int
     /// When a follower last sent a probe on this lane.
     var probedAt = MonotonicTime.zero
+    /// Whether only callers who send little may go on, so that a follower can catch up.
+    var pausesHeavyCallers = false
 
     init(maximumBytes: Int) { self.maximumBytes = maximumBytes }
 
     /// Whether a new command may go on at once.
-    func isClear(for count: Int) -> Bool { queue.bytes == 0 && window.hasRoom(for: count) }
+    func isClear(for count: Int) -> Bool { queue.bytes == 0 && !pausesHeavyCallers && window.hasRoom(for: count) }
 
     /// Whether a new command may use the window's reserve. Otherwise it would wait until the flights of a heavier caller have ended.
     func hasReserve(for count: Int, of flow: Flow) -> Bool {
-        flow.isSmall && queue.bytes(of: flow) == 0 && window.hasReserve(for: count)
+        flow.isSmall && queue.bytes(of: flow) == 0 && window.hasReserve(for: count, of: flow)
     }
 
     /// Whether the flow has used up its share of the queue, or of the time that a command may wait.
@@ -36,6 +41,10 @@ struct CommandLane: Sendable {
         return ahead > maximumBytes || window.time(for: ahead, at: now) > longestWait
     }
 
-    /// Whether the window has room for the first queued command.
-    var canAdvance: Bool { queue.bytes > 0 && window.hasRoom(for: queue.first?.command.count ?? 0) }
+    /// Whether the first queued command may go on.
+    var canAdvance: Bool {
+        guard queue.bytes > 0, let first = queue.first else { return false }
+        if pausesHeavyCallers, queue.bytes(of: first.flow) > Self.lightBytes { return false }
+        return window.hasRoom(for: first.command.count)
+    }
 }

@@ -17,6 +17,8 @@ struct CommandWindow: Sendable {
         /// The bytes that were in flight when this one left, including its own.
         var bytesInFlight: Int
         var sentAt: MonotonicTime
+        /// Since when the links have worked on `bytesInFlight`: the last confirmation before this flight, or the start of the oldest one.
+        var busySince: MonotonicTime
     }
 
     /// The least room while links or disks are known to be slow. It takes a quarter of a second at 500 kbit/s.
@@ -24,7 +26,7 @@ struct CommandWindow: Sendable {
     /// The least room at other times.
     static let defaultRoom = 128 << 10
     /// The bytes beyond the room that are kept for callers who send little.
-    static let reserve = 8 << 10
+    static let reserve = 16 << 10
     /// The room is at most this multiple of the bytes that were confirmed together. A few bytes say little about the speed of many.
     private static let growth = 4
     /// If fewer bytes than these take long, the cause is a pause, and their time says nothing about the speed.
@@ -42,9 +44,12 @@ struct CommandWindow: Sendable {
     private(set) var confirmedBytes = 0
     /// The part of `bytes` that uses the reserve.
     private var reserved = 0
+    /// The commands that use the reserve, oldest first.
+    private var reservations: Deque<(flow: Flow, bytes: Int)> = []
     private var collected: (bytes: Int, reserved: Int, lastKey: CommandKey?) = (0, 0, nil)
     private var flights: Deque<Flight> = []
     private var measuredAt = MonotonicTime.zero
+    private var confirmedAt = MonotonicTime.zero
     /// The latest flight that took nearly the whole horizon or longer.
     private var slowFlight: (bytes: Int, nanoseconds: UInt64, endedAt: MonotonicTime)?
 
@@ -56,10 +61,16 @@ struct CommandWindow: Sendable {
     /// An empty window has room for any one command.
     func hasRoom(for count: Int) -> Bool { bytes <= reserved || bytes - reserved + count <= room }
 
-    func hasReserve(for count: Int) -> Bool { reserved + count <= Self.reserve }
+    /// No flow may hold more of the reserve than it leaves for all others. Otherwise a flood of small commands would take all of it.
+    func hasReserve(for count: Int, of flow: Flow) -> Bool {
+        let left = Self.reserve - reserved - count
+        let held = reservations.reduce(0) { $0 + ($1.flow == flow ? $1.bytes : 0) }
+        return left >= 0 && (held == 0 || held + count <= left)
+    }
 
     /// Counts the command that is collected next against the reserve.
-    mutating func useReserve(_ count: Int) {
+    mutating func useReserve(_ count: Int, for flow: Flow) {
+        reservations.append((flow, count))
         reserved += count
         collected.reserved += count
     }
@@ -87,7 +98,7 @@ struct CommandWindow: Sendable {
         flights.append(
             Flight(
                 number: number, lastKey: collected.lastKey, bytes: collected.bytes, reserved: collected.reserved,
-                bytesInFlight: bytes, sentAt: now))
+                bytesInFlight: bytes, sentAt: now, busySince: flights.first.map { max($0.sentAt, confirmedAt) } ?? now))
         collected = (0, 0, nil)
     }
 
@@ -97,13 +108,16 @@ struct CommandWindow: Sendable {
         while let first = flights.first, first.number <= number {
             last = flights.removeFirst()
             bytes -= first.bytes
-            reserved -= first.reserved
+            release(reserved: first.reserved)
             confirmedBytes &+= first.bytes
         }
         guard let last else { return }
         let took = max(now.since(last.sentAt), 1)
         if isSlow(took) { slowFlight = (last.bytesInFlight, took, now) }
-        let inTime = Int(clamping: Self.scale(horizon, by: last.bytesInFlight, over: Int(clamping: took)))
+        confirmedAt = now
+        // A small flight that leaves just before a large one arrives is confirmed at once. Its own time would overrate the speed many times.
+        let busy = now.since(last.busySince)
+        let inTime = Int(clamping: Self.scale(horizon, by: last.bytesInFlight, over: Int(clamping: busy)))
         let measured = max(min(inTime, Self.growth * last.bytesInFlight), floor(at: now))
         // A quick flight with few bytes does not show that the cluster has become slower.
         guard took > horizon || measured >= room || now.since(measuredAt) >= Self.validity else { return }
@@ -124,8 +138,14 @@ struct CommandWindow: Sendable {
         }
         flights.removeAll()
         bytes = 0
-        reserved = 0
+        release(reserved: reserved)
         collected = (0, 0, nil)
+    }
+
+    /// Ends the oldest reservations.
+    private mutating func release(reserved count: Int) {
+        let remaining = reserved - count
+        while reserved > remaining, let oldest = reservations.popFirst() { reserved -= oldest.bytes }
     }
 
     private func isSlow(_ nanoseconds: UInt64) -> Bool { nanoseconds >= horizon / 4 * 3 }

@@ -29,7 +29,7 @@ extension Replica {
             let flow = flow(of: command, key)
             // A server that is cut off must refuse at once, so that its clients turn to another.
             if !isCutOff, commands[kind].hasReserve(for: command.count, of: flow) {
-                commands[kind].window.useReserve(command.count)
+                commands[kind].window.useReserve(command.count, for: flow)
                 return .passes
             }
             if !overload.isStalled, !commands[kind].isFull(for: flow, at: now) { return .waits(flow) }

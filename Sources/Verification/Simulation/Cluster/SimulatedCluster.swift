@@ -30,6 +30,8 @@ package final class SimulatedCluster {
     var network: SimulatedNetwork
     /// Empty unless the bandwidth is limited.
     var connections: [SimulatedConnection] = []
+    /// Nil if each connection has a speed of its own.
+    var sharedUplinks: SharedUplinks?
     var load: SteadyLoad?
     var servers: [SimulatedServer]
     var clients: [SimulatedClient] = []

@@ -17,10 +17,14 @@ extension SimulatedCluster {
         let place = target.map { name(servers[$0]) } ?? "all servers"
         trace.fault(
             now, "links carry \(speed) bytes a second, and one user writes twice that at \(place), \(bytes) at a time")
-        // The windows need a moment to learn the speed of the links.
-        let checkedFrom = now + 3_000_000_000
+        if servers.count > 2, faultRandom.chance(percent: 50) {
+            let weights = servers.map { _ in UInt64(faultRandom.within(1...4)) }
+            sharedUplinks = SharedUplinks(bytesPerSecond: speed * UInt64(servers.count - 1), weights: weights)
+            trace.fault(now, "each server's links share one uplink, in the proportion \(weights)")
+        }
+        let checkedFrom = now
         var owed = 0
-        for _ in 0..<8_000 / Self.stepMilliseconds {
+        for _ in 0..<12_000 / Self.stepMilliseconds {
             owed += Int(2 * speed * Self.stepMilliseconds / 1_000)
             while owed >= bytes {
                 flood.write(bytes, at: target ?? faultRandom.below(servers.count), in: self)

@@ -228,6 +228,7 @@ package struct KnownMutation: Sendable {
         .init("timeoutsIgnoreDisks", 0, .timeoutsIgnoreDisks, .slowMachines),
         .init("slowLinkLeadsOn", 0, .slowLinkLeadsOn, .slowMachines),
         .init("callersShareOneQueue", 0, .callersShareOneQueue, .floods),
+        .init("stragglersAreIgnored", 0, .stragglersAreIgnored, .floods),
         .init("readyWithoutFiles", .readyWithoutFiles, .newVolumes),
         .init(
             "compactionIgnoresCatchUps", 0, .compactionIgnoresCatchUps,
