@@ -3,11 +3,13 @@
     sudo python3 packaging/check_failover.py .build/package/starling_*.deb
     sudo python3 packaging/check_failover.py .build/release/starling floating
 
-A program instead of a package needs no libvips. `dns`, `floating` or `ipv6` choose parts. See machines.py and internet.py.
+A program instead of a package needs no libvips. `dns`, `floating`, `upgrade` or `ipv6` choose parts. See machines.py and internet.py.
 """
 
 import os
 import re
+import shutil
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -208,6 +210,60 @@ def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Ma
     b.run("systemctl is-active keepalived && ip address | grep -F 10.0.0.51/ && systemctl stop keepalived")
 
 
+# Failovers that an earlier release has set up
+
+
+def install_earlier_program(machine: Machine) -> None:
+    """Replaces the package's program by that of 0.2.0, and adds the libraries that it lacks there."""
+    program = subprocess.check_output(["Tests/Compatibility/released-program", "13764c83"], text=True).strip()
+    libraries = re.findall(r"=> (/\S+)", subprocess.check_output(["ldd", program], text=True))
+    machine.run("rm /usr/bin/starling")
+    shutil.copy(program, machine.root / "usr/bin/starling")
+    for library in libraries:
+        if machine.attempt(f"test -e {library}").returncode != 0:
+            machine.run(f"mkdir -p {Path(library).parent}")
+            shutil.copy(library, machine.root / os.path.realpath(Path(library).parent).lstrip("/") / Path(library).name)
+
+
+def upgrade_from_earlier_release(internet: Internet, machines: list[Machine], failover: str) -> None:
+    """Sets the site up with the program of 0.2.0, and then installs the package over it."""
+    for machine in machines:
+        install_earlier_program(machine)
+    first, *others = machines
+    internet.enter(records(first.run(f"{SITE} {failover} --dry-run")))
+    for machine, line in zip(others, join_lines(first.run(f"{SITE} {failover}")), strict=True):
+        machine.run(line)
+    for machine in machines:
+        machine.run("grep -rq /readyz /etc/starling/failover && dpkg -i /root/starling_*.deb")
+    for machine in machines:
+        machine.wait("curl -skf https://localhost/writez")
+
+
+def cut_off(machine: Machine) -> None:
+    """Cuts the server off from the other servers. Visitors, health checks and VRRP still reach it."""
+    machine.run("ip rule add ipproto 6 sport 7440 blackhole && ip rule add ipproto 6 dport 7440 blackhole")
+    machine.wait("! curl -skf https://localhost/health && curl -skf https://localhost/readyz")
+
+
+def check_upgrade(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machine) -> None:
+    machines = [a, b, c]
+    heal = "ip rule del ipproto 6 sport 7440 blackhole && ip rule del ipproto 6 dport 7440 blackhole"
+    upgrade_from_earlier_release(internet, machines, f"--floating-address {FLOATING}")
+    cut_off(lonely := holder(machines))
+    lonely.wait(f"! ip address | grep -qF {FLOATING}/")
+    holder([machine for machine in machines if machine is not lonely])
+    lonely.run(heal)
+    reset(machines)
+    print("upgrade: the floating address of 0.2.0 leaves a server that is cut off")
+    upgrade_from_earlier_release(internet, machines, "--dns-failover")
+    internet.expect(f"@{a.address} {NAME}", {a.address, b.address, c.address})
+    cut_off(c)
+    internet.expect(f"@{a.address} {NAME}", {a.address, b.address})
+    c.run(heal)
+    reset(machines)
+    print("upgrade: the name servers of 0.2.0 drop a server that is cut off")
+
+
 # IPv6
 
 
@@ -242,7 +298,7 @@ def package(given: Path) -> Path:
 
 
 def main() -> None:
-    parts = {"dns": check_dns, "floating": check_floating, "ipv6": check_ipv6}
+    parts = {"dns": check_dns, "floating": check_floating, "upgrade": check_upgrade, "ipv6": check_ipv6}
     if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(parts):
         sys.exit(__doc__)
     downloads = ("unbound", *debian_package.FAILOVER.split(", "))
