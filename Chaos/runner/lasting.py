@@ -17,6 +17,8 @@ from servers import Servers
 HANDOVER_SECONDS = 10.0
 # A server that has handed over takes no link test for this long. With three servers, a slow downlink needs a test of both followers.
 DECLINING_SECONDS = 60.0
+# A leader sends 128 KiB before it knows the speed of its link. On a very slow link, these hold up all writes for some seconds.
+SETTLING_SECONDS = 10.0
 PASSWORD = "four candles under a piano"
 PICTURES = 12
 
@@ -36,8 +38,12 @@ class LastingFaults:
         self.slow_disks(2_000)
         time.sleep(max(0.0, handed_over + DECLINING_SECONDS - time.monotonic()))
         self.slow_leader("downlink")
-        self.flood()
-        self.new_volumes()
+        self.servers.begin_anew_as_listed()
+        light, heavy = self.create_account("ada", "admin"), self.create_account("eve", "user")
+        self.flood(light, heavy, megabits=10, size=30_000)
+        # These writes are as small as the others, so only their account tells them apart.
+        self.flood(light, heavy, megabits=1, size=3_000, settling=SETTLING_SECONDS)
+        self.new_volumes(light)
         return self.problems
 
     def slow_leader(self, direction: Literal["uplink", "downlink"]) -> None:
@@ -61,14 +67,24 @@ class LastingFaults:
             self.judge(f"every sync takes {milliseconds} ms", load, began, began + 15)
         self.heal()
 
-    def flood(self) -> None:
+    def create_account(self, name: str, role: str) -> str:
+        """Returns its token."""
+        servers = self.servers
+        files: list[str | Path] = ["--client-file", servers.client_file, "--operator-file", servers.operator_file]
+        create = self.network.words("clients", [servers.program, "admin", "user", "create", name, "--role", role, *files])
+        subprocess.run(create, input=PASSWORD + "\n", text=True, capture_output=True, check=True)
+        login = ["--json", json.dumps({"name": name, "password": PASSWORD})]
+        return str(json.loads(servers.get(servers.names[0], "/api/starling/keys", *login) or "{}")["token"])
+
+    def flood(self, light: str, heavy: str, megabits: float, size: int, settling: float = 0) -> None:
+        """One account writes more than the leader's uplink carries, while another writes little at all servers."""
         for name in self.servers.names:
-            self.network.slow_down(name, 10)
-        with SteadyLoad(self.servers, 200, rate=3) as load:
-            load.flood(self.servers.leader() or self.servers.names[0], 60, 30_000)
-            began = time.monotonic() + 3
-            time.sleep(20)
-            self.judge("small writes beside a flood, on 10 Mbit/s", load, began, began + 12)
+            self.network.slow_down(name, megabits)
+        with SteadyLoad(self.servers, 200, rate=3, token=light) as load:
+            load.flood(self.servers.leader() or self.servers.names[0], 60, size, heavy)
+            began = time.monotonic() + settling
+            time.sleep(settling + 19)
+            self.judge(f"small writes beside another account's flood, on {megabits} Mbit/s", load, began, began + 15)
         self.heal()
 
     def judge(self, title: str, load: SteadyLoad, begin: float, end: float) -> None:
@@ -86,41 +102,37 @@ class LastingFaults:
             self.servers.set_sync_delay(name, 0)
         self.servers.wait_ready()
 
-    def new_volumes(self) -> None:
-        """Takes the picture files from each server in turn, as soon as all are ready."""
-        paths = self.upload_pictures()
+    def new_volumes(self, token: str) -> None:
+        """Gives each server in turn an empty volume, as soon as all are ready."""
+        paths = self.upload_pictures(token)
         for name in self.servers.names:
             self.network.slow_down(name, 8)
         for name in self.servers.names:
             self.servers.stop(name)
-            shutil.rmtree(self.servers.data(name) / "blobs")
+            shutil.rmtree(self.servers.data(name))
             self.servers.start(name)
             deadline = time.monotonic() + 120
             while not all(map(self.servers.is_ready, self.servers.names)):
                 if time.monotonic() > deadline:
-                    raise RuntimeError(f"the servers are not ready two minutes after {name} lost its files")
+                    raise RuntimeError(f"the servers are not ready two minutes after {name} lost its volume")
                 time.sleep(0.1)
         self.heal()
         lost = sum(self.servers.get(self.servers.names[0], path, "-o", "/dev/null") is None for path in paths)
-        self.say(f"all servers lose their picture files in turn: {lost} of {len(paths)} pictures are lost")
+        self.say(f"all servers lose their volumes in turn: {lost} of {len(paths)} pictures are lost")
         if lost:
             self.problems.append("servers were ready without their picture files")
 
-    def upload_pictures(self) -> list[str]:
+    def upload_pictures(self, token: str) -> list[str]:
         """Returns their paths."""
         servers, first = self.servers, self.servers.names[0]
-        files: list[str | Path] = ["--client-file", servers.client_file, "--operator-file", servers.path("plan", "operator.json")]
-        create = self.network.words("clients", [servers.program, "admin", "user", "create", "ada", "--role", "admin", *files])
-        subprocess.run(create, input=PASSWORD + "\n", text=True, capture_output=True, check=True)
-        login = ["--json", json.dumps({"name": "ada", "password": PASSWORD})]
-        token = ["-H", f"Authorization: Bearer {json.loads(servers.get(first, '/api/starling/keys', *login) or '{}')['token']}"]
+        header = ["-H", f"Authorization: Bearer {token}"]
         paths = []
         for number in range(PICTURES):
             picture = servers.path("noise.png")
             noise = random.Random(number).randbytes(400 * 400 * 3)
             encode = ["ffmpeg", "-v", "error", "-f", "rawvideo", "-pixel_format", "rgb24", "-video_size", "400x400", "-i", "-", "-y"]
             subprocess.run([*encode, picture], input=noise, check=True)
-            media = json.loads(servers.get(first, "/api/v2/media", *token, "-F", f"file=@{picture}") or "{}")
-            post = json.loads(servers.get(first, "/api/v1/statuses", *token, "-d", f"status={number}&media_ids[]={media['id']}") or "{}")
+            media = json.loads(servers.get(first, "/api/v2/media", *header, "-F", f"file=@{picture}") or "{}")
+            post = json.loads(servers.get(first, "/api/v1/statuses", *header, "-d", f"status={number}&media_ids[]={media['id']}") or "{}")
             paths.append(urlsplit(post["media_attachments"][0]["url"]).path)
         return paths

@@ -29,15 +29,16 @@ class Write:
 class SteadyLoad:
     """Writes at a steady rate, shared among the servers. Each writer runs on its server's host, so that it uses no link."""
 
-    def __init__(self, servers: Servers, size: int, names: list[str] | None = None, rate: float = 20) -> None:
+    def __init__(self, servers: Servers, size: int, names: list[str] | None = None, rate: float = 20, token: str = "") -> None:
         self.servers, self.size, self.names, self.rate = servers, size, names or servers.names, rate
+        self.token = token
         self.log = servers.path("steady.jsonl")
         self.writers: list[subprocess.Popen[bytes]] = []
 
     def __enter__(self) -> Self:
         self.log.write_bytes(b"")
         for name in self.names:
-            self.start(name, self.log, self.rate / len(self.names), self.size)
+            self.start(name, self.log, self.rate / len(self.names), self.size, token=self.token)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -45,9 +46,10 @@ class SteadyLoad:
             writer.kill()
             writer.wait()
 
-    def start(self, name: str, log: Path, *numbers: float) -> None:
+    def start(self, name: str, log: Path, *numbers: float, token: str = "") -> None:
         network = self.servers.network
-        words: list[str | Path] = [sys.executable, Path(__file__).with_name("steady_load.py"), f"{network.address(name)}:7480"]
+        words: list[str | Path] = ["env", f"TOKEN={token}", sys.executable, Path(__file__).with_name("steady_load.py")]
+        words.append(f"{network.address(name)}:7480")
         with log.open("ab") as output:
             writer = subprocess.Popen(network.words(name, [*words, *map(str, numbers)]), stdin=subprocess.DEVNULL, stdout=output)
         self.writers.append(writer)
@@ -56,8 +58,8 @@ class SteadyLoad:
     def burst(self, name: str, count: int, size: int) -> None:
         self.start(name, self.servers.path("burst.jsonl"), 100_000, size, count)
 
-    def flood(self, name: str, rate: float, size: int) -> None:
-        self.start(name, self.servers.path("flood.jsonl"), rate, size)
+    def flood(self, name: str, rate: float, size: int, token: str) -> None:
+        self.start(name, self.servers.path("flood.jsonl"), rate, size, token=token)
 
     def writes(self) -> list[Write]:
         return [Write(**json.loads(line)) for line in self.log.read_text(encoding="ascii").split("\n")[:-1]]

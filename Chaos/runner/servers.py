@@ -17,6 +17,7 @@ Say = Callable[[str], None]
 DISK_BYTES = 768 << 20
 # A server that no plan knows: it joins, and is removed again.
 GUEST = "d"
+SECRET = "the secret of servers that only a test can reach"
 
 
 class Disk:
@@ -52,6 +53,8 @@ class Servers:
     def __init__(self, program: Path, network: Network, names: list[str], directory: Path, say: Say, transport: str = "zeromq") -> None:
         self.program, self.network, self.names, self.directory, self.say = program, network, names, directory, say
         self.transport = transport
+        # Listed servers form their cluster and replace their predecessors by themselves, as under Compose and Kubernetes.
+        self.are_listed = False
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.writers: list[subprocess.Popen[bytes]] = []
         self.disks: dict[str, Disk] = {}
@@ -80,7 +83,11 @@ class Servers:
 
     @property
     def client_file(self) -> Path:
-        return self.path("plan", "client.json")
+        return self.data(self.names[0]) / "client.json" if self.are_listed else self.path("plan", "client.json")
+
+    @property
+    def operator_file(self) -> Path:
+        return self.data(self.names[0]) / "plan.json" if self.are_listed else self.path("plan", "operator.json")
 
     def start(self, name: str) -> None:
         environment = {key: value for key, value in os.environ.items() if not key.startswith("STARLING_")}
@@ -107,6 +114,9 @@ class Servers:
                 f"{address}:7480",
             ]
         )
+        if self.are_listed:
+            origin = ["--cluster-servers", ",".join(f"{one}={self.network.address(one)}:7440" for one in self.names)]
+            environment["STARLING_CLUSTER_SECRET"] = SECRET
         words = self.network.words(
             name,
             [
@@ -144,14 +154,7 @@ class Servers:
     def starling(self, *words: str) -> bool:
         """Runs a command of the operator's; what went wrong is noted."""
         result = self.network.inside(
-            "clients",
-            self.program,
-            *words,
-            "--client-file",
-            self.client_file,
-            "--operator-file",
-            self.path("plan", "operator.json"),
-            check=False,
+            "clients", self.program, *words, "--client-file", self.client_file, "--operator-file", self.operator_file, check=False
         )
         if result.returncode != 0:
             self.unexpected.append(f"starling {' '.join(words)} exited with {result.returncode}: {result.stderr.strip()}")
@@ -204,6 +207,16 @@ class Servers:
             return
         if code != 0:
             self.unexpected.append(f"server {name}, asked to end, exited with {code}")
+
+    def begin_anew_as_listed(self) -> None:
+        """Replaces the cluster by an empty one of listed servers. These have only one transport."""
+        for name in self.names:
+            self.stop(name)
+            shutil.rmtree(self.data(name))
+        self.are_listed, self.transport = True, "zeromq"
+        for name in self.names:
+            self.start(name)
+        self.wait_ready()
 
     def check(self) -> None:
         """Notes who ended though nobody asked, and starts it again."""

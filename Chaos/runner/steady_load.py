@@ -1,6 +1,8 @@
 """Writes to one server at a steady rate, whether or not earlier writes were answered, and prints a line of JSON for each. Repeats nothing.
 
 usage: steady_load.py ADDRESS WRITES_PER_SECOND BYTES [COUNT]
+
+The variable TOKEN may name the account that writes.
 """
 
 import http.client
@@ -11,12 +13,14 @@ import sys
 import threading
 import time
 
+AUTHORIZATION = {"Authorization": f"Bearer {os.environ['TOKEN']}"} if os.environ.get("TOKEN") else {}
+
 
 def write(address: str, body: bytes) -> None:
     begun, status, pause = time.monotonic(), 0, None
     connection = http.client.HTTPConnection(address, timeout=30)
     try:
-        connection.request("POST", "/v1/spaces/steady/tuples", body, {"Content-Type": "application/json"})
+        connection.request("POST", "/v1/spaces/steady/tuples", body, {"Content-Type": "application/json", **AUTHORIZATION})
         answer = connection.getresponse()
         status, pause = answer.status, answer.getheader("Retry-After")
     except (OSError, http.client.HTTPException):
