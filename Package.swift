@@ -363,7 +363,8 @@ let webTests = folder(
             "MastodonAPITests",
             [
                 "TestGateway", "TestReceiver", "MastodonAPI", "HTTPServer", "Gateways", "Microblog", "Federation",
-                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "HTTPMessages", "WebBasics",
+                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "HTTPMessages", "WebBasics", "WebPush",
+                "ZeroMQ",
             ]),
         tests(
             "FederationHTTPTests",

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-POSITIONAL = re.compile(r"\bfields\[\d|\.strings\(")
+POSITIONAL = re.compile(r"\b(fields|values)\[\d|\.strings\(|\b(tuple\.fields|record\.values)\.(first|last)\b")
 DECLARATION = re.compile(r"\bRecordLayout<|\bRecordShape\(")
 CHECKED = ("Sources/Social", "Sources/Web", "Sources/Command/Admin", "Sources/Command/Microblog")
 # Clients of the earlier designs define their own tuples.
@@ -19,6 +19,7 @@ CODING = (
     "Sources/Social/Federation/Tuples/",
     "Sources/Social/Microblog/Database/Fact.swift",
     "Sources/Social/Microblog/Database/PersonalRecord.swift",
+    "Sources/Social/Microblog/Restoring/CarriedFollows.swift",
     "Sources/Social/Microblog/Restoring/CarriedRights.swift",
     "Sources/Social/Microblog/Restoring/LatestState.swift",
     "Sources/Social/Microblog/Sessions/PasswordHash.swift",
@@ -30,7 +31,7 @@ def problems(path: str, text: str) -> Iterator[str]:
         return
     for number, line in enumerate(text.splitlines(), 1):
         if POSITIONAL.search(line):
-            yield f"{path}:{number}: name the column through its RecordLayout instead: {line.strip()}"
+            yield f"{path}:{number}: name the column through its layout instead: {line.strip()}"
 
 
 def main() -> int:

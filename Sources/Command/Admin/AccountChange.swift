@@ -11,11 +11,11 @@ struct AccountChange: ParsableArguments {
     @Flag(help: "Print JSON: a line for each account.")
     var json = false
 
-    func set(_ standing: Account.Standing, _ words: String) async throws {
+    func set(_ standing: Account.Standing, _ outcome: String) async throws {
         try await onEach { microblog, name in
             let (account, ended) = try await microblog.accounts.change(
                 name, byOperator: operatorName, standing: standing)
-            account.show(json: json, "\(account.name) \(words)" + (ended.isNothing ? "" : "; ended: \(ended)"), ended)
+            account.show(json: json, "\(account.name) \(outcome)" + (ended.isNothing ? "" : "; ended: \(ended)"), ended)
         }
     }
 

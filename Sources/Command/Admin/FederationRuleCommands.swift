@@ -193,7 +193,7 @@ struct RulesImportCommand: AsyncParsableCommand {
         let text = try InputFile.text(path, .blocklist)
         try await OperatorStore.use(connection) { microblog in
             let found = try await microblog.federationAdmin.prepareImport(
-                text, usual: HostRule.Kind(rawValue: usual.rawValue) ?? .block, isWeakening: weaker,
+                text, default: HostRule.Kind(rawValue: usual.rawValue) ?? .block, isWeakening: weaker,
                 by: .operator(operatorName))
             show(found)
             guard let id = found.id else { return Terminal.say("Nothing changes.") }

@@ -21,13 +21,13 @@ struct ExplanationOptions: ParsableArguments {
 }
 
 extension AccountChange {
-    func decide(_ measure: Measure, _ words: String) async throws {
+    func decide(_ measure: Measure, _ outcome: String) async throws {
         let span = measure.days.map { $0 == 1 ? " for 1 day" : " for \($0) days" } ?? ""
         try await onEach { microblog, name in
             let (account, ended) = try await microblog.decisions.decide(
                 measure, about: name, by: .operator(operatorName))
             account.show(
-                json: json, "\(account.name) \(words)\(span)" + (ended.isNothing ? "" : "; ended: \(ended)"), ended)
+                json: json, "\(account.name) \(outcome)\(span)" + (ended.isNothing ? "" : "; ended: \(ended)"), ended)
         }
     }
 }

@@ -35,7 +35,7 @@ struct PolicyTarget: ParsableArguments {
         isDefault = space == nil
     }
 
-    var words: String { space.map { "the space \($0)" } ?? "all spaces without a policy of their own" }
+    var displayName: String { space.map { "the space \($0)" } ?? "all spaces without a policy of their own" }
 }
 
 struct PolicyShowCommand: AsyncParsableCommand {
@@ -53,7 +53,7 @@ struct PolicyShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         let policy = try await connection.withClient(as: .admin) { try await $0.policy(of: target.space).policy }
-        guard let policy else { throw CLIError(.notFound, "there is no policy for \(target.words)") }
+        guard let policy else { throw CLIError(.notFound, "there is no policy for \(target.displayName)") }
         Terminal.line(JSONText.json(policy).text)
     }
 }
@@ -90,7 +90,7 @@ struct PolicySetCommand: AsyncParsableCommand {
         try await connection.withClient(as: .admin) { client in
             _ = try await client.setPolicy(policy, of: target.space)
         }
-        Terminal.line("set the policy of \(target.words)")
+        Terminal.line("set the policy of \(target.displayName)")
     }
 
     private func read() throws(CLIError) -> Policy {
@@ -113,6 +113,6 @@ struct PolicyRemoveCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await connection.withClient(as: .admin) { client in _ = try await client.setPolicy(nil, of: target.space) }
-        Terminal.line("removed the policy of \(target.words)")
+        Terminal.line("removed the policy of \(target.displayName)")
     }
 }

@@ -34,7 +34,7 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
         guard settings[.clusterServers] == nil else {
             throw CLIError(
                 .wrongUsage,
-                "nothing was changed: the servers of \(settings.place(of: .clusterServers)) derive their keys from their secret, and would not start with another key"
+                "nothing was changed: the servers of \(settings.sourceName(of: .clusterServers)) derive their keys from their secret, and would not start with another key"
             )
         }
         let path = UserDirectories.expanded(plan)

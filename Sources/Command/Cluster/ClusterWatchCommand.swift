@@ -38,7 +38,7 @@ struct ClusterWatchCommand: AsyncParsableCommand {
                     redraw(try text.map { try ClusterStatus.read($0) }, trouble)
                 } else {
                     let status = try text.map { try ClusterStatus.read($0) }
-                    for line in watched.news(status, trouble) { Terminal.line(line) }
+                    for line in watched.newLines(status, trouble) { Terminal.line(line) }
                 }
                 // Servers do not tell clients when their status changes.
                 try await Task.sleep(for: .milliseconds(Int64(interval * 1_000)))
@@ -70,7 +70,7 @@ struct WatchedCluster {
     private var lastState = ""
     private var lastEvent: String?
 
-    mutating func news(_ status: ClusterStatus?, _ trouble: String) -> [String] {
+    mutating func newLines(_ status: ClusterStatus?, _ trouble: String) -> [String] {
         guard let status else { return tell("no server answers: \(trouble)") }
         let members = status.members.map { "\(ClusterStatus.mark($0))\($0.name)" }.joined(separator: " ")
         let term = status.own?.term.map { ", term \($0)" } ?? ""

@@ -23,7 +23,9 @@ struct PageServer: Sendable {
         self.address = origin
         self.url = url
         var limits = OutgoingHTTP.Limits()
-        (limits.inAll, limits.silence, limits.replyBytes) = (Self.longestTime, Self.longestTime, Self.responseBytes)
+        limits.inAll = Self.longestTime
+        limits.silence = Self.longestTime
+        limits.replyBytes = Self.responseBytes
         http = .direct(limits: limits, agent: "starling \(Version.number)")
     }
 

@@ -115,6 +115,13 @@ struct HistoryImport {
     /// Removes the copies from the chunk that need no other attempt.
     private mutating func goOn(after failure: Failure) async throws(Failure) {
         switch failure.code {
+        case .notAllowed where chunk.count > 1:
+            // One post that the site refuses must not keep out the others.
+            for copy in chunk {
+                chunk = [copy]
+                try await flush()
+            }
+            return
         case .notAllowed, .tupleTooLarge, .malformed: break
         case .statementFailed:
             // Another import has written one of them meanwhile.

@@ -145,7 +145,9 @@ private struct Trace {
     private var places: [Place] = []
 
     var copies: Int {
-        var (sum, maximum, writers) = (0, 0, 0)
+        var sum = 0
+        var maximum = 0
+        var writers = 0
         for place in places {
             sum += Int(place.copies)
             maximum = max(maximum, Int(place.copies))

@@ -83,10 +83,11 @@ struct PostCommand: AsyncParsableCommand {
             throw CLIError(.failed, "members-only posts work once all servers of this site have been updated")
         }
         for message in messages {
-            let fields: JSON = [
-                "status": .string(message), "topic": .string(topic), "visibility": "public", "local_only": true,
-            ]
-            let id = try await web.ask("/api/v1/statuses", [], "POST", fields: fields).member("id") ?? ""
+            // The site chooses among the hashtags itself, because only it knows which topics are private.
+            let named = self.topic == nil && messages.count == 1 ? JSON.null : .string(topic)
+            let fields: JSON = ["status": .string(message), "topic": named, "visibility": "public", "local_only": true]
+            let status = try await web.ask("/api/v1/statuses", [], "POST", fields: fields)
+            let (id, topic) = (status.member("id") ?? "", status.member("topic") ?? topic)
             if json {
                 Terminal.json(["id": .string(id), "user": .string(author), "topic": .string(topic), "local_only": true])
             } else {
@@ -97,12 +98,14 @@ struct PostCommand: AsyncParsableCommand {
 
     /// The number of characters that a post may have. The site's own limit costs an HTTP request, so it is fetched only for a long text.
     private func limit(for text: String) async -> Int {
-        let usual = Site.postLengths.lowerBound
-        guard PostRules.length(of: text) > usual else { return usual }
+        let defaultLength = Site.postLengths.lowerBound
+        guard PostRules.length(of: text) > defaultLength else { return defaultLength }
         // A cluster need not have pages that this machine can reach.
         let instance = try? await WebClient.find(connection, nil, token: "").ask("/api/v2/instance")
-        guard case .int(let limit)? = instance?["configuration"]?["statuses"]?["max_characters"] else { return usual }
-        return max(usual, Int(limit))
+        guard case .int(let limit)? = instance?["configuration"]?["statuses"]?["max_characters"] else {
+            return defaultLength
+        }
+        return max(defaultLength, Int(limit))
     }
 
     private func show(_ result: WriteResult, _ author: String, _ topic: String) {

@@ -80,7 +80,7 @@ extension LogInspection {
         guard records else { return lines + segmentLines }
         for segment in segments {
             lines.append("\(segment.file): \(segment.verdict)")
-            lines += segment.records.map { "  \($0)" + ($0.commandWords.map { ": \($0)" } ?? "") }
+            lines += segment.records.map { "  \($0)" + ($0.commandSummary.map { ": \($0)" } ?? "") }
         }
         return lines
     }
@@ -110,7 +110,7 @@ extension LogInspection {
 
 extension LogInspection.Record {
     /// One short line, whatever the tuples contain.
-    fileprivate var commandWords: String? {
+    fileprivate var commandSummary: String? {
         commands.map { payload in
             let words = Entry.words(ofCommands: payload).map { $0.isNewline ? " " : $0 }
             return String(words.prefix(200)) + (words.count > 200 ? "…" : "")
@@ -132,7 +132,7 @@ extension LogInspection.Segment {
                 "offset": .number(UInt64(record.offset)), "batch": .number(record.batch),
                 "kind": .string(record.kind), "index": .number(record.index),
                 "term": .number(record.term), "payload_bytes": .number(UInt64(record.payloadBytes)),
-                "contents": .string(record.contents), "commands": .text(record.commandWords),
+                "contents": .string(record.contents), "commands": .text(record.commandSummary),
             ] as JSON
         }
         members.append(.init("records", .array(records)))

@@ -59,7 +59,8 @@ struct JobID: ExpressibleByArgument {
         guard let number = UInt64(argument[(colon.map(argument.index(after:)) ?? argument.startIndex)...]) else {
             return nil
         }
-        (queue, self.number) = (colon.map { String(argument[..<$0]) }, number)
+        queue = colon.map { String(argument[..<$0]) }
+        self.number = number
     }
 
     func id(in name: String) throws(CLIError) -> UInt64 {

@@ -99,8 +99,10 @@ extension ServePlan {
         }
         (peer, client, http) = try (moved(peer), moved(client), moved(http))
         httpRedirect = try httpRedirect.map(moved)
-        (configuration.peerAddress, configuration.clientAddress) = (peer.description, client.description)
-        (gateway.host, lostAddress) = (http.host, lost)
+        configuration.peerAddress = peer.description
+        configuration.clientAddress = client.description
+        gateway.host = http.host
+        lostAddress = lost
         log.warn("\(lost.name): this machine no longer has the address \(lost.host), so the server listens at \(peer)")
     }
 

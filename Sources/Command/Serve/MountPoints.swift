@@ -50,12 +50,12 @@ struct MountPoints {
     private func isMounted(_ point: String) -> Bool {
         if mounts.last(where: { $0.point == point })?.isSubvolume == true { return true }
         let parent = UserDirectories.parent(point)
-        guard let own = place(of: point), let above = place(of: parent) else { return false }
+        guard let own = location(of: point), let above = location(of: parent) else { return false }
         return own != (above.device, Self.join(above.path, UserDirectories.name(point)))
     }
 
     /// The device of a directory, and its path within the device's file system.
-    private func place(of path: String) -> (device: String, path: String)? {
+    private func location(of path: String) -> (device: String, path: String)? {
         // Later mounts cover earlier ones.
         let mount = mounts.enumerated().filter { Self.contains($0.element.point, path) }
             .max { ($0.element.point.utf8.count, $0.offset) < ($1.element.point.utf8.count, $1.offset) }?.element

@@ -41,7 +41,8 @@ extension ServePlan {
         let wanted = ConnectionLimits(http: gateway.connections, clients: configuration.clientConnections)
         let limits = wanted.within(openFiles: openFiles)
         guard limits != wanted else { return }
-        (gateway.connections, configuration.clientConnections) = (limits.http, limits.clients)
+        gateway.connections = limits.http
+        configuration.clientConnections = limits.clients
         log.warn(
             "this process may have \(openFiles) files open at once: it accepts \(limits.http) connections by HTTP and \(limits.clients) of native "
                 + "clients. A higher limit (ulimit -Hn, LimitNOFILE) lets more in.")

@@ -70,7 +70,7 @@ enum PlanSource {
         guard settings[.plan] != nil, settings[.join] != nil else { return }
         throw CLIError(
             .wrongUsage,
-            "a server begins with a plan or joins a cluster: give either \(settings.place(of: .plan)) or \(settings.place(of: .join))"
+            "a server begins with a plan or joins a cluster: give either \(settings.sourceName(of: .plan)) or \(settings.sourceName(of: .join))"
         )
     }
 

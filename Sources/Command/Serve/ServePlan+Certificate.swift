@@ -16,7 +16,7 @@ extension ServePlan {
         guard settings[.webCertificate] == nil else {
             throw CLIError(
                 .wrongUsage,
-                "the pages have one certificate: give either \(settings.place(of: .acmeServer)) or \(settings.place(of: .webCertificate))"
+                "the pages have one certificate: give either \(settings.sourceName(of: .acmeServer)) or \(settings.sourceName(of: .webCertificate))"
             )
         }
         guard OutgoingURL(url)?.isSecure == true else {

@@ -91,7 +91,7 @@ extension ServePlan {
         guard settings[.backups] != nil, settings[.backupStore] != nil else { return }
         throw CLIError(
             .wrongUsage,
-            "backups go to a folder or to a bucket: give either \(settings.place(of: .backups)) or \(settings.place(of: .backupStore))"
+            "backups go to a folder or to a bucket: give either \(settings.sourceName(of: .backups)) or \(settings.sourceName(of: .backupStore))"
         )
     }
 

@@ -24,6 +24,7 @@ struct ServerProcess {
     /// The `starling up` process that started this server, or nil.
     private var parent: ServiceManager? { endsWithInput ? .parent : nil }
     private let sockets: InheritedSockets
+    private let screen = PostScreen()
     /// Connections that arrived while no server ran wait at most this long until this server has caught up.
     private static let readyWithin = Duration.seconds(10)
 
@@ -36,6 +37,8 @@ struct ServerProcess {
 
     func run() async throws {
         var configuration = plan.configuration
+        configuration.awaitsRestoreIfRestored = true
+        configuration.screen = { [screen] in screen.refusal(of: $1, under: $2, in: $3) }
         let own = configuration.plan
         let log = self.log
         log.say(
@@ -199,6 +202,11 @@ struct ServerProcess {
         let gateway: GatewayServer
         var configuration = plan.gateway
         configuration.microblog.blobs = server.blobs
+        configuration.microblog.screen = screen
+        if plan.configuration.isEncrypted {
+            let keys = server.plan.keys
+            configuration.microblog.serverKeys = .init(publicKey: keys.publicKey.bytes, secretKey: keys.secretKey)
+        }
         configuration.microblog.featureLevel = { server.status.featureLevel }
         configuration.microblog.restored = server.origin.map {
             RestoredData(cluster: "\($0.cluster)", time: $0.time, later: $0.later)

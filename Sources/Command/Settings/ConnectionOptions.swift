@@ -149,7 +149,7 @@ struct ClusterAddress {
         case .admin, .speaker: if settings.rank(of: .operatorFile) <= settings.rank(of: setting) { return "" }
         }
         var text = settings[setting] ?? ""
-        var place = settings.place(of: setting)
+        var place = settings.sourceName(of: setting)
         if setting == .tokenFile {
             place = "the token file \(text.inOneLine) (from \(place))"
             FileReaders.warn(of: UserDirectories.expanded(text))
@@ -164,7 +164,8 @@ struct ClusterAddress {
         do throws(InputError) {
             return try InputFile.text(UserDirectories.expanded(settings[setting] ?? ""), kind)
         } catch {
-            let words = "\(setting.key.replacing("-", with: " ")) \(error.place) (from \(settings.place(of: setting)))"
+            let words =
+                "\(setting.key.replacing("-", with: " ")) \(error.place) (from \(settings.sourceName(of: setting)))"
             throw CLIError(.wrongUsage, "the \(words) \(error.problem)")
         }
     }

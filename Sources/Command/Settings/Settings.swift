@@ -111,7 +111,7 @@ struct Settings {
     }
 
     /// The setting within a sentence, such as `--http`, or `http in /etc/starling/a.yaml, line 3`.
-    func place(of setting: Setting) -> String {
+    func sourceName(of setting: Setting) -> String {
         guard let (name, place) = nameAndLocation(of: setting) else { return "--\(setting.key)" }
         return place.map { "\(name) in \($0)" } ?? name
     }

@@ -31,11 +31,11 @@ enum YAMLFile {
     }
 
     static func failure(_ path: String, _ line: Int, _ problem: String) -> CLIError {
-        CLIError(.wrongUsage, "\(place(path, line)): \(problem)")
+        CLIError(.wrongUsage, "\(location(path, line)): \(problem)")
     }
 
     /// The file and a line, for error messages.
-    static func place(_ path: String, _ line: Int) -> String { "\(path.inOneLine), line \(line)" }
+    static func location(_ path: String, _ line: Int) -> String { "\(path.inOneLine), line \(line)" }
 
     /// Resolves a path that a file contains, relative to that file.
     static func path(_ path: String, in directory: String) -> String {

@@ -182,7 +182,9 @@ extension SetupPlan {
         self.init(name: name, address: announced ?? peer.host, listen: announced.map { _ in peer.host }, paths: paths)
         publicAddress = settings[.publicAddress].flatMap { PublicAddress($0) }
         if let authority = settings[.acmeServer] {
-            (pages, acmeServer, acmeEmail) = (.acme, authority, settings[.acmeEmail])
+            pages = .acme
+            acmeServer = authority
+            acmeEmail = settings[.acmeEmail]
         } else if let certificate = settings[.webCertificate], let key = settings[.webCertificateKey] {
             pages = certificate == paths.webCertificate ? .acme : .certificate(certificate, key: key)
             acmeServer = publicAddress.flatMap { Certbot.authority(for: $0.name) } ?? acmeServer

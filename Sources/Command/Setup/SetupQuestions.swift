@@ -65,8 +65,8 @@ struct SetupQuestions {
         }
     }
 
-    private func askOneOfThree(_ usual: String) throws(CLIError) -> String {
-        try ask("Which", usual) { text throws(CLIError) in
+    private func askOneOfThree(_ defaultAnswer: String) throws(CLIError) -> String {
+        try ask("Which", defaultAnswer) { text throws(CLIError) in
             guard ["1", "2", "3"].contains(text) else { throw CLIError(.wrongUsage, "1, 2 or 3") }
             return text
         }
@@ -74,7 +74,7 @@ struct SetupQuestions {
 
     private func askForPages(_ plan: SetupPlan) throws(CLIError) -> SetupPlan.Pages {
         guard let address = plan.publicAddress else { return .plain }
-        let usual =
+        let defaultAnswer =
             switch plan.pages {
             case .plain, .acme: "1"
             case .certificate: "2"
@@ -87,7 +87,7 @@ struct SetupQuestions {
               2  I have one
               3  a proxy in front of this server has it
             """)
-        switch try askOneOfThree(usual) {
+        switch try askOneOfThree(defaultAnswer) {
         case "1": return .acme
         case "2":
             var former = ("", "")
@@ -109,14 +109,14 @@ struct SetupQuestions {
 
     /// Repeats the question until the answer is usable.
     private func ask<Answer>(
-        _ question: String, _ usual: String, _ read: (String) throws(CLIError) -> Answer
+        _ question: String, _ defaultAnswer: String, _ read: (String) throws(CLIError) -> Answer
     ) throws(CLIError) -> Answer {
         while true {
-            Terminal.progress("\(question)\(usual.isEmpty ? "" : " [\(usual)]"): ")
+            Terminal.progress("\(question)\(defaultAnswer.isEmpty ? "" : " [\(defaultAnswer)]"): ")
             guard let line = readLine() else { throw CLIError(.failed, "nothing was changed") }
             let text = line.filter { !$0.isWhitespace }
             do throws(CLIError) {
-                return try read(text.isEmpty ? usual : text)
+                return try read(text.isEmpty ? defaultAnswer : text)
             } catch {
                 Terminal.say("  \(error.text)")
             }

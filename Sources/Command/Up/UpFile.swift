@@ -63,7 +63,7 @@ struct UpFile {
                     throw YAMLFile.failure(path, value.line, "logs is the name of a directory")
                 }
                 if !text.isEmpty { logs = YAMLFile.path(text, in: directory) }
-                logLocation = "\(YAMLFile.place(path, entry.line)): logs"
+                logLocation = "\(YAMLFile.location(path, entry.line)): logs"
             case "defaults": defaults = try Self.settings(value, path, directory, isServer: false)
             case "servers":
                 guard let items = value.sequence, !items.isEmpty else {

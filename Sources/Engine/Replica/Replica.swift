@@ -32,6 +32,7 @@ public struct Replica: Sendable {
 
     // MARK: Clients
 
+    package var screen: CommandScreen?
     var commands: CommandQueue
     var overload = Overload()
     var applying = ApplyQueue()

@@ -207,6 +207,8 @@ extension AccountExport {
         if !other.profile.note.isEmpty { profile.note = other.profile.note }
         if !other.profile.fields.isEmpty { profile.fields = other.profile.fields }
         (avatar, header) = (other.avatar ?? avatar, other.header ?? header)
+        if other.avatar != nil { avatarDescription = other.avatarDescription }
+        if other.header != nil { headerDescription = other.headerDescription }
         posts += other.posts
         scheduled += other.scheduled
         following += other.following

@@ -7,6 +7,10 @@ import TupleJSON
 
 /// Reads a file with posts or follows: Starling's own, Mastodon's or Twitter's. The file comes in pieces of any length. Archives are large, so only
 /// the useful parts are kept.
+///
+/// `decoder` turns each piece into UTF-8. The first bytes gather in `text` until `begin` can tell the format. A list stays in `text`, and is
+/// read at the end. JSON goes on to `json`, which cuts it into pieces as it arrives. Each piece then adds to `export`, or to `leftOut` with a
+/// reason. `retainedBytes` counts across all files of an archive, so that the whole import is bounded.
 package struct AccountFileReader {
     private enum Format {
         case unknown, starling, mastodon, twitter, list
@@ -252,16 +256,22 @@ package struct AccountFileReader {
         }
         for row in list.rows {
             if list.kind == .domains {
-                if let host = list.text(.domain, row), list.isBlocked(row) { export.personal.blockedHosts.append(host) }
+                guard let host = list.text(.domain, row) else { continue }
+                if list.isBlocked(row) {
+                    export.personal.blockedHosts.append(host)
+                } else {
+                    leftOut.add("Instances that the list does not block", host)
+                }
                 continue
             }
             if list.kind == .bookmarks {
                 if let post = list.text(.post, row) { mark(post) }
                 continue
             }
-            guard let account = list.text(.account, row) else { continue }
-            guard !list.isMixedUp(row) else {
-                leftOut.add("Damaged entries", row.fields.joined(separator: ", "))
+            guard let account = list.text(.account, row), !list.isMixedUp(row) else {
+                if !row.fields.allSatisfy(\.isEmpty) {
+                    leftOut.add("Damaged entries", row.fields.joined(separator: ", "))
+                }
                 continue
             }
             guard let name = name(account) else {

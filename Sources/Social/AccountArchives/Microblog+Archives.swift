@@ -29,8 +29,16 @@ extension Microblog {
         OutgoingArchive(try await export(of: user), of: user.name, links, self)
     }
 
-    /// The same for an admin or operator. The caller has to check the rights, and log this.
+    /// The same for an owner who has no session. The caller has to check the rights.
     package func archive(of user: Account, _ links: SiteLinks) async throws -> OutgoingArchive {
         OutgoingArchive(try await export(of: user), of: user.name, links, self)
+    }
+
+    /// The same without direct messages and published posts of private topics. The caller has to check the rights, and log this.
+    package func archiveForAdmin(of user: Account, _ links: SiteLinks) async throws -> OutgoingArchive {
+        var export = try await export(of: user)
+        export.posts.removeAll { $0.visibility == .direct }
+        export.scheduled.removeAll { $0.visibility == .direct }
+        return OutgoingArchive(export, of: user.name, links, self)
     }
 }

@@ -21,6 +21,8 @@ package enum FederationLimits {
     /// How long a remote reply is passed on to the followers of the local author. Its text stays in the outbox meanwhile.
     package static let forwardMilliseconds = hour
     package static let forwardBytes = 32 << 10
+    /// The inboxes that a followers-only post remembers, so that they get its edits and its deletion after their follows have ended.
+    package static let rememberedInboxes = 100
     /// The author of a direct message is told if it has not been delivered within this time.
     package static let undeliveredMilliseconds = hour
     /// The lease of the server that sends for the whole cluster.
@@ -34,6 +36,10 @@ package enum FederationLimits {
     /// The maximum number of activities for one instance that are retried separately. With more, the instance counts as
     /// unreachable.
     package static let latePerHost = 16
+    /// The activities for one instance that wait beside its queue for those on which they depend. With more, the queue waits, too.
+    static let dependentPerHost = 64
+    /// An activity waits for a failed one on which it depends until that has failed more often than this, which takes two hours.
+    static let failuresOfPrerequisite = 5
     /// The activities that the sender remembers for one instance. It finds later ones when they are due.
     static let queuePerHost = 32
     /// How many follows, and responses to follows, one instance gets at the same time. All other activities go out one

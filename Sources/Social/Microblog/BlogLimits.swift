@@ -1,6 +1,6 @@
 /// The limits of what one person can have and send. They are numbers of things for each person, unless the name or the comment says otherwise.
 ///
-/// Raw tuples may break them. So the index also obeys those that bound its memory.
+/// Raw tuples may break most of them. So the index also obeys those that bound its memory.
 package enum BlogLimits {
     // MARK: - Posts
 
@@ -8,6 +8,10 @@ package enum BlogLimits {
     /// Clients count the warning and the message together, so no warning that they accept is longer than a message may be.
     package static let warningLength = PostRules.messageLength.upperBound
     package static let pictureDescriptionLength = 1_500
+    /// The text of the posts in a program's command, up to which `PostScreen` always checks the command at once.
+    package static let shortCommandBytes = 2_000
+    /// The text of longer commands that one server checks, for all programs together.
+    package static let screenedBytesPerSecond = 256 << 10
     package static let pins = 5
     package static let notifications = 1_000
     /// Thousands follow at once when somebody moves here. They must not push out the mentions that the person has not read yet.
@@ -139,6 +143,8 @@ package enum BlogLimits {
     package static let signUpReasonLength = 500
     /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
+    /// A latest state that is more than this older than the backup counts as missing.
+    static let latestStateMilliseconds: UInt64 = 600_000
     /// The deleted posts of one person that admins delete again by one button.
     static let undonePosts = 500
     /// How long followers whom somebody blocked can report posts for followers from before.

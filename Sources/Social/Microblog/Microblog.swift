@@ -17,6 +17,7 @@ package final class Microblog: Sendable {
     package let accounts: AccountService
     package let moderation: ModerationService
     package let notifications: NotificationService
+    package let pushTokenKey: PushTokenKey
     package let federation: FederationService
     package let inbox: InboxService
     package let outbox: OutboxService
@@ -29,6 +30,7 @@ package final class Microblog: Sendable {
     }
     package let previews: PreviewService
     private let converter: VideoConverter?
+    private let screen: PostScreen?
     package let mail: MailService
     package let site: SiteService
     package let backups: BackupService
@@ -68,9 +70,15 @@ package final class Microblog: Sendable {
         package var videos: VideoProcessor?
         /// Tells admins why `videos` is nil.
         package var withoutVideo = VideoObstacle.noProgram
-        /// Tells how remote instances reach this server. Commands have no place, and do not federate.
-        package var place: @Sendable () async -> FederationEndpoint? = { nil }
+        /// Tells how remote instances reach this server. Commands have no endpoint, and do not federate.
+        package var endpoint: @Sendable () async -> FederationEndpoint? = { nil }
         package var mail = MailTransport()
+        /// The screen through which this server passes the commands of programs; nil for commands, and in most tests.
+        package var screen: PostScreen?
+        /// This server's own keys; nil for commands, and if the servers do not encrypt their messages.
+        package var serverKeys: SharedCertificate.Keys?
+        /// The public keys of the cluster's members.
+        package var memberKeys: @Sendable () async -> [[UInt8]] = { [] }
         /// Receives warnings for operators: see `FailureLog`.
         package var log: @Sendable (String) -> Void = { _ in }
         /// Marks a program that never calls `run`, so that its index stays empty. To read that index is a mistake, and this receives its place in the source.
@@ -94,7 +102,7 @@ package final class Microblog: Sendable {
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
         let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory, log: log))
-        let federation = FederationService(database: database, place: settings.place)
+        let federation = FederationService(database: database, endpoint: settings.endpoint)
         let posts = PostService(
             database: database, pictures: pictures, timelines: timelines, federation: federation,
             undoMilliseconds: settings.undoMilliseconds)
@@ -103,6 +111,7 @@ package final class Microblog: Sendable {
         let moderation = ModerationService(
             database: database, pictures: pictures, sessions: sessions, posts: posts, accounts: accounts)
         self.database = database
+        screen = settings.screen
         self.pictures = pictures
         self.sessions = sessions
         self.timelines = timelines
@@ -111,6 +120,7 @@ package final class Microblog: Sendable {
         self.moderation = moderation
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
+        pushTokenKey = PushTokenKey(database: database, own: settings.serverKeys, members: settings.memberKeys)
         self.federation = federation
         inbox = InboxService(database: database, federation: federation, moderation: moderation)
         outbox = OutboxService(database: database, federation: federation, timelines: timelines)
@@ -130,8 +140,7 @@ package final class Microblog: Sendable {
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)
-        restoreChoice = RestoreChoice(
-            database: database, site: site, backups: backups, isRestored: settings.restored != nil)
+        restoreChoice = RestoreChoice(database: database, site: site, restoring: restoring)
         archives = UploadSpace(directory: directory, limits: .init(bytes: 32 << 30, requestsPerPerson: 1))
     }
 
@@ -144,6 +153,8 @@ package final class Microblog: Sendable {
         async let pictures: Void = self.pictures.movePictures()
         async let profilePictures: Void = self.pictures.resizeProfilePictures()
         async let conversions: Void? = converter?.run()
+        async let strandedUploads: Void = StrandedUploads.watch(self.pictures)
+        async let refusals: Void? = screen?.recordRefusals(in: database)
         async let polls: Void = posts.endPolls()
         async let scheduledPosts: Void = posts.postScheduled()
         async let oldPosts: Void = AutoDeletionWorker(
@@ -163,6 +174,7 @@ package final class Microblog: Sendable {
         async let federation: Void = federationMaintenance.run()
         await timelines.words.follow(database.store, self.index)
         await policies
+        await strandedUploads
         await deletions
         await follows
         await polls
@@ -179,9 +191,10 @@ package final class Microblog: Sendable {
         await pictures
         await profilePictures
         await conversions
+        await refusals
         await index
     }
 
     /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind.
-    package func changes() -> AsyncStream<[BlogChange]> { index.news.listen() }
+    package func changes() -> AsyncStream<[BlogChange]> { index.changeFeed.listen() }
 }

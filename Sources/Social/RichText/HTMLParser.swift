@@ -174,6 +174,7 @@ private struct HTMLParser {
         guard kind.isBlock else { return }
         // The builder has ended the blocks within this one.
         elements = Array(elements[..<index]) + elements[index...].filter { $0.kind?.isBlock != true }
-        (breaks, isAtStart) = (gap(around: kind), builder.bytes.isEmpty)
+        breaks = gap(around: kind)
+        isAtStart = builder.bytes.isEmpty
     }
 }

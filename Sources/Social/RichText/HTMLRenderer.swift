@@ -98,7 +98,9 @@ package struct HTMLRenderer {
     /// Renders content that may have paragraphs and blocks.
     private func blocks(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> String
     {
-        var (html, run, offset) = ("", "", range.lowerBound)
+        var html = ""
+        var run = ""
+        var offset = range.lowerBound
         var isTrimmed = context.parent != nil
         while let span = next(&spans, in: offset..<range.upperBound, context) {
             run += words(text[offset..<span.range.lowerBound], context)

@@ -27,7 +27,9 @@ public struct WebPush: Sendable {
             let signingKey = try? P256PrivateKey(scalar: scalar), let sealingKey = derive("push tokens"),
             let topicKey = derive("push topics")
         else { return nil }
-        (self.signingKey, self.sealingKey, self.topicKey) = (signingKey, sealingKey, topicKey)
+        self.signingKey = signingKey
+        self.sealingKey = sealingKey
+        self.topicKey = topicKey
     }
 
     /// The public key by which push services know the cluster. It has padding, as in Mastodon.

@@ -16,6 +16,16 @@ package final class FederationHTTP: Sendable {
         package var look = Duration.seconds(3)
         /// The delay between the checks of two servers whether one of them is delivering.
         package var turn = Duration.seconds(5)
+        /// How long an activity waits after one on which it depends.
+        package var dependency = Duration.milliseconds(FederationLimits.dependencyMilliseconds)
+        /// How often the delivering server checks the time. The next attempt, the next record and the end of the claim change with each
+        /// event, so one timer serves them all.
+        package var tick = Duration.milliseconds(250)
+        /// How long the delivering server must be idle before it releases the work. More posts may follow, and an instance that is back
+        /// may be reported a moment later.
+        package var quiet = Duration.seconds(1)
+        /// The longest time for which a server waits for deliveries without looking. The cluster's clock may be corrected meanwhile.
+        package var idle = Duration.seconds(60)
         /// The time between two writes of the refusal counts.
         package var refusals = Duration.seconds(60)
 

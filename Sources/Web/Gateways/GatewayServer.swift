@@ -98,19 +98,20 @@ package struct GatewayServer: Sendable {
         let positions = LatestPosition()
         let metrics = HTTPMetrics()
         var settings = configuration.microblog
-        settings.place = { [address = configuration.publicAddress?.description] in
+        settings.endpoint = { [address = configuration.publicAddress?.description] in
             await FederationEndpoint(address: address, cluster: "\(cluster.snapshot().id)")
         }
+        settings.memberKeys = { await cluster.snapshot().memberKeys }
         microblog = Microblog(store: store, settings: settings)
         streams = MastodonStreams(microblog: microblog)
         push = PushDelivery(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: configuration.outgoingHosts)),
             times: configuration.pushTimes, logger: logger, server: { await cluster.snapshot().server },
-            place: { await cluster.snapshot().place(for: $0) })
+            rank: { await cluster.snapshot().place(for: $0) })
         previews = PreviewFetcher(
             microblog: microblog,
             pages: LinkedPages(hosts: configuration.previewHosts, address: configuration.publicAddress?.description),
-            turn: configuration.previewTurn, logger: logger, place: { await cluster.snapshot().place(for: $0) })
+            turn: configuration.previewTurn, logger: logger, rank: { await cluster.snapshot().place(for: $0) })
         let limits = RequestLimits(isOn: configuration.limitsRequests)
         federation = FederationHTTP(
             microblog: microblog, hosts: configuration.outgoingHosts, limits: limits, logger: logger,
@@ -166,10 +167,10 @@ package struct GatewayServer: Sendable {
         let names = HostNames(
             publicAddress: configuration.publicAddress, hasCertificate: certificate != nil, host: configuration.host,
             servers: { await cluster.snapshot().members.flatMap { [$0.httpAddress, $0.peerAddress] } },
-            hasAccounts: { await accounts.isSo() },
-            knownAddresses: { await accounts.isSo() ? knownAddresses() : [] },
+            hasAccounts: { await accounts.hasAny() },
+            knownAddresses: { await accounts.hasAny() ? knownAddresses() : [] },
             formerAddresses: { [microblog, own = configuration.publicAddress] in
-                guard await accounts.isSo() else { return [] }
+                guard await accounts.hasAny() else { return [] }
                 let status = await cluster.snapshot()
                 let others = status.members.map(\.name).filter { $0 != status.server }
                 return microblog.site.formerAddresses(of: others).compactMap { PublicAddress($0) }.filter { $0 != own }

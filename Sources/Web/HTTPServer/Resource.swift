@@ -22,8 +22,8 @@ package enum Resource {
     }
 
     static func draft(of name: String, in folder: String) -> [UInt8]? {
-        for place in ["", "Assets/", "Assets/Script/", "Languages/", "Templates/"] {
-            if let file = FileManager.default.contents(atPath: "\(folder)/\(place)\(name)") { return Array(file) }
+        for subfolder in ["", "Assets/", "Assets/Script/", "Languages/", "Templates/"] {
+            if let file = FileManager.default.contents(atPath: "\(folder)/\(subfolder)\(name)") { return Array(file) }
         }
         return nil
     }

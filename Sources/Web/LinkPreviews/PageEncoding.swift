@@ -62,7 +62,9 @@ enum PageEncoding {
     private static func convert(_ page: [UInt8], from name: String) -> [UInt8]? {
         guard let converter = iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else { return nil }
         defer { iconv_close(converter) }
-        var (input, buffer, text) = (page.map { CChar(bitPattern: $0) }, [CChar](repeating: 0, count: 4_096), [UInt8]())
+        var input = page.map { CChar(bitPattern: $0) }
+        var buffer = [CChar](repeating: 0, count: 4_096)
+        var text = [UInt8]()
         input.withUnsafeMutableBufferPointer { input in
             var (source, rest) = (input.baseAddress, input.count)
             while rest > 0 {
@@ -74,7 +76,8 @@ enum PageEncoding {
                 text += buffer.dropLast(room).map { UInt8(bitPattern: $0) }
                 guard problem != 0, problem != E2BIG, rest > 0 else { continue }
                 text += "\u{FFFD}".utf8
-                (source, rest) = (source?.successor(), rest - 1)
+                source = source?.successor()
+                rest = rest - 1
             }
         }
         return text

@@ -18,7 +18,7 @@ package final class PreviewFetcher: Sendable {
     private let pages: LinkedPages
     private let turn: Duration
     /// The number of servers that look at a link before this one. It depends on the given number.
-    private let place: @Sendable (UInt64) async -> Int
+    private let rank: @Sendable (UInt64) async -> Int
     private let logger: Logger
     private let turns = HostTurns(perHost: 2, inAll: 8)
     private let queue = Mutex(PreviewQueue())
@@ -27,13 +27,13 @@ package final class PreviewFetcher: Sendable {
     /// - Parameter turn: the time between the looks of two servers.
     package init(
         microblog: Microblog, pages: LinkedPages, turn: Duration, logger: Logger,
-        place: @escaping @Sendable (UInt64) async -> Int
+        rank: @escaping @Sendable (UInt64) async -> Int
     ) {
         self.microblog = microblog
         self.pages = pages
         self.turn = turn
         self.logger = logger
-        self.place = place
+        self.rank = rank
     }
 
     /// Makes previews, and verifies the links in local profiles, until the task is cancelled.
@@ -56,11 +56,11 @@ package final class PreviewFetcher: Sendable {
             while !Task.isCancelled {
                 // Until the index is complete, previews may seem to be missing. No event tells when it is, and a check costs little.
                 while !microblog.index.isComplete, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let news = microblog.changes()
+                let feed = microblog.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could make these.
                 for post in microblog.previews.latestPosts { look(at: post) }
                 // The stream ends if this server is too busy to read all changes.
-                for await changes in news {
+                for await changes in feed {
                     for change in changes {
                         switch change {
                         case .posted(let post), .changed(let post): look(at: post.id)
@@ -77,7 +77,7 @@ package final class PreviewFetcher: Sendable {
     private func make(_ link: PreviewedLink) async {
         let claim = microblog.previews.claim(for: link)
         var silences = 0
-        await claim.whenFree(after: await place(link.digest), every: turn, within: PreviewService.memory / 2) {
+        await claim.whenFree(after: await rank(link.digest), every: turn, within: PreviewService.memory / 2) {
             // Another server may have made it some time ago.
             guard microblog.previews.isMissing(link) else { return true }
             let (isDone, hasAnswered) =

@@ -17,7 +17,7 @@ package struct MastodonAPI: Sendable {
     let heartbeat: Duration
     let avatars = AvatarCache()
     private let responseCache = ResponseCache<Response>()
-    private let keptForSessions = ResponseCache<Response>()
+    private let sessionCache = ResponseCache<Response>()
 
     package init(
         microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
@@ -228,17 +228,17 @@ package struct MastodonAPI: Sendable {
 
     /// Adds a route whose response is the same for everybody who is not signed in. The response is cached until
     /// something changes: once for all of them, and for each session.
-    func onKept(_ routes: inout Routes, _ pattern: String, _ answer: @escaping Answer) {
+    func onCached(_ routes: inout Routes, _ pattern: String, _ answer: @escaping Answer) {
         on(&routes, .get, pattern, by: .shared) { call in
             if let user = call.user {
-                return try await keeping(for: user, call) { call in
+                return try await caching(for: user, call) { call in
                     try await call.context.amongReaders { _ in try await answer(call) }
                 }
             }
             guard call.context.application == nil else {
                 return try await call.context.amongReaders { _ in try await answer(call) }
             }
-            return try await keeping(in: responseCache, call) { call, known in
+            return try await caching(in: responseCache, call) { call, known in
                 try await call.context.amongReaders { context in
                     // After a change, many requests arrive at once. The first one makes the response for all.
                     if let known = known() { return known }
@@ -249,8 +249,8 @@ package struct MastodonAPI: Sendable {
     }
 
     /// Returns the response that the same session got before, if nothing has changed since.
-    func keeping(for user: SignedInUser, _ call: Call, _ answer: Answer) async throws -> Response {
-        try await keeping(in: keptForSessions, call, for: user.session.digest) { call, _ in try await answer(call) }
+    func caching(for user: SignedInUser, _ call: Call, _ answer: Answer) async throws -> Response {
+        try await caching(in: sessionCache, call, for: user.session.digest) { call, _ in try await answer(call) }
     }
 
     /// Adds a personal list that apps poll. Its response is cached until the index changes, and made on the readers' threads.
@@ -259,7 +259,7 @@ package struct MastodonAPI: Sendable {
         _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response
     ) {
         on(&routes, .get, pattern, needs: scope, by: .shared) { call, user in
-            try await keeping(for: user, call) { call in
+            try await caching(for: user, call) { call in
                 try await call.context.amongReaders { _ in try await answer(call, user) }
             }
         }
@@ -268,7 +268,7 @@ package struct MastodonAPI: Sendable {
     /// - Parameters:
     ///   - session: the only session that may get the response again; nil if everybody may.
     ///   - answer: makes the response. Its second parameter looks for a response once more.
-    private func keeping(
+    private func caching(
         in cache: ResponseCache<Response>, _ call: Call, for session: TokenDigest? = nil,
         _ answer: (Call, () -> Response?) async throws -> Response
     ) async throws -> Response {

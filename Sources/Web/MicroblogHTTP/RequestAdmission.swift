@@ -41,7 +41,7 @@ package struct RequestAdmission: Sendable {
         let (method, pattern) = (context.request.method, context.pattern)
         let isOpen = VisitorRoutes.staysOpen(afterRestore: method, pattern)
         if isOpen, method == .get || method == .head { return nil }
-        guard await accounts.isSo() else { return nil }
+        guard await accounts.hasAny() else { return nil }
         for _ in 0..<50 {
             let stage = try await microblog.restoring.stage()
             guard stage == .running else { return isOpen ? nil : stage }
@@ -67,7 +67,7 @@ package struct RequestAdmission: Sendable {
         }
         if context.options.counting == .byToken {
             // The tuplespace itself refuses unknown tokens.
-            guard !context.request.headers.contains(.authorization), await accounts.isSo() else { return false }
+            guard !context.request.headers.contains(.authorization), await accounts.hasAny() else { return false }
         }
         return try await microblog.access.confirmClosed()
     }
@@ -102,7 +102,7 @@ package struct RequestAdmission: Sendable {
     /// Admits a request to the pages. Reading them has no limit.
     private func page(_ context: RequestContext) async throws -> Caller {
         let network = context.origin.network
-        guard context.request.method == .post, await accounts.isSo() else { return Caller(name: network) }
+        guard context.request.method == .post, await accounts.hasAny() else { return Caller(name: network) }
         let user = try await sessions.user(context)
         let name = user?.name.text ?? network
         // Admins have no limit, because they may have to work in bulk.
@@ -112,7 +112,7 @@ package struct RequestAdmission: Sendable {
 
     /// Admits a request to the tuplespace's interfaces. It counts nobody before there are accounts: queues and locks ask thousands of times a second.
     private func program(_ context: RequestContext) async throws -> Caller {
-        guard await accounts.isSo() else { return Caller() }
+        guard await accounts.hasAny() else { return Caller() }
         if case .token(let digest)? = try? context.credential() {
             let name = digest.text
             // A client that makes up tokens counts as a stranger with each of them.
@@ -159,7 +159,7 @@ package struct RequestAdmission: Sendable {
         let network = context.origin.network
         // Count first, because looking for an unknown token costs a question to the cluster.
         let left = try limits.count(.any, of: network)
-        var caller = Caller(name: await accounts.isSo() ? network : nil, allowance: left)
+        var caller = Caller(name: await accounts.hasAny() ? network : nil, allowance: left)
         if token.hasPrefix(ClientApplication.ownTokenPrefix) {
             let id = String(token.dropFirst(ClientApplication.ownTokenPrefix.count))
             let application = ClientApplication(id: id, try await microblog.database.clusterSecret())

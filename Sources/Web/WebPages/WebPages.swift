@@ -21,7 +21,7 @@ package struct WebPages: Sendable {
     let setupSecret: String
     /// Streams tuplespace events, and limits the number of open requests.
     let tuples: TupleRoutes
-    let kept = ResponseCache<CachedPage>()
+    let pageCache = ResponseCache<CachedPage>()
 
     package init(
         microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,

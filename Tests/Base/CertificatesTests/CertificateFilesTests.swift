@@ -145,7 +145,7 @@ final class CertificateFilesTests {
         }
     }
 
-    @Test("that are wrong are named, with what is wrong")
+    @Test("that are invalid are named in the error, with the problem")
     func wrong() throws {
         let good = try String(contentsOfFile: files.certificate, encoding: .utf8)
         let text = try authority.certificateText()

@@ -48,7 +48,7 @@ import Testing
         #expect(Shop.outcome(["run-tool"]) == .wrongUsage(expected))
     }
 
-    @Test("Other errors are failures, in their own words") func failures() {
+    @Test("Other errors are failures, and keep their own message") func failures() {
         struct Described: LocalizedError { var errorDescription: String? { "the safe is jammed" } }
         #expect(Shop.outcome(["secret"]) == .failure("Jammed()"))
         #expect(Shop.explain(Described()) == .failure("the safe is jammed"))

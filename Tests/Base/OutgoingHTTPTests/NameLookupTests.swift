@@ -33,7 +33,7 @@ struct NameLookupTests {
         #expect(asked.withLock { $0 } == room, "a question is asked though nobody waits for the answer")
     }
 
-    @Test("A lookup that gets no thread fails, and gives up its place", .timeLimit(.minutes(1)))
+    @Test("A lookup that gets no thread fails, and releases its slot", .timeLimit(.minutes(1)))
     func noThreads() async throws {
         let hasThreads = Atomic(false)
         let found = try #require(IPAddress("192.0.2.1"))

@@ -97,7 +97,7 @@ struct TrustTests {
         [22, 3, 3, 0, 42, 2, 0, 0, 38, 3, 3] + [UInt8](repeating: 7, count: 32) + [0, 0xc0, 0x2b, 0]
 
     @Test(
-        "is missing if the handshake fails, and the reason is given in words",
+        "is missing if the handshake fails, and the error explains why",
         arguments: [
             (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), "it does not use TLS on this port: try http://"),
             ([], "it closed the connection during the TLS handshake"),

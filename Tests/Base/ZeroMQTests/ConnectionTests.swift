@@ -57,7 +57,7 @@ struct ConnectionTests {
         #expect(kept.first?.connectionMark == marks.first && kept.first?.count == 1_000_000)
     }
 
-    @Test("A frame that was not received bears no mark")
+    @Test("A frame that was not received has no connection mark")
     func unmarked() { #expect(Frame().connectionMark == nil) }
 
     @Test("The ids that a ROUTER assigns start at a different number in each process")

@@ -51,13 +51,8 @@ import Testing
                     request.setValue("application/json", forHTTPHeaderField: "Content-Type")
                     if let token { request.setValue("Bearer \(token)", forHTTPHeaderField: "Authorization") }
                     request.httpBody = Data(#"{"tuple":\#(Self.hi)}"#.utf8)
-                    let deadline = Date(timeIntervalSinceNow: 60)
-                    while true {
-                        let (_, response) = try await URLSession.shared.data(for: request)
-                        let status = try #require(response as? HTTPURLResponse).statusCode
-                        // There may be an election at any time.
-                        if status != 503 || Date() > deadline { return status }
-                    }
+                    let (_, response) = try await URLSession.shared.data(for: request)
+                    return try #require(response as? HTTPURLResponse).statusCode
                 }
                 #expect(try await status(nil) == 401)
                 #expect(try await status("nonsense") == 401)

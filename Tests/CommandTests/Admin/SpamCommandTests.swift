@@ -1,8 +1,9 @@
+import Foundation
 import Testing
 
 @Suite("starling admin spam")
 struct SpamCommandTests {
-    @Test("Operators change the rules, find a sender and suspend it")
+    @Test("Operators change the rules, which hold for programs, too, and find a sender and suspend it")
     func spam() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             func run(_ arguments: String..., input: String = "") async throws -> Program.Result {
@@ -15,6 +16,12 @@ struct SpamCommandTests {
                 "spam", "rules", "--words-from", "-", "--link", "https://Spam.example/", input: "\u{FEFF}pills\r\n")
             #expect(rules.output == "word: pills\nlink: spam.example\nmentions: no limit\nhold: off\n", "\(rules)")
             #expect(try await run("spam", "rules", "--remove", "other").code != 0)
+            let token = try await run("token", "create", "--user", "bob").output
+            try token.write(toFile: "\(cluster.directory.path)/token", atomically: true, encoding: .utf8)
+            for (text, isRefused) in [("cheap pills", true), ("tea", false)] {
+                let posted = try await cluster.run(["post", "--user", "bob", "--token-file", "token", text])
+                #expect((posted.code != 0) == isRefused && posted.errors.contains("“pills”") == isRefused, "\(posted)")
+            }
             let asked = try await run("spam", "find", "coins", "--then", "suspend")
             #expect(asked.output.hasPrefix("bob\n") && asked.errors.contains("give --yes"), "\(asked)")
             #expect(try await run("spam", "find", "coins", "--then", "suspend", "--yes").code == 0)

@@ -43,7 +43,7 @@ struct BrowserTests {
         try await run("people.py", servers: 1) { _ in [Repository.url(".build/people").path] }
     }
 
-    @Test("a newcomer on a phone joins, reads 100 posts, and finds their place again in five ways")
+    @Test("a newcomer on a phone joins, reads 100 posts, and returns to their reading position in five ways")
     func place() async throws {
         try await run("place.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
     }

@@ -6,8 +6,6 @@ import struct
 import requests
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
-from requests.adapters import HTTPAdapter
-from urllib3.util import Retry
 
 PASSWORD = "correct horse battery staple"
 # A busy machine is slow, and in no way wrong.
@@ -76,8 +74,6 @@ def app_of(base, name):
     """A program that posts for somebody."""
     session = requests.Session()
     session.headers["Authorization"] = f"Bearer {token(base, name)}"
-    # There may be an election at any time.
-    session.mount(base, HTTPAdapter(max_retries=Retry(total=10, backoff_factor=0.1, status_forcelist=[503], allowed_methods=None)))
     return session
 
 

@@ -1,6 +1,7 @@
 import Foundation
 import TestPlan
 import Testing
+import Waiting
 
 /// A cluster that people grow, shrink and move, by the commands alone.
 @Suite(.serialized) struct MembersTests {
@@ -25,17 +26,15 @@ import Testing
         var voters: [String] { members.filter(\.voter).map(\.name) }
     }
 
-    /// How a server sees the cluster, once it sees it so: one that does not lead is some heartbeats late. As it does after a minute, if it
-    /// does not.
+    /// Waits until a server's view of the cluster fulfils a condition. A follower's view is some heartbeats late.
     static func status(
         _ cluster: TestCluster, at names: [String]? = nil, when holds: (Status) -> Bool = { _ in true }
     ) async throws -> Status {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while true {
+        try await eventually("the members are as expected") {
             let result = try await cluster.run(["cluster", "members", "--json"], at: names)
             try #require(result.code == 0, "\(result.errors)")
             let status = try result.json(Status.self)
-            if holds(status) || ContinuousClock.now > deadline { return status }
+            return holds(status) ? status : nil
         }
     }
 

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// Demos lead commands without flags to themselves, but never away from another cluster.
 @Suite(.serialized) struct DemoContextTests {
@@ -60,11 +61,9 @@ import Testing
         #expect(try await clientFile() == "\(directory.path)/first/plan/client.json")
         // Killed, it cannot take itself away.
         first.kill()
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while try await clientFile() != "\(directory.path)/second/plan/client.json", Date() < deadline {
-            try await Task.sleep(for: .milliseconds(50))
+        try await eventually("commands reach the second demo") {
+            try await clientFile() == "\(directory.path)/second/plan/client.json"
         }
-        #expect(try await clientFile() == "\(directory.path)/second/plan/client.json")
         try await end(second)
         #expect(!FileManager.default.fileExists(atPath: saved))
     }

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// The demo as a newcomer runs it.
 @Suite(.serialized) struct DemoTests {
@@ -29,14 +30,7 @@ import Testing
     }
 
     private func waitUntilGone(_ pids: [Int32]) async throws {
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while pids.contains(where: { kill($0, 0) == 0 }) {
-            guard Date() < deadline else {
-                Issue.record("servers of the demo still run")
-                return
-            }
-            try await Task.sleep(for: .milliseconds(50))
-        }
+        try await eventually("the demo's servers are gone") { pids.allSatisfy { kill($0, 0) != 0 } }
     }
 
     @Test("A demo stops cleanly and keeps its data") func aDemoEndsCleanlyAndFindsAllAsItWas() async throws {
@@ -116,21 +110,14 @@ import Testing
         func isPaused() -> Bool {
             (try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8))?.contains(") T ") == true
         }
-        func waitUntil(_ what: Comment, _ holds: () -> Bool) async throws {
-            let deadline = Date(timeIntervalSinceNow: 60)
-            while !holds() {
-                try #require(Date() < deadline, what)
-                try await Task.sleep(for: .milliseconds(50))
-            }
-        }
         for command in ["cut", "pause"] {
             // The second command must not undo the first.
             for _ in 1...2 { try demo.type("\(command) b") }
-            try await waitUntil("b is left out") { command == "cut" ? !isReady() : isPaused() }
+            try await eventually("b is left out") { command == "cut" ? !isReady() : isPaused() }
             let post = try await Program.run(["post", "--user", "me", "--topic", "t", command], in: directory)
             #expect(post.code == 0, "\(post.errors)")
             try demo.type("heal")
-            try await waitUntil("b has caught up") {
+            try await eventually("b has caught up") {
                 !isPaused() && isReady() && Ports.ask("/topics/t", port: base + 41).contains(command)
             }
         }

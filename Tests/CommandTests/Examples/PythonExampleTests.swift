@@ -1,6 +1,7 @@
 import Foundation
 import Repository
 import Testing
+import Waiting
 
 /// Examples/python, written from docs/formats alone, with real servers.
 @Suite(.serialized) struct PythonExampleTests {
@@ -73,7 +74,7 @@ import Testing
         .enabled(if: isAvailable)
     )
     func operationsOfTheSpecification() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let server = try #require(try servers(cluster).first)
             let result = try await Program.run(
                 at: Self.python, ["-B", "-c", operations, server.client, server.publicKey], in: cluster.directory,
@@ -124,11 +125,9 @@ import Testing
     private func waitForResults(
         _ count: Int, _ cluster: TestCluster, at servers: [String]? = nil
     ) async throws -> Int {
-        let deadline = Date(timeIntervalSinceNow: 90)
-        while true {
+        try await eventually("there are \(count) results", within: .seconds(90)) {
             let found = try await results(cluster, at: servers)
-            if found >= count { return found }
-            try #require(Date() < deadline, "the workers do not work")
+            return found >= count ? found : nil
         }
     }
 }

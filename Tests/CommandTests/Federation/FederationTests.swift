@@ -1,5 +1,6 @@
 import Foundation
 import Repository
+import TestPlan
 import Testing
 
 /// Three real servers that federate as https://blog.example, and one of somebody else.
@@ -28,7 +29,9 @@ struct FederationTests {
         try await body(cluster, settings)
     }
 
-    private func python(_ script: String, _ cluster: TestCluster, port: Int, input: Pipe? = nil) throws
+    private func python(
+        _ script: String, _ cluster: TestCluster, port: Int, input: Pipe? = nil, environment: [String: String] = [:]
+    ) throws
         -> RunningProgram
     {
         let ports = try cluster.names.map { String(try cluster.httpPort($0)) }
@@ -36,7 +39,8 @@ struct FederationTests {
             at: PythonEnvironment.program(of: "federation"),
             ["\(Self.scripts)/Federation/\(script)", "\(cluster.directory.path)/peer", String(port)] + ports,
             in: cluster.directory,
-            environment: ["PYTHONPATH": "\(Self.scripts)/Microblog", "PASSWORD": AppUser.password],
+            environment: ["PYTHONPATH": "\(Self.scripts)/Microblog", "PASSWORD": AppUser.password].merging(environment)
+            { $1 },
             input: input)
     }
 
@@ -61,12 +65,13 @@ struct FederationTests {
     }
 
     @Test(
-        "come by the thousand within a minute, and all are accepted, though each of our servers is killed meanwhile",
+        "come at a thousand a minute, and all are accepted, though each of our servers is killed meanwhile",
         .timeLimit(.minutes(15)))
     func moving() async throws {
         let port = Ports.base()
+        let people = TestPlan.isThorough ? 1_000 : 300
         try await withSite(port: port) { cluster, settings in
-            let village = try python("moving.py", cluster, port: port)
+            let village = try python("moving.py", cluster, port: port, environment: ["PEOPLE": "\(people)"])
             for (number, name) in cluster.names.enumerated() {
                 try await village.waitUntil(says: "accepted ", times: 2 * number + 1, within: 300)
                 cluster.kill(name)
@@ -78,9 +83,9 @@ struct FederationTests {
             let ada = try await AppUser.signIn("ada", cluster)
             for name in cluster.names {
                 let account = try await ada.ask("/api/v1/accounts/verify_credentials", at: name, [])
-                #expect(account.contains(#""followers_count":1000,"#), "\(name): \(account)")
+                #expect(account.contains(#""followers_count":\#(people),"#), "\(name): \(account)")
             }
-            print("a thousand followers: \(village.said.split(separator: "\n").suffix(2).joined(separator: "; "))")
+            print("\(people) followers: \(village.said.split(separator: "\n").suffix(2).joined(separator: "; "))")
         }
     }
 

@@ -1,13 +1,14 @@
-"""A thousand people of another server follow Ada within a minute, because she has moved here. Each of them must get an answer.
+"""People of another server follow Ada, a thousand a minute, because she has moved here. Each of them must get an answer.
 
-usage: moving.py DIRECTORY PEER_PORT SITE_PORT…
+usage: PEOPLE=1000 moving.py DIRECTORY PEER_PORT SITE_PORT…
 
 Servers may be killed meanwhile. As real servers do, this one sends an activity again until it is taken. It prints `accepted`
-for each hundred answers.
+for each tenth of the answers.
 """
 
 import concurrent.futures
 import logging
+import os
 import sys
 import threading
 import time
@@ -15,7 +16,9 @@ import time
 import requests
 from peer import SITE, Peer, stay_on_loopback
 
-PEOPLE, MINUTE = 1_000, 60
+PEOPLE = int(os.environ["PEOPLE"])
+PEOPLE_PER_MINUTE = 1_000
+MINUTE = 60
 logging.getLogger("werkzeug").setLevel(logging.ERROR)
 directory, port, *ports = sys.argv[1:]
 stay_on_loopback(ports)
@@ -34,13 +37,13 @@ class Village(Peer):
         with self.lock:
             count = len(self.accepted)
             self.accepted.add(activity["object"]["actor"])
-            if len(self.accepted) > count and len(self.accepted) % 100 == 0:
+            if len(self.accepted) > count and len(self.accepted) % (PEOPLE // 10) == 0:
                 print(f"accepted {len(self.accepted)}", flush=True)
 
 
 def follow(number):
-    """Follows at its time within the minute, and again until that is taken."""
-    time.sleep(max(0, began + number * MINUTE / PEOPLE - time.monotonic()))
+    """Follows at its time, and again until that is taken."""
+    time.sleep(max(0, began + number * MINUTE / PEOPLE_PER_MINUTE - time.monotonic()))
     activity = peer.make("Follow", f"{SITE}/users/ada", people[number])
     refused = []
     while time.monotonic() < began + 10 * MINUTE:

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 @Suite("Accounts on the command line")
 struct AccountCommandTests {
@@ -24,7 +25,7 @@ struct AccountCommandTests {
                 let reply = try await Program.run(
                     at: "/usr/bin/curl",
                     [
-                        "-s", "--max-time", "60", "--retry", "20", "-X", method, "-H", "Content-Type: application/json",
+                        "-s", "--max-time", "60", "-X", method, "-H", "Content-Type: application/json",
                         "-d", body,
                         "http://\(cluster.httpAddress("a"))/\(path)",
                     ], in: cluster.directory)
@@ -230,14 +231,7 @@ struct AccountCommandTests {
         // Certificates tell their time in seconds: another one is known by it only in the next.
         try await Task.sleep(for: .seconds(1.2))
         try await make()
-        var second = first
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while second == first, Date() < deadline {
-            // The files are looked at once a second.
-            try await Task.sleep(for: .milliseconds(100))
-            second = try await serial()
-        }
-        #expect(second != first)
+        try await eventually("the new certificate is in use") { try await serial() != first }
         try await cluster.waitUntil("a", says: "was reloaded")
         let half = try await cluster.run([
             "serve", "--data", "x", "--name", "a", "--plan", "plan/a.plan.json", "--web-certificate", "y",

@@ -2,6 +2,7 @@ import Foundation
 import Repository
 import TestPlan
 import Testing
+import Waiting
 
 /// Programs that people have, against real servers: they sign in by the pages' own forms and an authorization code.
 @Suite("Clients of the Mastodon API")
@@ -9,11 +10,13 @@ struct MastodonClientTests {
     private static let scripts = Repository.url("Tests/CommandTests/Microblog").path
     private static let setupSecret = "once-upon-a-time-there-was"
 
-    /// Runs a script with the secret for the first account and the addresses of a cluster of three.
+    /// Runs a script with the secret for the first account and the address of the first server.
+    /// - Parameter killsServer: whether the script kills a server. Only then may it repeat requests.
     private func converse(
-        _ environment: String, _ script: String, serving settings: [String] = [], _ more: (TestCluster) -> [String]
+        _ environment: String, _ script: String, servers: Int, killsServer: Bool = false,
+        serving settings: [String] = [], _ more: (TestCluster) -> [String]
     ) async throws {
-        let cluster = try await TestCluster(servers: 3)
+        let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
         try await cluster.startAll(["--password-rounds", "10"] + settings)
         try await cluster.waitUntil("a", says: "secret=")
@@ -22,7 +25,8 @@ struct MastodonClientTests {
         let result = try await Program.run(
             at: PythonEnvironment.program(of: environment),
             ["\(Self.scripts)/\(script)", String(secret)] + addresses + more(cluster), in: cluster.directory,
-            within: 600)
+            environment: killsServer ? ["SERVERS_DIE": "1"] : [:], within: 600)
+        noteRetries(in: result.errors)
         #expect(result.code == 0 && result.output.contains("all is well"), "\(result.output)\n\(result.errors)")
     }
 
@@ -30,7 +34,7 @@ struct MastodonClientTests {
         "Mastodon.py completes its scenario, and continues at another server when the first is killed",
         arguments: ["clients"] + (TestPlan.isThorough ? ["old-clients"] : []))
     func mastodonPy(_ environment: String) async throws {
-        try await converse(environment, "mastodon_py.py") { cluster in
+        try await converse(environment, "mastodon_py.py", servers: 3, killsServer: true) { cluster in
             ["http://\(cluster.httpAddress("b"))", String(cluster.pid("a") ?? 0)]
         }
     }
@@ -38,18 +42,20 @@ struct MastodonClientTests {
     @Test("Mastodon.py uses the features in an app's menus, and a phone gets push notifications")
     func functions() async throws {
         let phone = Ports.base()
-        try await converse("clients", "mastodon_functions.py", serving: Self.pushing(to: phone)) { _ in ["\(phone)"] }
+        try await converse("clients", "mastodon_functions.py", servers: 3, serving: Self.pushing(to: phone)) { _ in
+            ["\(phone)"]
+        }
     }
 
     @Test("a WebSocket client at one server receives what is posted at another")
     func webSockets() async throws {
-        try await converse("clients", "streams.py") { ["http://\($0.httpAddress("b"))"] }
+        try await converse("clients", "streams.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
     @Test("The toot client completes its scenario", arguments: ["new"] + (TestPlan.isThorough ? ["/usr/bin/toot"] : []))
     func toot(_ program: String) async throws {
         let path = program == "new" ? try PythonEnvironment.program("toot", of: "clients") : program
-        try await converse("clients", "toot_cli.py") { _ in [path] }
+        try await converse("clients", "toot_cli.py", servers: 1) { _ in [path] }
     }
 
     @Test(
@@ -78,7 +84,9 @@ struct MastodonClientTests {
             at: try PythonEnvironment.program(of: "clients"),
             ["\(Self.scripts)/\(script)", Self.setupSecret, page, last],
             in: cluster.directory,
-            environment: ["REQUESTS_CA_BUNDLE": certificate, "WEBSOCKET_CLIENT_CA_BUNDLE": certificate])
+            environment: [
+                "REQUESTS_CA_BUNDLE": certificate, "WEBSOCKET_CLIENT_CA_BUNDLE": certificate, "SERVERS_DIE": "1",
+            ])
         defer { people.kill() }
         while people.isRunning {
             for name in cluster.names where people.isRunning {
@@ -91,6 +99,14 @@ struct MastodonClientTests {
             }
         }
         #expect(try await people.end() == 0 && people.said.contains("all is well"), "\(people.said)")
+        noteRetries(in: people.said)
+    }
+
+    /// Reports the requests that a script has repeated: see `support.py`.
+    private func noteRetries(in errors: String, line: Int = #line) {
+        let repeated = errors.matches(of: #/\[repeated\] (.*)/#)
+        guard let first = repeated.first else { return }
+        Retries.note("\(repeated.count) requests, such as: \(first.1)", line: line)
     }
 
     /// The servers take this port for the push service that the scripts name.

@@ -3,10 +3,13 @@
 import html
 import re
 import urllib.parse
+from typing import Any
 
 import requests
 from requests.adapters import HTTPAdapter
 from urllib3.util import Retry
+
+from support import SERVERS_DIE, note_retry
 
 
 def problem(reply):
@@ -14,9 +17,17 @@ def problem(reply):
     return reply.status_code, re.findall(r'role="alert".*?</div>', reply.text, re.S)
 
 
+class NotedRetry(Retry):
+    def increment(self, method: str | None = None, url: str | None = None, *more: Any, **others: Any) -> "NotedRetry":
+        note_retry(f"{method} {url}")
+        return super().increment(method, url, *more, **others)
+
+
 def patient(session):
-    """Makes a session retry if the server is gone or has no leader."""
-    again = Retry(total=10, backoff_factor=0.1, status_forcelist=[502, 503, 504], allowed_methods=None)
+    """Makes a session retry if the server is gone or has no leader, but only in a test that kills servers."""
+    if not SERVERS_DIE:
+        return session
+    again = NotedRetry(total=10, backoff_factor=0.1, status_forcelist=[502, 503, 504], allowed_methods=None)
     for scheme in ("http://", "https://"):
         session.mount(scheme, HTTPAdapter(max_retries=again))
     return session

@@ -2,8 +2,17 @@
 
 import os
 import struct
+import sys
 import time
 import zlib
+
+# Only a test that kills servers may repeat a request. In all others, the first failure is final.
+SERVERS_DIE = "SERVERS_DIE" in os.environ
+
+
+def note_retry(request: str) -> None:
+    """MastodonClientTests counts these lines."""
+    print(f"[repeated] {request}", file=sys.stderr)
 
 
 def eventually(what, condition):

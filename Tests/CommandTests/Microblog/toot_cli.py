@@ -12,6 +12,7 @@ import tempfile
 from pathlib import Path
 
 from people import Person
+from support import SERVERS_DIE, note_retry
 
 secret, base, program = sys.argv[1:4]
 host = re.sub("https?://", "", base)
@@ -31,8 +32,9 @@ def toot(*arguments, check=True):
     for _ in range(10):
         done = subprocess.run([program, *arguments], env=environment, capture_output=True, text=True, timeout=60, input="")
         output = re.sub(r"\x1b\[[0-9;]*m", "", done.stdout + done.stderr)
-        if done.returncode == 0 or not re.search("50[234]|Bad Gateway", output):
+        if done.returncode == 0 or not SERVERS_DIE or not re.search("50[234]|Bad Gateway", output):
             break
+        note_retry(f"toot {arguments[0]}")
     assert done.returncode == 0 or not check, (arguments, done.returncode, output)
     return output
 

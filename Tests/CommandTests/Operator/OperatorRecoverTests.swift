@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 private struct LogReport: Decodable {
     var server: String
@@ -165,12 +166,10 @@ private struct Posts: Decodable {
             }
             cluster.send(SIGUSR1, to: "a")
             let save = ["snapshot", "save", "data-a", "--out", "backup"]
-            var saved = try await operate(cluster, save)
             // Another process writes the snapshot, and only its file tells when it is there.
-            let deadline = Date(timeIntervalSinceNow: 60)
-            while saved.code == 3, Date() < deadline {
-                try await Task.sleep(for: .milliseconds(50))
-                saved = try await operate(cluster, save)
+            let saved = try await eventually("the snapshot is there") {
+                let result = try await operate(cluster, save)
+                return result.code == 3 ? nil : result
             }
             #expect(saved.code == 0 && saved.output.contains("is in backup"), "\(saved.errors)")
             let attributes = try FileManager.default.attributesOfItem(atPath: cluster.directory.path + "/backup")

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 @Suite struct DeletedDataTests {
     /// The names of the log segments and snapshots that contain a text.
@@ -27,18 +28,14 @@ import Testing
         // A deletion on a page keeps the post for five minutes of lease time, which the wall clock does not move.
         let taken = try await cluster.run(["tuple", "take", "blog", #"["ann","tea","\#(deleted)"]"#])
         try #require(taken.code == 0, "\(taken.errors)")
-        var left = try files(with: deleted, cluster)
-        try #require(!left.isEmpty, "the log has the text at first")
+        try #require(try !files(with: deleted, cluster).isEmpty, "the log has the text at first")
 
         try clock.set(ahead: 7 * 86_400)
-        let deadline = Date(timeIntervalSinceNow: 75)
-        while !left.isEmpty, Date() < deadline {
-            try await Task.sleep(for: .seconds(1))
-            left = try files(with: deleted, cluster)
+        try await eventually("the text has left the disk", within: .seconds(75)) {
+            try files(with: deleted, cluster).isEmpty
         }
         #expect(try await cluster.stop("a") == 0)
-        left = try files(with: deleted, cluster)
-        #expect(left.isEmpty, "\(cluster.log("a"))")
+        #expect(try files(with: deleted, cluster).isEmpty, "\(cluster.log("a"))")
         let snapshots = try files(with: kept, cluster).filter { $0.hasPrefix("snapshot-") }
         #expect(!snapshots.isEmpty, "this test can find texts in snapshots")
 

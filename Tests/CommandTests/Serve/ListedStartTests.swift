@@ -4,6 +4,7 @@ import ClusterStatus
 import Foundation
 import Raft
 import Testing
+import Waiting
 
 @testable import starling
 
@@ -37,12 +38,9 @@ import Testing
     }
 
     private func waitUntilOK(_ path: String, at port: Int) async throws {
-        for _ in 0..<900 {
-            if Ports.ask(path, port: port).hasPrefix("HTTP/1.1 200") { return }
-            // The server is another process, and does not log when it becomes ready.
-            try await Task.sleep(for: .milliseconds(100))
+        try await eventually("\(path) at port \(port) is OK", within: .seconds(90)) {
+            Ports.ask(path, port: port).hasPrefix("HTTP/1.1 200")
         }
-        throw DidNotEnd(description: Ports.ask(path, port: port))
     }
 
     @Test("Only the first server founds a cluster, and only if all others say that they are empty")
@@ -286,7 +284,7 @@ import Testing
         let write = try await Program.run(
             ["tuple", "write", "notes", "[1]", "--client-file", "s0/client.json"], in: directory,
             environment: ["STARLING_REQUEST_TIMEOUT": "1"])
-        #expect(write.code != 0 && write.errors.contains("restores a backup"), "\(write.errors)")
+        #expect(write.code != 0 && write.errors.contains("until a backup is restored"), "\(write.errors)")
         let saved = try FileManager.default.contentsOfDirectory(atPath: "\(directory.path)/safe")
         let backup = try #require(saved.first { $0.hasSuffix(".snapshot") })
         let form = ["-d", "secret=sesame", "--data-urlencode", "backup=\(backup)"]

@@ -21,13 +21,10 @@ import Waiting
 
     /// Waits until a server's metric says that there is a backup, or that there is none.
     private func waitForMetric(isSet: Bool, at name: String = "a", _ cluster: TestCluster) async throws {
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while true {
+        try await eventually("the metric of \(name) shows \(isSet ? "a" : "no") backup") {
             let metrics = Ports.ask("/metrics", port: try cluster.httpPort(name))
             let value = metrics.firstMatch(of: #/\nstarling_last_backup_timestamp_seconds (\S+)/#)?.1
-            if value.flatMap({ Double($0) }).map({ $0 > 0 }) == isSet { return }
-            try #require(Date() < deadline, "the metric is \(value ?? "missing"): \(cluster.log(name))")
-            try await Task.sleep(for: .milliseconds(50))
+            return value.flatMap { Double($0) }.map { $0 > 0 } == isSet
         }
     }
 
@@ -90,11 +87,7 @@ import Waiting
             #expect(!(cluster.log("b") + cluster.log("c")).contains("is gone"))
             for name in first { try remove("safe-a/\(name)", cluster) }
         }
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while !(cluster.log("b") + cluster.log("c")).contains("is complete") {
-            try #require(Date() < deadline, "there is no new backup")
-            try await Task.sleep(for: .milliseconds(50))
-        }
+        try await eventually("there is a new backup") { (cluster.log("b") + cluster.log("c")).contains("is complete") }
         try await waitForMetric(isSet: true, at: "c", cluster)
     }
 

@@ -62,7 +62,7 @@ import Testing
         #expect(SystemFile.text("/proc/self/maps").utf8.count > 8_192)
     }
 
-    @Test("A mounted disk or folder is there")
+    @Test("A mounted disk or folder counts as present")
     func mounted() {
         #expect(missing("/srv/starling/a", "40 22 8:17 / /srv/starling rw - ext4 /dev/sdb1 rw") == nil)
         #expect(missing("/mnt/my data/a", "41 22 8:1 /srv/big /mnt/my\\040data rw - ext4 /dev/sda1 rw") == nil)
@@ -80,7 +80,7 @@ import Testing
         #expect(missing("subvolid=256,subvol=/@") == "/srv/starling")
     }
 
-    @Test("systemd mounts a service's own directory at its place, which does not replace the disk")
+    @Test("A disk is still missing if only systemd has mounted the service's own directory")
     func sandbox() {
         let own = "50 22 8:1 /srv/starling /srv/starling rw - ext4 /dev/sda1 rw"
         #expect(missing("/srv/starling/a", own) == "/srv/starling")

@@ -1,6 +1,7 @@
 import Foundation
 import Repository
 import Testing
+import Waiting
 
 /// Tests security properties of the HTTP port that are not visible in any page.
 @Suite("The page's port, from outside")
@@ -12,7 +13,7 @@ struct PagePortTests {
 
     @Test("Requests with both Content-Length and chunking are refused, as are TRACE and directory listings")
     func strangeRequests() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let port = try cluster.httpPort("a")
             // A proxy in front might see the end elsewhere, and take the rest for another's request.
             let both = Ports.ask("/livez", port: port, headers: ["Content-Length: 4", "Transfer-Encoding: chunked"])
@@ -27,7 +28,8 @@ struct PagePortTests {
             }
             // Browsers show only that there is no encryption. The log says what to type.
             _ = try await curl(cluster, "https://\(cluster.httpAddress("a"))/")
-            try await cluster.waitUntil("a", says: "used https:// at port \(port), which has no certificate")
+            let advice = "used https:// at port \(port), which has no certificate"
+            try await eventually("the log has the advice") { cluster.log("a").contains(advice) }
         }
     }
 

@@ -1,6 +1,7 @@
 import Foundation
 import TestPlan
 import Testing
+import Waiting
 
 @Suite("Servers behind a proxy", .serialized)
 struct ProxyTests {
@@ -28,15 +29,9 @@ struct ProxyTests {
         }
         /// Until it answers so; a proxy or a cluster may need a moment.
         func wait(_ path: String, _ part: String) async throws {
-            var reply = ""
-            let deadline = Date(timeIntervalSinceNow: 20)
-            while Date() < deadline {
-                reply = try await curl("\(page)\(path)")
-                if reply.contains(part) { return }
-                // Servers and the proxy notice each other by and by, and tell nobody.
-                try await Task.sleep(for: .milliseconds(100))
+            try await eventually("\(path) has \(part)", within: .seconds(20)) {
+                try await curl("\(page)\(path)").contains(part)
             }
-            Issue.record("\(path) never had \(part): \(reply.prefix(500))")
         }
         try await wait("/livez", "ok\n")
 

@@ -2,6 +2,7 @@ import Foundation
 import Synchronization
 import TestReceiver
 import Testing
+import Waiting
 
 /// Real servers that die, and a phone.
 @Suite("Notifications that survive a server")
@@ -41,11 +42,9 @@ struct PushTests {
         }
         /// Waits until there are so many messages.
         func messages(_ count: Int) async throws -> [Receiver.Request] {
-            let deadline = Date(timeIntervalSinceNow: 120)
-            while true {
+            try await eventually("\(count) messages arrive", within: .seconds(120)) {
                 let messages = receivers.values.flatMap(\.requests)
-                if messages.count >= count || Date() > deadline { return messages }
-                try await Task.sleep(for: .milliseconds(50))
+                return messages.count >= count ? messages : nil
             }
         }
         try await post("first", at: "a")

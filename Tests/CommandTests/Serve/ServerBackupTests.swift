@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// Backups that a server makes and restores by itself, without any command.
 @Suite(.serialized) struct ServerBackupTests {
@@ -47,7 +48,7 @@ import Testing
             let suspended = try await cluster.run(["admin", "user", "disable", "bob"])
             #expect(suspended.code == 0, "\(suspended.errors)")
             // The server notes that beside the backup a moment later.
-            let (folder, deadline) = ("\(cluster.directory.path)/safe", Date(timeIntervalSinceNow: 60))
+            let folder = "\(cluster.directory.path)/safe"
             func isNoted(_ text: String) -> Bool {
                 let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
                 return names.contains { name in
@@ -55,12 +56,11 @@ import Testing
                         && FileManager.default.contents(atPath: "\(folder)/\(name)")?.range(of: Data(text.utf8)) != nil
                 }
             }
-            while !isNoted("suspended"), Date() < deadline { try await Task.sleep(for: .milliseconds(50)) }
+            try await eventually("the suspension is noted") { isNoted("suspended") }
             // A token is no tuple. The server notes its end all the same.
             #expect(isNoted(digest))
             #expect(try await cluster.run(["admin", "token", "revoke", digest]).code == 0)
-            while isNoted(digest), Date() < deadline { try await Task.sleep(for: .milliseconds(50)) }
-            #expect(!isNoted(digest))
+            try await eventually("the revocation is noted") { !isNoted(digest) }
             #expect(try await cluster.stop("a") == 0)
             let backup = try #require(
                 try FileManager.default.contentsOfDirectory(atPath: folder).first { $0.hasSuffix(".snapshot") })

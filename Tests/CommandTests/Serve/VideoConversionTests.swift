@@ -1,6 +1,7 @@
 import Foundation
 import Repository
 import Testing
+import Waiting
 
 @Suite(.serialized) struct VideoConversionTests {
     /// The ffmpeg that a server runs now.
@@ -36,6 +37,7 @@ import Testing
             try #require(sent.hasPrefix("HTTP/1.1 202") && sent.contains(#""url":null"#), "\(sent)")
             let id = try #require(sent.firstMatch(of: /"id":"(\d+)"/)?.1)
 
+            // ffmpeg runs so briefly that `eventually` could miss it.
             let deadline = Date(timeIntervalSinceNow: 240)
             var found: (server: String, process: Int32)?
             while found == nil, Date() < deadline {
@@ -51,9 +53,8 @@ import Testing
             #expect(
                 try await curl("/api/v1/statuses", at: others[0], "-d", "media_ids[]=\(id)").hasPrefix("HTTP/1.1 422"))
             cluster.kill(dead)
-            while try await !curl("/api/v1/media/\(id)", at: others[0]).hasPrefix("HTTP/1.1 200") {
-                try #require(Date() < deadline, "no server finished the video")
-                try await Task.sleep(for: .milliseconds(500))
+            try await eventually("another server finishes the video", within: .seconds(240)) {
+                try await curl("/api/v1/media/\(id)", at: others[0]).hasPrefix("HTTP/1.1 200")
             }
             #expect(status(of: process).dropFirst(2).first ?? "Z" == "Z", "ffmpeg ends with its server")
 

@@ -106,7 +106,7 @@ import WriteAheadLog
         #expect(try draft().plan.start == .plan)
     }
 
-    @Test("Data behind a symbolic link stays on its disk")
+    @Test("A data directory that is a symbolic link stays on its disk")
     func linkedData() throws {
         try FileManager.default.removeItem(atPath: paths.data(of: "a"))
         _ = try directory.write("", to: "disk/a/identity")

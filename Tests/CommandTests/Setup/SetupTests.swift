@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    @Test("Each setting of a server is in the file with what it means, and the server takes it")
+    @Test("The generated file explains each setting, and the server accepts it")
     func comments() throws {
         let text = SettingsText.make(for: "a", [:])
         for setting in SettingsText.settings { #expect(text.contains("\n#\(setting.key):\n"), "\(setting.key)") }

@@ -3,28 +3,37 @@ import Synchronization
 
 /// Ports that nobody listens at, below those that the kernel gives to outgoing connections.
 enum Ports {
-    private static let given = Mutex(Int.random(in: 0..<160))
+    private static let blocks = 160
+    /// The number of recent blocks that stay reserved. No test uses as many.
+    private static let reservedBlocks = 20
+    private static let given = Mutex((block: Int.random(in: 0..<blocks), reservations: [Listener]()))
 
     /// A base such that base, base + 20 and base + 40, and `count - 1` above each, are free; each time another.
+    ///
+    /// A listener at base + 99 keeps other test processes from taking these ports before their server has started.
     static func base(for count: Int = 1) -> Int {
-        while true {
-            let base = given.withLock { given in
-                given = (given + 1) % 160
-                return 16_000 + given * 100
+        given.withLock { given in
+            while true {
+                given.block = (given.block + 1) % blocks
+                let base = 16_000 + given.block * 100
+                let ports = [0, 20, 40].flatMap { offset in (0..<count).map { base + offset + $0 } }
+                guard let reservation = try? Listener(port: base + 99),
+                    ports.allSatisfy({ (try? Listener(port: $0)) != nil })
+                else { continue }
+                given.reservations = given.reservations.suffix(reservedBlocks - 1) + [reservation]
+                return base
             }
-            let ports = [0, 20, 40].flatMap { offset in (0..<count).map { base + offset + $0 } }
-            if ports.allSatisfy({ (try? Listener(port: $0)) != nil }) { return base }
         }
     }
 
     struct InUse: Error {}
 
     /// Listens as long as it lives.
-    final class Listener {
+    final class Listener: Sendable {
         private let descriptor: Int32
 
         init(port: Int) throws {
-            descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+            let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
             var one: Int32 = 1
             setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
             let bound = Ports.withLoopback(port) { bind(descriptor, $0, $1) }
@@ -32,6 +41,7 @@ enum Ports {
                 close(descriptor)
                 throw InUse()
             }
+            self.descriptor = descriptor
         }
 
         deinit { close(descriptor) }

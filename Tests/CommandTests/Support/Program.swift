@@ -1,6 +1,7 @@
 import Foundation
 import Synchronization
 import Testing
+import Waiting
 
 /// The built program, run as a process.
 struct Program {
@@ -81,15 +82,12 @@ struct Program {
     }
 
     static func waitForEnd(_ process: Process, within seconds: Double, _ arguments: [String]) async throws {
-        let deadline = Date(timeIntervalSinceNow: seconds)
-        while process.isRunning {
-            if Date() > deadline {
-                kill(process.processIdentifier, SIGKILL)
-                process.waitUntilExit()
-                throw DidNotEnd(
-                    description: "starling \(arguments.joined(separator: " ")) did not end within \(seconds) s")
-            }
-            try await Task.sleep(for: .milliseconds(10))
+        do {
+            try await eventually("the program ends", within: .seconds(seconds)) { !process.isRunning }
+        } catch is NeverCameTrue {
+            kill(process.processIdentifier, SIGKILL)
+            process.waitUntilExit()
+            throw DidNotEnd(description: "starling \(arguments.joined(separator: " ")) did not end within \(seconds) s")
         }
     }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// A program that runs beside the test, with all that it says in a file. It is killed with its last owner.
 final class RunningProgram {
@@ -43,12 +44,10 @@ final class RunningProgram {
 
     /// Waits until it has said something so many times.
     func waitUntil(says text: String, times: Int = 1, within seconds: Double = 90) async throws {
-        let deadline = Date(timeIntervalSinceNow: seconds)
-        while said.components(separatedBy: text).count - 1 < times {
-            guard Date() < deadline else {
-                throw NotSaid(description: "it has not said \"\(text)\" \(times) times, but:\n\(said)")
-            }
-            try await Task.sleep(for: .milliseconds(20))
+        do {
+            try await eventually(text, within: .seconds(seconds)) { said.components(separatedBy: text).count > times }
+        } catch is NeverCameTrue {
+            throw NotSaid(description: "it has not said \"\(text)\" \(times) times, but:\n\(said)")
         }
     }
 

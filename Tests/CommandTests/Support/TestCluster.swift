@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// Servers of the built program on this machine. `end` must be called.
 final class TestCluster {
@@ -8,6 +9,8 @@ final class TestCluster {
     let base: Int
     private let host: String
     private var running: [String: RunningProgram] = [:]
+    /// Whether the test has killed or signalled a server. Until then, the cluster must always have a leader.
+    private(set) var hasFault = false
 
     /// - Parameter host: of IPv6 in brackets.
     init(servers count: Int, host: String = "127.0.0.1") async throws {
@@ -18,6 +21,18 @@ final class TestCluster {
         let list = names.enumerated().map { "\($0.element)=\(host):\(base + $0.offset)" }.joined(separator: ",")
         let result = try await Program.run(["cluster", "plan", "--servers", list, "--out", "plan"], in: directory)
         try #require(result.code == 0, "\(result.errors)")
+    }
+
+    /// Reaches the servers of another test cluster from a new directory, and cannot stop them.
+    init(sharing other: TestCluster) throws {
+        host = other.host
+        directory = try TemporaryDirectory()
+        names = other.names
+        base = other.base
+        for file in ["plan"] + names.map({ "\($0).log" }) {
+            try FileManager.default.createSymbolicLink(
+                atPath: "\(directory.path)/\(file)", withDestinationPath: "\(other.directory.path)/\(file)")
+        }
     }
 
     func clientAddress(_ name: String) -> String { "\(host):\(base + 20 + (names.firstIndex(of: name) ?? 0))" }
@@ -54,7 +69,7 @@ final class TestCluster {
 
     /// Waits until a server has said something so many times.
     func waitUntil(_ name: String, says text: String, times: Int = 1, within seconds: Double = 90) async throws {
-        try await running[name]?.waitUntil(says: text, times: times, within: seconds)
+        try await #require(running[name]).waitUntil(says: text, times: times, within: seconds)
     }
 
     /// Waits for a server to end by itself.
@@ -65,13 +80,13 @@ final class TestCluster {
     /// - Parameter program: the path of another program than the built one.
     func launch(
         _ name: String, _ arguments: [String], environment: [String: String] = [:], limits: String? = nil,
-        program: String? = nil
+        program: String? = nil, input: Pipe? = nil
     ) throws {
         let program = try program ?? Program.executable().path
         let shell = limits.map { ["-c", "ulimit \($0) && exec \"$0\" \"$@\"", program] } ?? []
         running[name] = try RunningProgram(
             at: limits == nil ? program : "/bin/sh", shell + arguments, in: directory, environment: environment,
-            log: name)
+            input: input, log: name)
     }
 
     /// All servers, until each is ready.
@@ -81,29 +96,37 @@ final class TestCluster {
     }
 
     func waitUntilReady(_ name: String, within seconds: Double = 90) async throws {
-        let deadline = Date(timeIntervalSinceNow: seconds)
-        while true {
-            // Unlike `/writez`, this route exists in all releases.
-            if Ports.ask("/health", port: base + 40 + (names.firstIndex(of: name) ?? 0)).hasPrefix("HTTP/1.1 200") {
-                return
+        let port = base + 40 + (names.firstIndex(of: name) ?? 0)
+        func notReady(_ mark: String) -> RunningProgram.NotSaid {
+            RunningProgram.NotSaid(description: "\(mark)server \(name) is not ready; it said:\n\(log(name))")
+        }
+        do {
+            try await eventually("\(name) is ready", within: .seconds(seconds)) {
+                // Unlike `/writez`, this route exists in all releases.
+                if Ports.ask("/health", port: port).hasPrefix("HTTP/1.1 200") { return true }
+                guard running[name]?.isRunning == true else { throw notReady("") }
+                return false
             }
-            guard Date() < deadline, running[name]?.isRunning == true else {
-                let mark = running[name]?.isRunning == true ? "[timed out] " : ""
-                throw RunningProgram.NotSaid(description: "\(mark)server \(name) is not ready; it said:\n\(log(name))")
-            }
-            try await Task.sleep(for: .milliseconds(50))
+        } catch is NeverCameTrue {
+            throw notReady("[timed out] ")
         }
     }
 
-    func send(_ signal: Int32, to name: String) { running[name]?.send(signal) }
+    func send(_ signal: Int32, to name: String) {
+        hasFault = true
+        running[name]?.send(signal)
+    }
 
-    func kill(_ name: String) { running[name]?.kill() }
+    func kill(_ name: String) {
+        hasFault = true
+        running[name]?.kill()
+    }
 
     func pid(_ name: String) -> Int32? { running[name]?.pid }
 
     /// - Returns: how it ended.
     func stop(_ name: String) async throws -> Int32? {
-        running[name]?.send(SIGTERM)
+        send(SIGTERM, to: name)
         return try await waitForEnd(name)
     }
 
@@ -133,16 +156,29 @@ final class TestCluster {
             input: input)
     }
 
-    /// Runs a command again until its result is so: for what a server or its index learns a moment later.
-    /// - Returns: the last result, after a minute whatever it is.
+    /// Runs a command until its result fulfils a condition, because a server or its index learns some things later.
+    ///
+    /// A run that finds nothing yet is only a wait. Other failed runs are reported as retries, and an unavailable cluster
+    /// fails the test unless it has a fault.
     func run(
         _ arguments: [String], at servers: [String]? = nil, environment: [String: String] = [:],
-        until holds: (Program.Result) -> Bool
+        file: String = #fileID, line: Int = #line, until holds: (Program.Result) -> Bool
     ) async throws -> Program.Result {
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while true {
+        let notFound: Int32 = 3
+        let unavailable: Int32 = 5
+        var failures: [Program.Result] = []
+        defer {
+            if let first = failures.first {
+                let reason = first.errors.prefix { $0 != "\n" }
+                Retries.note("\(failures.count) failures, such as: \(reason)", file: file, line: line)
+            }
+        }
+        return try await eventually("`\(arguments.joined(separator: " "))` has the expected result") {
             let result = try await run(arguments, at: servers, environment: environment)
-            if holds(result) || Date() > deadline { return result }
+            if holds(result) { return result }
+            try #require(hasFault || result.code != unavailable, "\(result)")
+            if ![0, notFound].contains(result.code) { failures.append(result) }
+            return nil
         }
     }
 }

@@ -80,7 +80,7 @@ import Testing
         check(StarlingCommand.self, "starling")
     }
 
-    @Test("Version is said in words and in JSON") func versionIsSaidInWordsAndInJSON() async throws {
+    @Test("The version is printed as text and as JSON") func versionIsSaidInWordsAndInJSON() async throws {
         struct Version: Decodable {
             var name: String
             var version: String

@@ -49,7 +49,7 @@ private struct Bench: Decodable {
 @Suite(.serialized) struct TupleRoundTripTests {
     @Test("Another cluster's id exits 4, another cluster's key exits 5, and each says why")
     func strangers() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let list = "a=127.0.0.1:\(cluster.base)"
             let plan = try await Program.run(
                 ["cluster", "plan", "--servers", list, "--out", "other"], in: cluster.directory)
@@ -73,18 +73,18 @@ private struct Bench: Decodable {
 
     @Test("Leases end, take-all takes, watch shows, and a transaction is done as one, by the commands")
     func completeTuples() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let (directory, environment) = (cluster.directory, cluster.environment())
             async let watching = Program.run(
-                ["tuple", "watch", "jobs", "--after", "0.0", "--count", "5", "--json"], in: directory,
+                ["tuple", "watch", "leased", "--after", "0.0", "--count", "5", "--json"], in: directory,
                 environment: environment)
-            let leased = try await cluster.run(["tuple", "write", "jobs", #"["a"]"#, "--lease", "0.2", "--json"])
+            let leased = try await cluster.run(["tuple", "write", "leased", #"["a"]"#, "--lease", "0.2", "--json"])
             #expect(leased.code == 0, "\(leased.errors)")
             for name in ["b", "c"] {
-                #expect(try await cluster.run(["tuple", "write", "jobs", "[\"\(name)\"]"]).code == 0)
+                #expect(try await cluster.run(["tuple", "write", "leased", "[\"\(name)\"]"]).code == 0)
             }
             let taken = try await cluster.run([
-                "tuple", "take-all", "jobs", #"[{"regex":"^[bc]$"}]"#, "--newest", "--limit", "1",
+                "tuple", "take-all", "leased", #"[{"regex":"^[bc]$"}]"#, "--newest", "--limit", "1",
             ])
             #expect(taken.code == 0 && taken.output.hasSuffix("  [\"c\"]\n"), "\(taken)")
             struct Seen: Decodable {
@@ -95,13 +95,13 @@ private struct Bench: Decodable {
             let seen = try lines.map { try JSONDecoder().decode(Seen.self, from: Data($0.utf8)) }
             #expect(Set(seen.map { $0.kind + $0.tuple[0] }) == ["writea", "expirea", "writeb", "writec", "takec"])
             let move =
-                #"[{"guard":{"take":{"space":"jobs","template":[{"bind":"x"}]}},"steps":[{"write":{"space":"done","tuple":[{"formal":"x"},1]}}]}]"#
+                #"[{"guard":{"take":{"space":"leased","template":[{"bind":"x"}]}},"steps":[{"write":{"space":"done","tuple":[{"formal":"x"},1]}}]}]"#
             let moved = try await cluster.run(["tuple", "run", move])
             #expect(moved.code == 0 && moved.output.hasPrefix("done by alternative 1\n  0  "), "\(moved)")
             #expect(try await cluster.run(["tuple", "read", "done", "[null,null]"]).output == "[\"b\",1]\n")
             #expect(try await cluster.run(["tuple", "run", "-"], input: move).code == 3)
             let failed = try await cluster.run([
-                "tuple", "run", #"[{"steps":[{"take":{"space":"jobs","template":[1]}}]}]"#,
+                "tuple", "run", #"[{"steps":[{"take":{"space":"leased","template":[1]}}]}]"#,
             ])
             #expect(failed.code == 1 && failed.errors.contains("statement-failed"), "\(failed.errors)")
             for (arguments, part) in [

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// `starling tuple shell` with a cluster of real servers.
 @Suite(.serialized) struct TupleShellTests {
@@ -11,13 +12,14 @@ import Testing
     }
 
     @Test("Lines from a file are done in turn, and results are all that is printed") func script() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let result = try await shell(
-                cluster, ["blog"], "# a comment", "", #"write ["alice", "distsys","hi there"]"#,
-                #"read ["alice",null,null]"#, "use jobs", #"write '["a", 1]' --lease 60"#, #"write ["b",2]"#,
+                cluster, ["script"], "# a comment", "", #"write ["alice", "distsys","hi there"]"#,
+                #"read ["alice",null,null]"#, "use script-jobs", #"write '["a", 1]' --lease 60"#, #"write ["b",2]"#,
                 "read-all [null,null] --newest --limit 1", #"count \"#, "[null,null]",
-                #"run [{"guard":{"take":{"space":"jobs","template":[{"bind":"x"},2]}},"steps":[]}]"#,
-                "take [null,null] --timeout 5", "watch --count 1 --after 0.0", "use blog", "take-all [null,null,null]",
+                #"run [{"guard":{"take":{"space":"script-jobs","template":[{"bind":"x"},2]}},"steps":[]}]"#,
+                "take [null,null] --timeout 5", "watch --count 1 --after 0.0", "use script",
+                "take-all [null,null,null]",
                 "exit",
                 "count [1]")
             #expect(result.code == 0 && result.errors.isEmpty, "\(result)")
@@ -32,7 +34,7 @@ import Testing
     }
 
     @Test("Linda's in and rd wait for a match, and inp and rdp do not") func linda() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let (directory, environment) = (cluster.directory, cluster.environment())
             for (waiting, kept) in [("rd", 0), ("in", 3)] {
                 async let waiter = Program.run(
@@ -49,23 +51,26 @@ import Testing
     }
 
     @Test("A tuple is renewed, replaced and deleted by its id, in the shell and by commands") func ids() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             struct Written: Decodable { var id: String }
-            let id = try await cluster.run(["tuple", "write", "s", "[1]", "--json", "--lease", "3600"]).json(
+            let id = try await cluster.run(["tuple", "write", "ids", "[1]", "--json", "--lease", "3600"]).json(
                 Written.self
             ).id
             let result = try await shell(
-                cluster, ["s", "--json"], "renew \(id) --lease forever", "replace \(id) [2]", "count [2]",
+                cluster, ["ids", "--json"], "renew \(id) --lease forever", "replace \(id) [2]", "count [2]",
                 "delete \(id)",
                 "delete \(id)")
             #expect(
-                result.code == 3 && result.errors.contains("line 5: no tuple in space s has the id \(id)"), "\(result)")
+                result.code == 3 && result.errors.contains("line 5: no tuple in space ids has the id \(id)"),
+                "\(result)")
             let lines = result.output.split(separator: "\n")
             #expect(
                 lines.count == 4 && lines[0] == #"{"id":"\#(id)"}"# && lines[1].hasPrefix(#"{"id":"\#(id)","position""#)
             )
             #expect(lines.suffix(2) == [#"{"count":1}"#, #"{"id":"\#(id)","tuple":[2]}"#])
-            for command in [["renew", "s", id, "--lease", "1"], ["replace", "s", id, "[3]"], ["delete", "s", id]] {
+            for command in [
+                ["renew", "ids", id, "--lease", "1"], ["replace", "ids", id, "[3]"], ["delete", "ids", id],
+            ] {
                 let gone = try await cluster.run(["tuple"] + command)
                 #expect(gone.code == 3 && gone.errors.contains("has the id"), "\(gone)")
             }
@@ -73,20 +78,20 @@ import Testing
                 ("renew x --lease 1", "the id of a tuple must be a decimal number"), ("renew 1", "--lease"),
                 ("renew 1 --lease x", "or forever; not \"x\""), ("replace 1 {}", "a tuple must be an array"),
             ] {
-                let wrong = try await shell(cluster, ["s"], line)
+                let wrong = try await shell(cluster, ["ids"], line)
                 #expect(wrong.code == 2 && wrong.errors.contains(part), "\(wrong)")
             }
         }
     }
 
-    @Test("A script ends at its first failure with that one's exit code, or goes on when told to") func failures()
+    @Test("A script exits with the code of its first failure, and continues only with --keep-going") func failures()
         async throws
     {
-        try await withCluster(servers: 1) { cluster in
-            let stopped = try await shell(cluster, ["s"], "count [1]", "take [1]", "count [1]")
+        try await withSharedCluster { cluster in
+            let stopped = try await shell(cluster, ["empty"], "count [1]", "take [1]", "count [1]")
             #expect(stopped.code == 3 && stopped.output == "0\n", "\(stopped)")
-            #expect(stopped.errors == "starling: line 2: no tuple in space s matches\n")
-            let on = try await shell(cluster, ["s", "--keep-going"], "take [1]", "fly", "count [1]")
+            #expect(stopped.errors == "starling: line 2: no tuple in space empty matches\n")
+            let on = try await shell(cluster, ["empty", "--keep-going"], "take [1]", "fly", "count [1]")
             #expect(
                 on.code == 3 && on.output == "0\n" && on.errors.contains("line 2: there is no command fly"), "\(on)")
             for (line, part) in [
@@ -95,7 +100,7 @@ import Testing
                 ("write {}", "a tuple must be an array, not an object"), ("use \u{7}", "A space's name"),
                 ("take [1] --timeout x", "--timeout must be"),
             ] {
-                let wrong = try await shell(cluster, ["s"], line)
+                let wrong = try await shell(cluster, ["empty"], line)
                 #expect(wrong.code == 2 && wrong.errors.contains(part), "\(wrong)")
             }
             let nowhere = try await shell(cluster, [], "count [1]")
@@ -107,40 +112,40 @@ import Testing
 
     @Test("At a terminal: prompt, history, completion, an error, Ctrl-C in a line, Ctrl-D") func terminal() async throws
     {
-        try await withCluster(servers: 1) { cluster in
-            let terminal = try open(cluster, ["blog"])
-            terminal.wait(for: "blog> ")
+        try await withSharedCluster { cluster in
+            let terminal = try open(cluster, ["typed"])
+            terminal.wait(for: "typed> ")
             terminal.type("wr\t[\"alice\",\"hé\"]\r")
             terminal.wait(for: "position")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("delete \t\r")
             terminal.wait(for: "\r\n[\"alice\",\"hé\"]")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("\u{1B}[A\u{1B}[A\r")
             terminal.wait(for: "position")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("read [\"al\t,null]\r")
             terminal.wait(for: "\r\n[\"alice\",\"hé\"]")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("[1]\r")
             terminal.wait(for: "a command comes first")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("take-all [null,nu")
             terminal.wait(for: "nu")
             terminal.type("\u{3}")
             terminal.wait(for: "^C")
-            terminal.wait(for: "blog> ")
+            terminal.wait(for: "typed> ")
             terminal.type("use jobs\r")
             terminal.wait(for: "jobs> ")
             terminal.type("\u{4}")
             #expect(try await terminal.waitForEnd() == 0)
-            #expect(try await cluster.run(["tuple", "count", "blog", "[null,null]"]).output == "1\n")
+            #expect(try await cluster.run(["tuple", "count", "typed", "[null,null]"]).output == "1\n")
 
-            let again = try open(cluster, ["blog"])
-            again.wait(for: "blog> ")
+            let again = try open(cluster, ["typed"])
+            again.wait(for: "typed> ")
             again.type("\u{1B}[A\u{1B}[A\u{1B}[A\r")
             again.wait(for: "\r\n[\"alice\",\"hé\"]")
-            again.wait(for: "blog> ")
+            again.wait(for: "typed> ")
             again.type("exit\r")
             #expect(try await again.waitForEnd() == 0)
             let path = cluster.directory.path + "/state/starling/tuple-history"
@@ -232,9 +237,8 @@ import Testing
 
     private func waitForWaiters(_ count: Int, _ cluster: TestCluster) async throws {
         struct Status: Decodable { var waiters: Int }
-        let deadline = Date(timeIntervalSinceNow: 60)
-        while try await cluster.run(["cluster", "status", "--json"]).json(Status.self).waiters != count {
-            try #require(Date() < deadline, "nothing waits")
+        try await eventually("\(count) takes wait") {
+            try await cluster.run(["cluster", "status", "--json"]).json(Status.self).waiters == count
         }
     }
 }

@@ -5,7 +5,7 @@ import Testing
 @Suite struct WorkAtTheShellTests {
     @Test("A command runs under a lock, with a higher token each time, and nobody else's does meanwhile")
     func locks() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             func lock(_ arguments: String...) async throws -> Program.Result {
                 try await cluster.run(["lock", "db"] + arguments)
             }
@@ -68,10 +68,10 @@ import Testing
 
     @Test("A job is gone when the command that works on it succeeds, and back when it fails")
     func jobs() async throws {
-        try await withCluster(servers: 1) { cluster in
-            #expect(try await cluster.run(["tuple", "write", "jobs", #"["resize","a cat.png",640]"#]).code == 0)
+        try await withSharedCluster { cluster in
+            #expect(try await cluster.run(["tuple", "write", "resizing", #"["resize","a cat.png",640]"#]).code == 0)
             let template = #"["resize",null,null]"#
-            let take = ["tuple", "take", "jobs", template, "--"]
+            let take = ["tuple", "take", "resizing", template, "--"]
             let failed = try await cluster.run(take + ["sh", "-c", "exit 9"])
             #expect(failed.code == 9, "\(failed)")
             let done = try await cluster.run(take + ["printf", "<%s>"])
@@ -82,7 +82,7 @@ import Testing
 
     @Test("Exactly one of many concurrent writes with --if-absent succeeds")
     func absence() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withSharedCluster { cluster in
             let run = [
                 "tuple", "write", "runs", #"["backup","Monday"]"#, "--lease", "60", "--if-absent",
                 #"["backup","Monday"]"#,

@@ -153,7 +153,7 @@ import Testing
         #expect(try await cluster.stop("up") == 0)
     }
 
-    @Test("A service manager hears that a server is ready, that it is well, and that it stops")
+    @Test("A server notifies its service manager when it is ready, while it is healthy, and when it stops")
     func notifies() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }

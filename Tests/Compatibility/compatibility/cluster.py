@@ -8,6 +8,7 @@ import random
 import signal
 import socket
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -75,6 +76,7 @@ class Cluster:
         self.http = {server["name"]: server["http"] for server in servers}
         self.clients = ",".join(server["client"] for server in servers)
         self.names = list(self.http)
+        self.has_fault = False
 
     def __enter__(self):
         return self
@@ -121,6 +123,7 @@ class Cluster:
         deadline = time.monotonic() + ANSWERING
         # A busy server may take longer than an election: then nothing happens.
         while self.program.run(*transfer).returncode and time.monotonic() < deadline:
+            note_retry("a transfer of leadership failed")
             time.sleep(0.2)
         self.program.must(*transfer)
 
@@ -147,9 +150,11 @@ class Cluster:
         for process in self.processes.values():
             process.wait()
         self.processes = {}
+        self.has_fault = True
 
     def stop(self, *names):
         """Ends these servers, or all, in order."""
+        self.has_fault = True
         ending = [self.processes.pop(name) for name in names or list(self.processes)]
         for process in ending:
             process.terminate()
@@ -163,7 +168,7 @@ class Cluster:
     def ask(self, method, path, body=None, headers=None, server=None, timeout=ANSWERING):
         """Sends one request, and returns the response's status, body and headers. The body of an open stream is empty.
 
-        An election can happen at any time. Then nothing was done, and the request is repeated.
+        Once a server was stopped, a request may meet an election. Then nothing was done, and the request is repeated.
 
         - body: raw bytes, or a value to send as JSON.
         """
@@ -175,8 +180,17 @@ class Cluster:
         while True:
             status, found, fields = request(self.http[server or self.names[0]], method, path, body, headers, timeout)
             is_leaderless = status == 503 and isinstance(found, dict) and found.get("code") == "no-leader"
-            if not is_leaderless or time.monotonic() > deadline:
+            if not (is_leaderless and self.has_fault) or time.monotonic() > deadline:
                 return status, found, fields
+            note_retry(f"{method} {path} found no leader")
+
+
+def note_retry(reason: str) -> None:
+    """script/test and script/verify end with the lines of this file."""
+    print(f"[retried] {reason}", file=sys.stderr)
+    if path := os.environ.get("STARLING_RETRY_LOG"):
+        with Path(path).open("a", encoding="utf-8") as log:
+            log.write(f"Tests/Compatibility: {reason}\n")
 
 
 def request(address, method, path, body, headers, timeout):

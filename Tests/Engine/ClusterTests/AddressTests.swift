@@ -25,7 +25,7 @@ struct AddressTests {
         try await withCluster(3) { cluster in
             var addresses: [String] = []
             // A busy machine may have an election of its own.
-            try await eventually("nobody lost the leader by it") {
+            try await retrying("nobody lost the leader by it") {
                 let leader = try await cluster.leader()
                 let term = cluster[leader].status.term
                 let (new, changes) = newAddresses(cluster)

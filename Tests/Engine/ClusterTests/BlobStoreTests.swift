@@ -100,7 +100,7 @@ struct BlobStoreTests {
         try await withCluster(
             3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 300 }
         ) { cluster in
-            try await eventually("all three can add something") {
+            try await retrying("all three can add something") {
                 do throws(BlobFailure) {
                     _ = try await cluster[0].blobs.add([1])
                     return true

@@ -40,7 +40,7 @@ struct OperatorRequestTests {
                 let client = try StarlingClient(
                     servers: [cluster.endpoint(i)], settings: .init(keys: cluster.plan.operatorKey.keys))
                 let name = cluster[i].node
-                try await eventually("s\(i) leads") {
+                try await retrying("s\(i) leads") {
                     switch try await client.cluster(.transfer(to: name)) {
                     case .transferred(name, _): return true
                     // A busy server may take longer than an election takes.

@@ -1,6 +1,7 @@
 import ByteCoding
 import ClientProtocol
 import TupleSpace
+import Waiting
 import ZeroMQ
 
 /// A DEALER that says whatever a test wants, byte by byte. Belongs to one thread.
@@ -137,6 +138,7 @@ final class RawClient {
         _ template: Template, from space: String, holding milliseconds: UInt64, leaving left: FailureTuple? = nil
     ) throws -> UInt64 {
         for session in 1...4 as ClosedRange<UInt64> {
+            if session > 1 { Retries.note("a session of \((session - 1) * milliseconds) ms was too short") }
             _ = try openSession(session, timeout: session * milliseconds)
             let take = Operation.take(space: space, template: template, timeout: .none, holds: true)
             guard case .found? = try reply(to: command(session, 2, take)) else { continue }

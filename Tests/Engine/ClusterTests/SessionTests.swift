@@ -15,12 +15,7 @@ struct SessionTests {
     /// Asks until the cluster takes it: under its number that is done once, whatever became of it before.
     private func perform(_ operation: Operation, _ header: CommandHeader, at server: Server) async throws -> Reply {
         try await eventually("\(server.name) takes it") {
-            do throws(Failure) {
-                return try await server.store.perform(operation, under: header).reply
-            } catch {
-                guard [.noLeader, .busy, .outcomeUnknown].contains(error.code) else { throw error }
-                return nil
-            }
+            try await server.store.perform(operation, under: header).reply
         }
     }
 

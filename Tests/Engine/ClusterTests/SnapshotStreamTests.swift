@@ -5,6 +5,7 @@ import Replica
 import StarlingClient
 import Testing
 import TupleSpace
+import Waiting
 
 @testable import Cluster
 
@@ -169,6 +170,7 @@ struct SnapshotStreamTests {
                 return try await store.perform(operation, under: header).reply
             } catch {
                 guard error.code == .outcomeUnknown || error.code == .noLeader else { throw error }
+                Retries.note("\(error)")
                 return nil
             }
         }

@@ -87,7 +87,7 @@ struct StartTests {
     }
 
     @Test(
-        "Three servers begin in any order, with pauses, and only when all are there",
+        "Three servers may start in any order, and form a cluster only when all are running",
         arguments: [[0, 1, 2], [2, 1, 0]])
     func anyOrder(_ order: [Int]) async throws {
         try await withCluster(3, starts: false) { cluster in

@@ -13,7 +13,7 @@ struct StopTests {
     func handsOver() async throws {
         try await withCluster(3) { cluster in
             // A busy machine may have an election of its own, or be too slow for what a server does in its last second.
-            try await eventually("nobody had to time out") {
+            try await retrying("nobody had to time out") {
                 let leader = try await cluster.leader()
                 let other = (leader + 1) % 3
                 let term = cluster[leader].status.term
@@ -38,7 +38,7 @@ struct StopTests {
         }
     }
 
-    @Test("A server alone, and one that finds nobody to hand over to, stop all the same")
+    @Test("A single server stops, and so does one that cannot hand leadership over")
     func alone() async throws {
         try await withCluster(1) { cluster in
             _ = try await cluster[0].store.write(job(1), to: "jobs", key: nil)

@@ -28,6 +28,10 @@ final class TestCluster: Sendable {
     private let removals = Mutex<[String: LogIndex?]>([:])
     private let adjustments = Mutex<[Int: @Sendable (inout ServerConfiguration) -> Void]>([:])
     private let joiners = Mutex<[Server]>([])
+    private let hasStoppedServer = Atomic(false)
+
+    /// Whether the test has stopped a server. Until then, no request may fail for lack of a leader.
+    var hasFault: Bool { hasStoppedServer.load(ordering: .relaxed) }
 
     init(_ count: Int, configure: @escaping @Sendable (inout ServerConfiguration) -> Void = { _ in }) throws {
         var ports = FreePorts()
@@ -148,6 +152,7 @@ final class TestCluster: Sendable {
             return servers[i]
         }
         guard let server else { return }
+        hasStoppedServer.store(true, ordering: .relaxed)
         try await onThread { server.stop(handsOver: handsOver) }
     }
 
@@ -203,9 +208,9 @@ func withCluster(
     let cluster = try TestCluster(count, configure: configure)
     do {
         if starts { try await cluster.startAll() }
-        // These tests stop and cut off servers, so a request may meet an election.
+        // A request may meet an election if the test has stopped a server, or starts the servers by itself.
         let isPassing: @Sendable (any Error) -> Bool = {
-            [.noLeader, .outcomeUnknown].contains(($0 as? Failure)?.code)
+            (cluster.hasFault || !starts) && [.noLeader, .busy, .outcomeUnknown].contains(($0 as? Failure)?.code)
         }
         try await Waiting.$isPassing.withValue(isPassing) { try await body(cluster) }
     } catch {
@@ -218,15 +223,9 @@ func withCluster(
 }
 
 /// Writes at one server, as soon as it takes a write, and reads at another, linearizably.
-func expectFlow(_ from: Server, _ to: Server, _ number: Int) async throws {
-    try await eventually("a write at \(from.name) is taken") {
-        do throws(Failure) {
-            _ = try await from.store.write(job(number), to: "flow", key: nil)
-            return true
-        } catch {
-            guard [.noLeader, .busy, .outcomeUnknown].contains(error.code) else { throw error }
-            return false
-        }
+func expectFlow(_ from: Server, _ to: Server, _ number: Int, file: String = #fileID, line: Int = #line) async throws {
+    try await eventually("a write at \(from.name) is taken", file: file, line: line) {
+        try await from.store.write(job(number), to: "flow", key: nil)
     }
     let count = try await to.store.count(exactly(number), in: "flow", consistency: .linearizable).count
     #expect(count >= 1)
@@ -257,6 +256,18 @@ func withLongEnough(
         Retries.note("\(factor * shortest) was too short", file: file, line: line)
     }
     Issue.record("[timed out] it was not in time with \(16 * shortest) either")
+}
+
+/// Repeats an attempt that a busy machine can spoil, and reports each repetition.
+/// - Parameter attempt: returns whether it succeeded.
+func retrying(_ what: String, file: String = #fileID, line: Int = #line, _ attempt: () async throws -> Bool)
+    async throws
+{
+    try await eventually(what, file: file, line: line) {
+        if try await attempt() { return true }
+        Retries.note("did not hold at once: \(what)", file: file, line: line)
+        return false
+    }
 }
 
 /// Runs what blocks on a thread of its own: the few threads of Swift's tasks are for what does not.

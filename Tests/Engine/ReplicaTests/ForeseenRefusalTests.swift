@@ -68,6 +68,29 @@ struct ForeseenRefusalTests {
         #expect(world.written(follower, token) != nil)
     }
 
+    @Test("A command that the screen refuses stays out of the log, also if its token is still unknown when it arrives")
+    func screen() {
+        var (world, leader) = world()
+        let follower = world.followers[0]
+        world.servers[follower].replica.screen = { _, _, header, _ in
+            header.sequence == 3 ? Failure(.invalidTuple, "refused") : nil
+        }
+        world.loses = { letter in
+            guard case .raft(let message)? = letter.message, case .appendRequest = message.body else { return false }
+            return letter.to == NodeID(UInt64(follower + 1))
+        }
+        world.command(leader, .setToken(TokenRecord(digest: .ofAnn, user: "ann")), 2, caller: "!")
+        world.settle()
+        let before = lastIndex(world, leader)
+        let refused = world.command(follower, write(1), 3, caller: Self.ann)
+        world.heal()
+        world.run(milliseconds: 1_500)
+        #expect(world.failure(follower, refused) == .invalidTuple && lastIndex(world, leader) == before)
+        let passed = world.command(follower, write(2), 4, caller: Self.ann)
+        world.run(milliseconds: 100)
+        #expect(world.written(follower, passed) != nil)
+    }
+
     @Test("An anonymous client's oversized templates and keys are refused, and stay out of the log")
     func size() {
         var (world, leader) = world()

@@ -45,7 +45,7 @@ struct MemoryTests {
         #expect(limits(world) == [UInt64](repeating: 300 << 20, count: 3))
     }
 
-    @Test("The limit does not grow before all servers have told what they have")
+    @Test("The limit does not grow before all servers have reported their memory")
     func unknown() {
         var world = World(3) { $0.memoryForTuples = 300 << 20 }
         world.open(world.elect())

@@ -94,7 +94,7 @@ struct ExactlyOnceTests {
         #expect(cluster.machine.tupleCount == 0)
     }
 
-    @Test("goes on at another server when its own dies, and finds those it was not told of")
+    @Test("continues at another server when its own dies, and discovers servers that were not configured")
     func failover() async throws {
         let cluster = try TestCluster(servers: 3)
         defer { cluster.stop() }

@@ -91,7 +91,7 @@ struct LeaseTests {
 @Suite("The store of records")
 struct SlabStoreTests {
     /// Small ones and big ones side by side, in one another's places, with trailers and without.
-    @Test("gives back what was put in, however often it was rewritten", arguments: 0..<8 as Range<UInt64>)
+    @Test("returns each stored tuple unchanged, however often it was rewritten", arguments: 0..<8 as Range<UInt64>)
     func rewriting(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var store = SlabStore()

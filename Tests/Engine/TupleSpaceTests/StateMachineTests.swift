@@ -224,7 +224,7 @@ struct StateMachineTests {
 
 @Suite("An ordered set in chunks")
 struct OrderedChunksTests {
-    @Test("does what a sorted array does", arguments: 0..<6 as Range<UInt64>)
+    @Test("behaves like a sorted array", arguments: 0..<6 as Range<UInt64>)
     func random(seed: UInt64) {
         var chance = SplitMix(seed: seed)
         var set = OrderedChunks<UInt64>()
@@ -291,7 +291,7 @@ struct OrderedChunksTests {
         }
     }
 
-    @Test("and the table of keys does what a dictionary does")
+    @Test("the table of keys behaves like a dictionary")
     func keyTable() {
         var chance = SplitMix(seed: 1)
         var table = KeyTable()
@@ -314,7 +314,7 @@ struct OrderedChunksTests {
         }
     }
     /// Keys that differ in their upper bits fill one shard after the other; those that do not fill one that cannot be split.
-    @Test("and the index does what a dictionary of sets does, while its shards are split", arguments: [true, false])
+    @Test("the index behaves like a dictionary of sets, also while its shards are split", arguments: [true, false])
     func postingIndex(differInUpperBits: Bool) {
         var chance = SplitMix(seed: 1)
         var index = PostingIndex()

@@ -72,7 +72,7 @@ struct DiskFullTests {
         #expect(recovered.entries == (1..<last).map { entry($0, bytes: 900) })
     }
 
-    @Test("Scenario 27: it fills, is freed, and goes on, again and again, over restarts, and loses nothing")
+    @Test("Scenario 27: a log whose disk fills and is freed many times, also across restarts, loses nothing")
     func fillAndFree() throws {
         let server = Server(options: tinyOptions)
         var (log, recovered, _) = try server.open()
@@ -155,7 +155,7 @@ struct DiskFullTests {
         #expect(recovered.entries == [entry(1), entry(2, bytes: 300_000), entry(3)])
     }
 
-    @Test("Scenario 27: a snapshot's mark that waits behind refused entries is made ahead of them, and makes room")
+    @Test("Scenario 27: a snapshot's mark is written before the refused entries that precede it, and makes room")
     func markAhead() throws {
         var options = tinyOptions
         options.freeBytesKept = 40_000

@@ -27,7 +27,9 @@ struct ReceivingTests {
         try SnapshotStore(server.directory())
     }
 
-    @Test("Scenario 22: a receiver that restarts goes on from what it has and has checked, and never fails for it")
+    @Test(
+        "Scenario 22: a receiver that restarts resumes after the part that it has verified, and the restart never makes it fail"
+    )
     func resume() throws {
         let file = try file()
         var resumedAt: Set<UInt64> = []

@@ -283,7 +283,7 @@ struct AccountFileTests {
         post.details.language = "en"
         post.imageDescriptions = ["a cup", ""]
         var options = FollowOptions()
-        (options.wantsNews, options.hidesBoosts, options.languages) = (true, true, ["de"])
+        (options.wantsNotifications, options.hidesBoosts, options.languages) = (true, true, ["de"])
         (options.hearsMuted, options.mutedUntil) = (true, 1_900_000_000_000)
         export.followOptions = ["bob": options]
         post.answers = .init(id: "11", user: "carol")

@@ -62,7 +62,7 @@ struct AccountListTests {
     @Test("columns are found by their headers, in any order, below a title, and as spreadsheets write them")
     func columns() throws {
         var wanted = FollowOptions()
-        (wanted.hidesBoosts, wanted.wantsNews, wanted.languages) = (true, true, ["en", "pt-BR"])
+        (wanted.hidesBoosts, wanted.wantsNotifications, wanted.languages) = (true, true, ["en", "pt-BR"])
         for file in [
             "Account address,Show boosts,Notify on new posts,Languages\nann@starling.example,false,true,\"en, pt-BR\"\n",
             "People\n\nLanguages;Notify on new posts;Show boosts;Account address\nen pt-BR;WAHR;FALSCH;@ann@starling.example\n",

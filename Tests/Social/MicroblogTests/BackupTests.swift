@@ -6,9 +6,11 @@ import Testing
 import TupleSpace
 
 /// Backups that are only counted.
-private final class CountedBackups: SiteBackups {
+final class CountedBackups: SiteBackups {
     let serverName = "a"
-    func setAwaitsRestore(_ awaits: Bool) {}
+    /// Whether native clients are refused; nil until the microblog has decided.
+    let refusesClients = Mutex<Bool?>(nil)
+    func setAwaitsRestore(_ awaits: Bool) { refusesClients.withLock { $0 = awaits } }
     let isNamed: Bool
     let turn: Int
     private let count = Mutex(0)

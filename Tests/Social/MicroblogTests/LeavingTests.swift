@@ -50,7 +50,7 @@ struct LeavingTests {
             try await blog.relationships.add([other], toList: list.id, as: one)
             _ = try await blog.relationships.add(PeopleCollection(name: "Bakers"), with: [other], as: one)
             var followOptions = FollowOptions()
-            followOptions.wantsNews = true
+            followOptions.wantsNotifications = true
             try await blog.relationships.setFollowOptions(followOptions, about: other, as: one)
             _ = try await blog.database.add(
                 PersonalRecord(.acceptedNotifications, by: one.name, [.name(other)]), as: one)

@@ -15,7 +15,17 @@ struct NewIndexTests {
         let (other, isSet) = (Self.names[.random(in: 0..<4, using: &random)], Bool.random(using: &random))
         let (post, author) = posts[.random(in: 0..<posts.count, using: &random)]
         let message = ["hi", "hi @\(other)", "@bob and @carol", "#tea"][.random(in: 0..<4, using: &random)]
-        switch Int.random(in: 0..<40, using: &random) {
+        switch Int.random(in: 0..<44, using: &random) {
+        case 40..<42:
+            let measure = isSet ? Measure(.limit, days: 1) : Measure(.warning, text: "Be polite")
+            try await blog.decisions.decide(measure, about: other, by: .user(users[0]))
+        case 42:
+            if isSet { try await blog.decisions.lift(.limit, of: other, by: .user(users[0])) }
+            guard let decision = try await blog.decisions.decisions(of: user).first else { return }
+            try await blog.decisions.appeal(decision.id, text: "Unfair", as: user)
+        case 43:
+            let change = [TopicChange.poster(other, isSet), .reader(other, isSet)][.random(in: 0..<2, using: &random)]
+            try await blog.site.change("cake", change, by: "a test")
         case 18..<36:
             let samples = RecordSamples(
                 owner: user.name, other: other, post: post.rawValue, author: author.name,
@@ -53,7 +63,7 @@ struct NewIndexTests {
         case 10..<12: try await blog.relationships.relate(other, .follow, isSet, as: user)
         case 12..<14:
             var followOptions = blog.relationships.followOptions(of: user.name, about: other)
-            if isSet { followOptions.wantsNews.toggle() } else { followOptions.hidesBoosts.toggle() }
+            if isSet { followOptions.wantsNotifications.toggle() } else { followOptions.hidesBoosts.toggle() }
             try await blog.relationships.setFollowOptions(followOptions, about: other, as: user)
         case 14: try await blog.relationships.relate(other, isSet ? .mute : .block, .random(using: &random), as: user)
         case 15: _ = try await blog.moderation.report(other, [post], category: "spam", comment: "", as: user)
@@ -87,7 +97,7 @@ struct NewIndexTests {
                 for name in Self.names {
                     for blog in [test.microblog, next] { try await blog.database.catchUp(.linearizable) }
                     let (old, new) = (try await view(test.microblog, name), try await view(next, name))
-                    #expect(old.told == new.told, "\(name)")
+                    #expect(old.notifications == new.notifications, "\(name)")
                     #expect(old.lists == new.lists, "\(name)")
                     for (table, text) in old.tables { #expect(text == new.tables[table], "\(table) for \(name)") }
                 }
@@ -96,13 +106,13 @@ struct NewIndexTests {
     }
 
     private struct View: Equatable {
-        var told: [BlogIndex.Notification]
+        var notifications: [BlogIndex.Notification]
         var lists: [[Status]] = []
         var tables: [String: String] = [:]
     }
 
     private func view(_ blog: Microblog, _ name: AccountName) async throws -> View {
-        var view = View(told: blog.index.read { Array($0.notifications(of: .member(name))) })
+        var view = View(notifications: blog.index.read { Array($0.notifications(of: .member(name))) })
         view.tables = blog.index.read { $0.dump(for: name) }
         for list in [PostSelection.home, .everything, .by(name), .favourites] {
             view.lists.append(

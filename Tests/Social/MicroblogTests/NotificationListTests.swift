@@ -40,7 +40,7 @@ struct NotificationListTests {
                 list.shorten(to: limit)
                 model.removeFirst(max(0, model.count - limit))
             } else if let gone = model.indices.randomElement(using: &random) {
-                #expect(list.place(of: model[gone].id) == gone)
+                #expect(list.position(of: model[gone].id) == gone)
                 list.remove(at: gone)
                 model.remove(at: gone)
             }

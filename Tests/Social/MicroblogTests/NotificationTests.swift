@@ -253,7 +253,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("what a filter hides is not counted as unread")
+    @Test("notifications that a filter hides are not counted as unread")
     func hidden() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

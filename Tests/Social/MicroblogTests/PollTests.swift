@@ -129,7 +129,7 @@ struct PollTests {
             details.poll = try Poll(options: ["Tea", "Water"], lasting: 300, from: Self.now)
             try await blog.posts.edit(id, "What would you like?", details, as: alice)
             let post = try await blog.timelines.status(id, for: "bob").original.post
-            #expect(post.poll?.voters == 0 && post.words == "What would you like?")
+            #expect(post.poll?.voters == 0 && post.ownText == "What would you like?")
             #expect(post.message == "What would you like?\n- Tea\n- Water")
             _ = try await blog.posts.vote([0], in: id, as: bob)
             #expect(try await results(test, id).votes(at: 0) == [1, 0])
@@ -253,7 +253,7 @@ struct PollTests {
             _ = try await blog.importData(data, as: bob)
             let own = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: "bob").statuses.map(
                 \.original.post)
-            #expect(own.map(\.words) == ["What to drink?\n- Tea\n- Coffee"] && own[0].poll == nil)
+            #expect(own.map(\.ownText) == ["What to drink?\n- Tea\n- Coffee"] && own[0].poll == nil)
         }
     }
 

@@ -52,7 +52,7 @@ struct PostQueryTests {
         }
     }
 
-    @Test("what is mistyped is searched as words, with advice")
+    @Test("a mistyped condition is searched as text, with advice")
     func mistakes() {
         for (text, correction) in [
             ("form:theo", "from:theo"), ("-fromm:theo", "-from:theo"), ("befroe:2026", "before:2026"),

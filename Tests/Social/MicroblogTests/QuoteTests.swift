@@ -26,7 +26,7 @@ struct QuoteTests {
             let mallory = try await test.signIn("mallory")
             let post = try await blog.posts.post(.init(message: "Earl Grey", topic: "tea"), as: bob)
             let made = try await blog.posts.publish(draft("Look at this", quoting: post), as: carol)
-            #expect(made.original.post.quote?.status?.original.post.words == "Earl Grey")
+            #expect(made.original.post.quote?.status?.original.post.ownText == "Earl Grey")
             /// - Parameter text: nil if the quoted post is not sent at all.
             func expect(_ state: Quote.State, _ text: String?, for reader: AccountName? = "mallory") async throws {
                 let second = Microblog(store: test.store)
@@ -167,7 +167,7 @@ struct QuoteTests {
                 (poll, "Tea?", "Tea?\n\nRE: \(url)\n- yes\n- no"),
             ] {
                 let quote = try await blog.posts.publish(draft, as: bob)
-                #expect(quote.original.post.words == words && quote.original.post.message == message)
+                #expect(quote.original.post.ownText == words && quote.original.post.message == message)
                 let tuples = try await test.raw(nil).readAll(
                     Timeline.everyone.template, from: "blog", page: Page(only: quote.id)
                 ).tuples
@@ -204,7 +204,7 @@ struct QuoteTests {
             try await blog.posts.delete(posts[1], as: bob)
             await blog.posts.postScheduled(upTo: time)
             let made = try await blog.timelines.statuses(.by("carol"), StatusPage(), for: nil).statuses
-            #expect(Set(made.map(\.original.post.words)) == ["I like one", "I like two"])
+            #expect(Set(made.map(\.original.post.ownText)) == ["I like one", "I like two"])
             #expect(made.compactMap { $0.original.post.quote?.post } == [posts[0]])
             #expect(made.allSatisfy { $0.original.post.quotePolicy == .nobody })
         }

@@ -15,10 +15,10 @@ struct SharedCertificateTests {
     }
 
     /// Pairs that another library has made.
-    private let alice = Self.keys(
+    let alice = Self.keys(
         "f8a9535a2d2ff605e8e144d54f4ef5c62313a2055dbb21fddd3fd9c299eb015d",
         "77076d0a7318a57d3c16c17251b26645df4c2f92ebc0992ac177fba51db92c2a")
-    private let bob = Self.keys(
+    let bob = Self.keys(
         "de9edb7d7b7dc1b4d35b61c2ece435373f8343c85b78674dadfc7e146f882b4f",
         "5dab087e624a8a4b79e17f8b83800ee66f3bb1292618b6fd1c2f8b27ff88e0eb")
 

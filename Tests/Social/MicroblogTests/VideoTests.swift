@@ -120,6 +120,27 @@ struct VideoTests {
         }
     }
 
+    @Test("an upload that no server can convert any more fails with a reason, but not while a server converts")
+    func stranded() async throws {
+        try await withUpload { _, pictures, _, draft in
+            let id = draft.details.images[0].id
+            var uploads = StrandedUploads(pictures: pictures)
+            func isPending(afterMinutes minutes: Int) async throws -> Bool {
+                for _ in 0..<minutes { await uploads.check() }
+                return try await pictures.image(id)?.isProcessing == true
+            }
+            try await eventually("the upload is indexed") { !pictures.index.read { $0.media.pending.isEmpty } }
+            #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes - 1))
+            let claim = Claim(.conversion, .id(id.rawValue), of: pictures.database)
+            #expect(try await claim.take(for: .seconds(600)))
+            #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes))
+            try await claim.release()
+            #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes - 1))
+            #expect(try await !isPending(afterMinutes: 1))
+            #expect(try await pictures.image(id)?.files?.recording?.state == .failed(.noServer))
+        }
+    }
+
     @Test("a file of several parts is read across their ends, and backups and the index know every part")
     func parts() async throws {
         try await withUpload { _, pictures, _, draft in

@@ -57,7 +57,8 @@ final class TestBrowser {
         let deadline = ContinuousClock.now + .seconds(60)
         while true {
             let body = try await get(path).body
-            if body.contains(text) || ContinuousClock.now > deadline { return body }
+            if body.contains(text) { return body }
+            try #require(ContinuousClock.now < deadline, "\(path) never had \(text): \(body)")
             try await Task.sleep(for: .milliseconds(50))
         }
     }

@@ -23,6 +23,9 @@ final class TestPeer: Sendable {
 
     typealias Answer = @Sendable (_ request: Receiver.Request, _ host: String) -> Receiver.Reply?
 
+    /// A new key takes a tenth of a second or more.
+    private static let sharedKey = SigningKey.make()
+
     private let receiver: Receiver
     private let key: SigningKey
 
@@ -32,7 +35,7 @@ final class TestPeer: Sendable {
     static func start(
         after pause: Duration = .zero, _ answer: @escaping Answer = { _, _ in nil }
     ) async throws -> TestPeer {
-        let key = try #require(SigningKey.make())
+        let key = try #require(sharedKey)
         let receiver = try await Receiver.start { request, _ in
             let host = request.header("Host") ?? ""
             if let reply = answer(request, host) { return reply }
@@ -204,6 +207,8 @@ struct FederatedSite {
         configuration.previewHosts = peer.hosts(hosts)
         configuration.federationTimes.look = .milliseconds(20)
         configuration.federationTimes.turn = .milliseconds(50)
+        configuration.federationTimes.dependency = .milliseconds(50)
+        configuration.federationTimes.tick = .milliseconds(50)
     }
 
     /// - Returns: the id of the new post.

@@ -12,6 +12,7 @@ import ZeroMQ
 
 /// A cluster of three in which nothing happens.
 struct FakeCluster: ClusterView {
+    var id: UInt64 = 0xc1
     /// The server that responds.
     var server = "a"
     var leader: String? = "b"
@@ -34,12 +35,14 @@ struct FakeCluster: ClusterView {
     var hasSecurePages = false
     var publicAddress: String?
     var waiting: [String: [WaitingCommand]] = [:]
+    /// The public key of a.
+    var publicKey: [UInt8] = []
     /// How many of a, b and c are members.
     var count = 3
     let actions = FakeActions()
 
     func snapshot() async -> ClusterStatus {
-        var status = ClusterStatus(id: ClusterID(0xc1), server: server)
+        var status = ClusterStatus(id: ClusterID(id), server: server)
         (status.leader, status.isCutOff) = (leader, isCutOff)
         status.members = ["a", "b", "c"].enumerated().map { i, name in
             var member = MemberStatus.sample(i + 1, name, role: hasLearner && name == "c" ? .learner : .voter)
@@ -50,7 +53,7 @@ struct FakeCluster: ClusterView {
         }
         for i in 0..<2 { (status.members[i].term, status.members[i].commitIndex) = (Term(3), LogIndex(41 + UInt64(i))) }
         (status.members[1].trailsBy, status.members[1].roundTripMilliseconds) = (0, 0.25)
-        status.members[2].trailsBy = 12_345
+        (status.members[0].member.publicKey, status.members[2].trailsBy) = (publicKey, 12_345)
         status.members.removeLast(3 - count)
         status.commitLatency = [.init(percent: 50, milliseconds: 0.5), .init(percent: 99.9, milliseconds: 2)]
         (status.events, status.time, status.isTimeCertain) = (events, 1_700_000_000_000, isTimeCertain)

@@ -1,4 +1,5 @@
 import TupleSpace
+import Waiting
 
 extension TupleStoreConformance {
     static let reservingChecks: [Check] = [
@@ -39,6 +40,7 @@ extension TupleStoreConformance {
             while try await !store.extend(reserved.reservation, milliseconds: 60_000).isPresent {
                 // A busy machine may need longer than that.
                 try suite.require(lasts == 2_000, "the reservation is not there")
+                Retries.note("a reservation of \(lasts) ms was too short")
                 lasts = 10_000
                 reserved = try await suite.reserve(template(.any), space, store, lasts)
             }

@@ -24,7 +24,7 @@ struct LessonTests {
     }
 
     @Test(
-        "the lessons show what they tell",
+        "each lesson shows the events that its text describes",
         arguments: [
             ("snapshot", "Here is my snapshot"), ("partition", "Server a drops"), ("members", "Server a drops"),
         ])

@@ -57,7 +57,7 @@ struct ConnectionRuleTests {
         #expect(connection.phaseWhenUnread?.dispensability(at: .now) != nil)
     }
 
-    @Test("unread bytes also count if they are written behind others")
+    @Test("unread bytes also count if they are queued after others")
     func moreUnread() {
         let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
         connection.room = 0
@@ -124,7 +124,7 @@ struct ConnectionRuleTests {
         #expect(connection.writes == [false])
     }
 
-    @Test("a connection stops reading behind a request that waits, and still notices a hang-up")
+    @Test("a connection stops reading after a request that waits, and still notices a hang-up")
     func pausedReading() {
         let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
         connection.feed(.received([UInt8](repeating: 65, count: GatewayLimits.bufferedBytes)))

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The rules for slow clients")
 struct SlowClientRuleTests {
-    @Test("one that sends or reads a little now and then is too slow, and a phone with a bad line is not")
+    @Test("a client that trickles bytes is too slow, but a phone on a bad connection is not")
     func speed() {
         var speed = MinimumSpeed()
         func isMissed(moving count: Int) -> Bool {

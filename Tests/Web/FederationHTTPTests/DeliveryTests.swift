@@ -94,6 +94,7 @@ struct DeliveryTests {
             try await eventually("the edit arrives") { peer.types().count == 3 }
             _ = try await site.ask("POST", "/api/v1/statuses/\(post)/reblog")
             _ = try await site.ask("POST", "/api/v1/statuses/\(post)/unreblog")
+            try await eventually("the boost is undone") { peer.types().count == 5 }
             _ = try await site.ask("PATCH", "/api/v1/accounts/update_credentials", #"{"display_name":"Ada L."}"#)
             let changes = ["Accept", "Create", "Update", "Announce", "Undo", "Update"]
             try await eventually("all arrive") { peer.types().count >= changes.count }

@@ -45,6 +45,83 @@ struct PassingOnTests {
         }
     }
 
+    @Test("The pin of a followers-only post is sent, and only instances with a follower can fetch it")
+    func closedPin() async throws {
+        try await Exchange.use { both in
+            let (post, other) = try await (
+                both.site.post("quiet", #","visibility":"private""#), both.site.post("too", #","visibility":"private""#)
+            )
+            _ = try await both.site.ask("POST", "/api/v1/statuses/\(post)/pin")
+            let address = "https://blog.example/posts/\(post)"
+            try await both.arrival("Add", ["object": address])
+            for (host, ids, status) in [("b.example", [address], 200), ("c.example", [], 404)] {
+                let featured = try await both.peer.ask("/users/ada/featured", at: host, both.site.client)
+                #expect(try JSONText.parse(featured.body)["orderedItems"]?.ids == ids)
+                let reply = try await both.peer.ask("/posts/\(post)", at: host, both.site.client)
+                #expect(reply.status == status)
+                if status == 200 {
+                    #expect([reply, featured].allSatisfy { $0.headers["cache-control"] == "private, no-store" })
+                }
+            }
+            #expect(try await both.peer.ask("/posts/\(other)", both.site.client).status == 404)
+            let unproven =
+                #"keyId="\#(TestPeer.id(of: "bea"))#main-key",headers="(request-target) date",signature="AAAA""#
+            for headers in [documentHeaders, documentHeaders.merging(["Signature": unproven]) { $1 }] {
+                for path in ["/posts/\(post)", "/users/ada/featured"] {
+                    let body = try await both.site.client.get(path, headers: headers).body
+                    #expect(!body.contains("quiet") && !body.contains(address))
+                }
+            }
+        }
+    }
+
+    @Test("An instance whose only known actor is blocked gets edits of older posts, and changes of the profile")
+    func despiteBlock() async throws {
+        try await Exchange.use { both in
+            let old = try await both.site.post("old")
+            let bea = try await both.site.ask("GET", "/api/v1/accounts/lookup?acct=bea@b.example").value(at: "id")
+            _ = try await both.site.ask("POST", "/api/v1/accounts/\(bea)/block")
+            for post in [try await both.site.post("new"), old] {
+                _ = try await both.site.ask("PUT", "/api/v1/statuses/\(post)", #"{"status":"edited"}"#)
+            }
+            _ = try await both.site.ask("PATCH", "/api/v1/accounts/update_credentials", #"{"display_name":"A"}"#)
+            try await both.arrival("Update", ["object.name": "A"])
+            try await both.arrival("Update", ["object.id": "https://blog.example/posts/\(old)"])
+            #expect(both.peer.types().count { $0 == "Update" } == 2)
+        }
+    }
+
+    @Test("A suspension that arrives while its instance is blocked applies after the block")
+    func suspensionDuringBlock() async throws {
+        try await Exchange.use { both in
+            let bea = try await both.site.ask("GET", "/api/v1/accounts/lookup?acct=bea@b.example").value(at: "id")
+            let person = TestPeer.person("bea", at: "b.example", key: both.peer.publicKey)
+            try await both.site.administer("block", [("host", "b.example"), ("confirmed", "yes")])
+            #expect(try await both.peer.send("Update", person, to: both.site.client).status == 403)
+            try await both.send("Update", person.adding(["suspended": true]).text)
+            try await both.site.administer("unblock", [("host", "b.example")])
+            try await both.expect("accounts/\(bea)", ["suspended": "true"])
+        }
+    }
+
+    @Test("A forwarded deletion applies while the post's author is suspended")
+    func deletionDuringSuspension() async throws {
+        try await Exchange.use { both in
+            try await both.peer.follow("ada", by: "cy", at: "c.example", both.site.client)
+            let id = try await both.create(1, #""content":"spam""#)
+            let person = TestPeer.person("bea", at: "b.example", key: both.peer.publicKey)
+            try await both.send("Update", person.adding(["suspended": true]).text)
+            let deletion: JSON = [
+                "type": "Delete", "actor": .string(TestPeer.id(of: "bea")), "object": "https://b.example/notes/1",
+            ]
+            _ = try await both.peer.send(deletion, by: TestPeer.id(of: "cy", at: "c.example"), to: both.site.client)
+            try await both.send("Update", person.text)
+            try await eventually("the post is gone") {
+                try await both.site.app.ask("GET", "/api/v1/statuses/\(id)").status == 404
+            }
+        }
+    }
+
     @Test("Edits and profiles reach an instance without followers, and an app's deletion does so at once")
     func changes() async throws {
         try await Exchange.use { both in

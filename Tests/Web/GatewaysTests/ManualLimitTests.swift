@@ -51,6 +51,8 @@ struct ManualLimitTests {
         "minutes of audio": VideoLimits.audioMinutes,
         "files of one person that wait for conversion": VideoLimits.waiting,
         "attempts to convert a file": VideoLimits.attempts,
+        "minutes that a file waits if no server can convert it any more; then its author is told": VideoLimits
+            .strandedMinutes,
         "pixels of a picture": ProcessedPicture.pixelLimit,
         "pixels of a picture, without libvips": PictureFile.pixelLimit,
         "apps of one person that get push notifications": BlogLimits.pushSubscriptions,
@@ -155,6 +157,8 @@ struct ManualLimitTests {
         "the same for follows": FederationLimits.followsPerHour,
         "days that a post stays if only a relay brought it": days(FederationLimits.relayedPostMilliseconds),
         "relays": FederationLimits.relays,
+        "bytes of posts in a program's command that a server always checks at once": BlogLimits.shortCommandBytes,
+        "bytes of longer commands that a server checks in a second": BlogLimits.screenedBytesPerSecond,
         "refused words and links": BlogLimits.refusedWords,
         "bytes of a refused word or link": BlogLimits.refusedWordBytes,
         "the highest limit for mentions": BlogLimits.mentionLimit,

@@ -86,7 +86,7 @@ struct LimitTests {
         }
     }
 
-    @Test("nobody's wrong tries shut out somebody else")
+    @Test("one person's wrong passwords do not lock out anybody else")
     func guessing() async throws {
         try await withProxy { client, alice in
             let mallory = somebody(client, "mallory", at: "192.0.2.66")

@@ -3,6 +3,7 @@ import Glibc
 import StarlingSockets
 import Synchronization
 import Testing
+import Waiting
 
 @testable import HTTPServer
 @testable import TestGateway
@@ -62,11 +63,14 @@ struct ListeningSocketTests {
         }
     }
 
-    @Test("Whoever asks on an open connection while the server stops is answered, and told to connect anew")
+    @Test("A request on an open connection is answered while the server stops, and the response closes the connection")
     func lastRequest() async throws {
-        var last = ""
-        // It may ask for a second, which a busy machine may need for something else.
-        for _ in 0..<10 where last.isEmpty { last = try await askWhileStopping() }
+        var last = try await askWhileStopping()
+        // A stopping server waits a second for requests, and a busy machine may need longer.
+        for _ in 1..<10 where last.isEmpty {
+            Retries.note("the request came too late")
+            last = try await askWhileStopping()
+        }
         #expect(last.hasPrefix("HTTP/1.1 200") && last.contains("Connection: close"), "\(last)")
     }
 

@@ -87,7 +87,7 @@ final class OpenConnectionTests: Sendable {
         #expect(open.map(isOpen) == [false] + Array(repeating: true, count: 29))
     }
 
-    @Test("a trusted proxy may have as many as it likes, and each counts as its client's while it bears a request")
+    @Test("a trusted proxy has no limit, and each of its connections counts for the client whose request it carries")
     func proxies() throws {
         let connections = OpenConnections(limit: 100, share: 2, proxies: try TrustedProxies("10.0.0.1"))
         let proxied = try (0..<10).map { _ in

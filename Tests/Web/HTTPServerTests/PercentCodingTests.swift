@@ -15,7 +15,7 @@ struct PercentCodingTests {
         #expect(PercentCoding.decode(text[...]) == decoded)
     }
 
-    @Test("what is not UTF-8 is refused")
+    @Test("bytes that are not UTF-8 are refused")
     func notUTF8() {
         #expect(PercentCoding.decode("%ff") == nil && PercentCoding.pairs("q=%C3") == nil)
     }

@@ -52,7 +52,7 @@ struct ReadThreadTests {
         #expect(threads.waiting == 0)
     }
 
-    @Test("where nobody else asks all threads work for one address")
+    @Test("one address may use all threads while no other address has requests")
     func usesAll() async throws {
         let threads = ReadThreads(threads: 3)
         let gate = Gate()

@@ -107,7 +107,7 @@ struct AdaptorTests {
         }
     }
 
-    @Test("says by a fault what the tuplespace refuses or cannot do now")
+    @Test("returns an XML-RPC fault if the tuplespace refuses an operation or is unavailable")
     func failures() async throws {
         for code in [Failure.Code.notAllowed, .outcomeUnknown, .noLeader] {
             try await withAdaptor(store: FailingStore(code: code)) { client in

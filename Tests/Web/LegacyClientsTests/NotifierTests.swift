@@ -111,7 +111,7 @@ struct NotifierTests {
         await receiver.close()
     }
 
-    @Test("Of two adaptors for one user, each event is told by one")
+    @Test("If a user has two adaptors, only one of them sends each event")
     func twice() async throws {
         let receiver = try await DatagramReceiver()
         try await withNotifier(to: receiver) {

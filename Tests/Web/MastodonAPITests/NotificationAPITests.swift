@@ -127,7 +127,7 @@ struct NotificationAPITests {
         }
     }
 
-    @Test("what was read on one device is read on all, and counted so")
+    @Test("a notification that was read on one device counts as read on all")
     func markers() async throws {
         try await withPeople { alice, others in
             for other in others { _ = try await json(other, "/api/v1/statuses", "POST", #"{"status":"@alice hello"}"#) }

@@ -238,7 +238,7 @@ struct PersonalAPITests {
         }
     }
 
-    @Test("searches and lists do what they are asked for, or refuse it")
+    @Test("searches and lists obey each parameter, or refuse it")
     func parameters() async throws {
         try await withPeople { alice, bob in
             let (tea, both) = (try await alice.post("one #tea"), try await alice.post("two #tea #milk"))

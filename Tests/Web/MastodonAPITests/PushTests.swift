@@ -87,7 +87,7 @@ struct PushTests {
         }
     }
 
-    @Test("what cannot be pushed to is refused, with a reason")
+    @Test("a subscription that cannot receive pushes is refused, with a reason")
     func refusals() async throws {
         try await withPhones(try await Receiver.start()) { alice, _ in
             for (endpoint, words) in [

@@ -1,5 +1,6 @@
 import Testing
 import TupleSpace
+import Waiting
 
 @testable import TestGateway
 
@@ -45,6 +46,7 @@ struct StartingServerTests {
                             var reply = try await app.ask("GET", "/api/\(path)")
                             // A busy machine may need longer than anybody waits.
                             for _ in 0..<30 where reply.status == 503 {
+                                Retries.note("\(path) had the status 503")
                                 reply = try await app.ask("GET", "/api/\(path)")
                             }
                             #expect(reply.status == 200 && reply.body.contains(words), "\(path): \(reply)")

@@ -8,7 +8,7 @@ import WebBasics
 
 @Suite("Requests as apps and bots send them")
 struct TolerantReadingTests {
-    @Test("times in all usual forms are the same time, and a near one waits")
+    @Test("all common forms of a time are equal, and a post that is scheduled for soon still waits")
     func times() async throws {
         try await Crew.use { crew in
             for text in [
@@ -25,7 +25,7 @@ struct TolerantReadingTests {
         }
     }
 
-    @Test("what is not understood gets 422, and is not called missing")
+    @Test("an invalid parameter gets 422, and is not reported as missing")
     func refusals() async throws {
         try await Crew.use { crew in
             let wrong: [(JSON, String)] = [

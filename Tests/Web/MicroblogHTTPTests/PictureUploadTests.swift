@@ -72,7 +72,7 @@ struct PictureUploadTests {
     private static let plainProcessor = PictureProcessor(.thisProcess(withVips: false))
 
     @Test(
-        "a photo is there in two sizes, and what an application is told of it is true",
+        "a photo is served in two sizes, and its metadata in the API matches them",
         .enabled { await processor.abilities()?.hasSizes ?? false })
     func photo() async throws {
         try await withApplication(Self.processor) { app in

@@ -120,7 +120,8 @@ struct TakeTests {
         }
     }
 
-    @Test("a tuple taken for a client that hung up meanwhile goes back to its place", arguments: [true, false])
+    @Test(
+        "a tuple that was taken for a client that has hung up returns to its former position", arguments: [true, false])
     func hangsUpAfterTake(half: Bool) async throws {
         try await write()
         let gate = GatedStore(base: store)

@@ -25,7 +25,7 @@ struct AccountPageTests {
         }
     }
 
-    @Test("whoever chooses another language at a form comes back to it")
+    @Test("a visitor who changes the language on a form returns to that form")
     func language() async throws {
         try await withServer { client in
             for path in ["/setup?secret=abc", "/signup?invitation=abc", "/new-password?code=abc"] {

@@ -128,7 +128,7 @@ struct BackupPageTests {
         }
     }
 
-    @Test("Where there are accounts, nobody can restore a backup over them")
+    @Test("Nobody can restore a backup over a site that has accounts")
     func accounts() async throws {
         let backups = OneBackup()
         try await withServer(configured: { $0.microblog.backups = backups }) { client in

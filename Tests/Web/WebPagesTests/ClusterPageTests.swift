@@ -171,7 +171,7 @@ struct ClusterPageTests {
     func tooFew() async {
         let status = await FakeCluster(leader: nil, reachable: [true, false, true], hasLearner: true).snapshot()
         let error = APIError(.serviceUnavailable, "no-leader", "nobody leads")
-        let (_, paragraphs) = WebPages.words(error, status, Languages.english)
+        let (_, paragraphs) = WebPages.explanation(error, status, Languages.english)
         #expect(paragraphs.first == "This server can reach 1 of 2 servers, and 2 are needed to change anything.")
     }
 
@@ -274,7 +274,7 @@ struct ClusterPageTests {
         }
     }
 
-    @Test("what cannot be done is not offered, and what the cluster refuses is said")
+    @Test("impossible actions are not offered, and the cluster's refusals are shown")
     func refusals() async throws {
         let cluster = FakeCluster()
         try await withServer(cluster: cluster) { client in

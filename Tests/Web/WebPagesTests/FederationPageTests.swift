@@ -33,17 +33,6 @@ struct FederationPageTests {
         }
     }
 
-    /// Asks again until a page has a text, for a minute at most.
-    private func wait(for text: String, at path: String, _ browser: TestBrowser) async throws -> String {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while true {
-            let body = try await browser.get(path).body
-            if body.contains(text) || ContinuousClock.now > deadline { return body }
-            // `eventually` would soon reach the limit on requests.
-            try await Task.sleep(for: .milliseconds(10))
-        }
-    }
-
     private func turnOn(_ alice: TestBrowser, _ blog: Microblog) async throws {
         try await eventually("the address is stored") { try await blog.site.remember(address: Self.address, of: "a") }
         let on = try await alice.send("/admin/federation/on", [("token", try await alice.token())])
@@ -105,7 +94,7 @@ struct FederationPageTests {
                 try await alice.send("\(path)/\(name)", fields + [("token", try await alice.token())]).body
             }
             #expect(try await send("import/apply", [("id", String(id))]).contains("The rules are in force"))
-            _ = try await wait(for: "71 rules", at: path, alice)
+            _ = try await alice.wait(for: "71 rules", at: path)
             let next = try await alice.get("\(path)?after=s59.example").body
             #expect(next.contains("s60.example") && !next.contains("s59.example</bdi>"))
             let found = try await alice.get("\(path)?q=LOUD").body
@@ -168,7 +157,7 @@ struct FederationPageTests {
                 .post(note, answers: post), by: Self.person("bea"), id: "https://b.example/a/1", digest: [1])
             #expect(await blog.inbox.apply(act) == .done)
 
-            let thread = try await wait(for: "hi there", at: "/posts/\(id)", alice)
+            let thread = try await alice.wait(for: "hi there", at: "/posts/\(id)")
             for part in ["Bea &lt;3", "/@bea%40b.example", "src=\"/proxy/", "/users/bea%40b.example/block"] {
                 #expect(thread.contains(part), "\(part): \(thread)")
             }

@@ -84,7 +84,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("a conversation hears of replies, a moderator of reports")
+    @Test("an open thread is notified of replies, and a moderator's page of reports")
     func answers() async throws {
         try await withPeople { alice, bob in
             try await post("who bakes?", by: alice)

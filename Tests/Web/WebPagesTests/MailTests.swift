@@ -113,7 +113,7 @@ struct MailTests {
         }
     }
 
-    @Test("A removed address is told so, and its link ends")
+    @Test("A removed address gets a notice, and its link expires")
     func removal() async throws {
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)

@@ -53,7 +53,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("whoever is suspended reads why when they try to sign in")
+    @Test("a suspended user sees the reason when they try to sign in")
     func reasons() async throws {
         try await withPeople { alice, bob, _ in
             let form = [("reason", "Spam, again & again"), ("token", try await alice.token())]
@@ -306,7 +306,7 @@ struct ModerationPageTests {
         try await withPeople { alice, bob, carol in
             _ = try await post("Hello", by: bob)
             let (path, token) = ("/admin/people/bob/data", ("token", try await alice.token()))
-            #expect(try await alice.get(path).body.contains("The file also contains private posts."))
+            #expect(try await alice.get(path).body.contains("but no direct messages."))
             #expect(try await alice.send(path, [("password", "a wrong one"), token]).status == 403)
             let file = try await alice.send(path, [("password", TestBrowser.password), token])
             #expect(file.status == 200 && file.headers["content-type"] == "application/zip", "\(file.status)")
@@ -341,7 +341,7 @@ struct ModerationPageTests {
         }
     }
 
-    @Test("the activity log says in words who did what to whom")
+    @Test("the activity log has a sentence for each action, with its actor and its target")
     func log() async throws {
         try await withPeople { alice, bob, carol in
             let token = ("token", try await alice.token())

@@ -188,7 +188,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("what was typed into a form of an earlier session is not lost")
+    @Test("text in a form from an earlier session is not lost")
     func earlierSession() async throws {
         try await withPeople { alice, bob, id in
             for (path, field) in [("edit", "message"), ("report", "comment")] {
@@ -454,7 +454,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("whoever goes back through a long list comes to its end and to its beginning")
+    @Test("paging through a long list reaches its end and its beginning")
     func longLists() async throws {
         try await withPeople { alice, bob, _ in
             let count = GatewayLimits.postsPerPage + 1

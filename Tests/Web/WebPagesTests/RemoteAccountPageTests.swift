@@ -173,6 +173,8 @@ struct RemoteAccountPageTests {
             #expect(asked.contains("@ada (1)") && asked.contains("name=\"host\" value=\"b.example\""), "\(asked)")
             #expect(try await ada.get("/admin/federation").body.contains("There are no such rules"))
             #expect(try await ada.send(path, fields).body.contains("Blocked."))
+            let again = [("host", "B.example"), ("kind", "limit"), ("shown", ""), fields[2]]
+            #expect(try await ada.send(path, again).body.contains("Weaker than now"), "adding it again keeps the block")
         }
     }
 

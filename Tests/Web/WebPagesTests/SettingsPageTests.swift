@@ -62,7 +62,7 @@ struct SettingsPageTests {
         }
     }
 
-    @Test("what is wrong with a profile is said, and what was typed is still there")
+    @Test("a refused profile shows the error, and keeps the entered text")
     func wrongProfile() async throws {
         try await withPeople { _, bob in
             let name = String(repeating: "b", count: 31)
@@ -123,7 +123,7 @@ struct SettingsPageTests {
         #expect(BrowserName.title(agent, Languages.english) == name)
     }
 
-    @Test("preferences hold for what is posted on the page, and who hides their follows shows them to nobody")
+    @Test("preferences apply to posts from the page, and hidden follows are shown to nobody")
     func preferences() async throws {
         try await withPeople { alice, bob in
             for browser in [alice, bob] {
@@ -193,7 +193,7 @@ struct SettingsPageTests {
         }
     }
 
-    @Test("whoever forgot their password reads whom to ask")
+    @Test("a user who forgot their password sees whom to ask")
     func forgotten() async throws {
         try await withPeople { alice, _ in
             let page = try await TestBrowser(alice.client, "x").get("/login").body

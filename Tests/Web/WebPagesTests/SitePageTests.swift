@@ -7,7 +7,7 @@ import TupleSpace
 
 @Suite("Administration of the site")
 struct SitePageTests {
-    @Test("what admins say of the site is on its page, in apps and on phones")
+    @Test("the site's description appears on its page, in apps and on phones")
     func site() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -120,7 +120,7 @@ struct SitePageTests {
         }
     }
 
-    @Test("whoever cannot sign in is told how to ask, if the contact is only a user name")
+    @Test("a user who cannot sign in is told how to reach the contact, if that is only a user name")
     func contactForVisitors() async throws {
         for (contact, isForVisitors) in [
             ("", false), ("@paul", false), ("@paul or @mary", false), ("@paul, 030 123 45", true),

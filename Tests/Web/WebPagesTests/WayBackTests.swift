@@ -48,7 +48,7 @@ struct WayBackTests {
         }
     }
 
-    @Test("whoever posts is led to the new post on the page where they were, which says so")
+    @Test("after posting, the author returns to the same page, at the new post and with a confirmation")
     func posting() async throws {
         try await withPeople { alice, _ in
             let form = [("message", "hello"), ("back", "/tags/rain"), ("token", try await alice.token())]
@@ -67,7 +67,7 @@ struct WayBackTests {
         }
     }
 
-    @Test("whoever edits or reports a post is back at this post")
+    @Test("after editing or reporting a post, the user returns to it")
     func editing() async throws {
         try await withPeople { alice, bob in
             let post = try await post("helo", by: alice)

@@ -13,8 +13,14 @@ def check(line, path=SERVICE):
 
 class PositionalFieldTests(unittest.TestCase):
     def test_a_service_may_not_count_fields(self):
-        for line in ["let user = stored.tuple.fields[7]", 'let template = Template.strings("code", nil)']:
-            self.assertEqual(check(line), [f"{SERVICE}:2: name the column through its RecordLayout instead: {line}"])
+        for line in [
+            "let user = stored.tuple.fields[7]",
+            "let user = stored.tuple.fields.last",
+            "let user = record.values[0]",
+            "let user = record.values.first",
+            'let template = Template.strings("code", nil)',
+        ]:
+            self.assertEqual(check(line), [f"{SERVICE}:2: name the column through its layout instead: {line}"])
 
     def test_record_types_may(self):
         self.assertEqual(check("static let layout = RecordLayout<Column>()\nlet user = fields[1]"), [])

@@ -43,7 +43,8 @@ struct SecretChange: Sendable {
     /// - Returns: false if the task was cancelled.
     private func request(_ change: MemberChange, until isDone: (MemberStatus) -> Bool) async -> Bool {
         var own = start.names.own
-        (own.keys, own.server.publicKey) = (plan.keys, plan.keys.publicKey)
+        own.keys = plan.keys
+        own.server.publicKey = plan.keys.publicKey
         var told: String?
         repeat {
             let obstacle: String?

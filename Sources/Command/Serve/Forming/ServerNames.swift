@@ -38,9 +38,9 @@ struct ServerNames: Sendable {
     init(_ settings: Settings) throws(CLIError) {
         let placements = try Self.placements(settings)
         let (secret, setting) = try Self.secret(settings)
-        listSetting = settings.place(of: .clusterServers)
-        secretSetting = settings.place(of: setting)
-        nameSetting = settings.place(of: .name)
+        listSetting = settings.sourceName(of: .clusterServers)
+        secretSetting = settings.sourceName(of: setting)
+        nameSetting = settings.sourceName(of: .name)
         var all: [Entry] = []
         for place in placements {
             guard let keys = Self.keys(of: place.name, secret) else {
@@ -71,7 +71,7 @@ struct ServerNames: Sendable {
         let wrong = { (problem: String) in CLIError(.wrongUsage, "\(settings.origin(of: .clusterServers)): \(problem)")
         }
         for other in [Setting.plan, .join, .announce] where settings[other] != nil {
-            throw wrong("the list has the names and addresses of all servers: remove \(settings.place(of: other))")
+            throw wrong("the list has the names and addresses of all servers: remove \(settings.sourceName(of: other))")
         }
         guard try settings.flag(.curve), try ServePlan.transport(settings) != .http else {
             throw wrong("the list needs `transport: zeromq` and `curve: yes`; otherwise use `starling cluster plan`")

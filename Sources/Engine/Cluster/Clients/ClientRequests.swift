@@ -29,8 +29,11 @@ final class ClientRequests {
     var blobRequests: [(token: RequestToken, request: BlobPieceRequest)] = []
     /// The server's status, as `GET /v1/cluster` answers it.
     var statusJSON: () -> String = { "{}" }
-    /// Whether this server is empty, and waits for a restore. Its clients must not be told that their tokens or tuples do not exist.
+    /// Whether this server waits for a restore, or for its end. Before it, clients must not be told that their tokens or tuples do not exist. During
+    /// it, they must not use rights that were withdrawn after the backup.
     var awaitsRestore = false
+    /// Whether this server began with restored data. It then serves clients without a token meanwhile, so that operators can inspect the tuples.
+    var isRestored = false
     private(set) var count: UInt64 = 0
     private(set) var malformed: UInt64 = 0
 
@@ -120,7 +123,7 @@ final class ClientRequests {
     /// Without encryption, operators cannot be told from other clients without a token.
     private func needsData(_ request: ClientRequest, from connection: ClientConnection) -> Bool {
         [.command, .query, .subscribe].contains(request.kind)
-            && (credentials.isEncrypted || connection.credential != .anonymous)
+            && (credentials.isEncrypted && !isRestored || connection.credential != .anonymous)
     }
 
     // MARK: - Requests of operators, and of servers that want to join
@@ -321,5 +324,6 @@ final class ClientRequests {
 
 extension Failure {
     fileprivate static let awaitsRestore = Failure(
-        .noLeader, "this server is empty, and waits until somebody restores a backup or creates the first account")
+        .noLeader,
+        "this server waits until a backup is restored and the site is open, or somebody creates the first account")
 }

@@ -29,6 +29,10 @@ public struct ServerConfiguration: Sendable {
     public var joins = false
     /// Whether to refuse native clients from the start: see `Server.setAwaitsRestore`.
     package var awaitsRestore = false
+    /// The same for clients with a token, if the data came from another cluster. The microblog then decides when its restore is finished.
+    package var awaitsRestoreIfRestored = false
+    /// Sees the commands of native clients and of this server's gateways.
+    package var screen: CommandScreen?
     /// Members to listen and talk to until this server is a member and has entries of a leader. A server needs them if it joins, or if keys or addresses
     /// changed while it was away. Until then they have precedence over the configuration.
     public var memberFile: [Member] = []
@@ -179,7 +183,8 @@ public final class Server: Sendable {
         endpoint.requests.rightsLog = RightsLog(write: log)
         endpoint.requests.usedInvitations = UsedInvitations(
             inData: configuration.dataDirectory, clock: localClient.clock)
-        endpoint.requests.awaitsRestore = configuration.awaitsRestore
+        endpoint.requests.isRestored = configuration.awaitsRestoreIfRestored && directory.origin != nil
+        endpoint.requests.awaitsRestore = configuration.awaitsRestore || endpoint.requests.isRestored
         clientAddress = endpoint.boundAddress
         // A server that joined took no part in the first start, and cannot answer for it.
         let responder = directory.firstConfiguration.flatMap { $0.members.isEmpty ? nil : $0 }.map {
@@ -188,7 +193,7 @@ public final class Server: Sendable {
         var replica = Replica(
             id: node, cluster: cluster, recovered: recovery.recovered, machine: recovery.machine,
             settings: configuration.settings, now: .current, seed: .random(in: 1 ... .max))
-        replica.newestSnapshotBytes = recovery.snapshotBytes
+        (replica.newestSnapshotBytes, replica.screen) = (recovery.snapshotBytes, configuration.screenOfClients)
         // Do this now. Otherwise the first request would be told that there are no other servers.
         ownBlobs.update(BlobMembers(of: replica))
         try start(

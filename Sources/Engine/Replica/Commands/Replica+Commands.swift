@@ -18,10 +18,16 @@ extension Replica {
         if let failure = diskFailure ?? tooManyPending {
             return effects.reply(.failed(failure), to: token)
         }
-        if machine.foreseenRefusal(of: operation, under: header) != nil {
+        if refusal(token, header, operation) != nil {
             return doubt(token, .init(header: header, operation: [UInt8](operation)))
         }
         submit(token, header, operation)
+    }
+
+    private func refusal(_ token: RequestToken, _ header: CommandHeader, _ operation: UnsafeRawBufferPointer)
+        -> Failure?
+    {
+        machine.foreseenRefusal(of: operation, under: header) ?? screen?(token, operation, header, machine)
     }
 
     /// Holds back a command that seems forbidden, because it should not be written to every disk. But this server may be behind, so it first asks the
@@ -43,7 +49,7 @@ extension Replica {
     /// Judges a doubtful command again, now that this server has applied everything that was committed when the command came.
     mutating func reconsider(_ command: ReadRounds.DoubtfulCommand, _ token: RequestToken) {
         command.operation.withUnsafeBytes { operation in
-            if let failure = machine.foreseenRefusal(of: operation, under: command.header) {
+            if let failure = refusal(token, command.header, operation) {
                 refuse(token, command.header, failure)
             } else {
                 submit(token, command.header, operation)

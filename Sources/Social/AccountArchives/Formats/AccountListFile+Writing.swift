@@ -21,7 +21,7 @@ extension AccountListFile {
             let people = export.following.map { name -> [String] in
                 let options = options(name)
                 return [
-                    handle(name), "\(!options.hidesBoosts)", "\(options.wantsNews)",
+                    handle(name), "\(!options.hidesBoosts)", "\(options.wantsNotifications)",
                     options.languages.joined(separator: ", "),
                 ]
             }

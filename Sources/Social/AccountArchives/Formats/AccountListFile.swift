@@ -75,7 +75,7 @@ struct AccountListFile {
                 "its name and its columns do not say whether you follow, mute or block these people. Rename it to following_accounts.csv, muted_accounts.csv, blocked_accounts.csv or lists.csv, and choose it again"
             )
         }
-        self.columns = head == nil ? Self.usual(kind) : columns
+        self.columns = head == nil ? Self.defaultColumns(kind) : columns
         for column in Self.needed(kind) where self.columns[column] == nil {
             throw .unreadable("it has no column with the header \(column.header)")
         }
@@ -112,7 +112,7 @@ struct AccountListFile {
     }
 
     /// The columns of files without a header.
-    private static func usual(_ kind: Kind) -> [Column: Int] {
+    private static func defaultColumns(_ kind: Kind) -> [Column: Int] {
         switch kind {
         case .following: [.account: 0, .showsBoosts: 1, .notifies: 2, .languages: 3]
         case .muted: [.account: 0, .hidesNotifications: 1]
@@ -220,7 +220,7 @@ extension AccountListFile {
         switch kind {
         case .following:
             options.hidesBoosts = flag(.showsBoosts) == false
-            options.wantsNews = flag(.notifies) == true
+            options.wantsNotifications = flag(.notifies) == true
             for code in (text(.languages, row) ?? "").split(whereSeparator: { !$0.isLetter && $0 != "-" }) {
                 // A wrong code would hide all posts of this person.
                 if (2...3).contains(code.prefix { $0 != "-" }.count), code.count <= 16,

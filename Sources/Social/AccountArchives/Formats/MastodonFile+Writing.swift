@@ -71,7 +71,7 @@ extension MastodonFile {
         let (id, actor) = (links.post(post.id), links.person(name))
         let time = post.time.map { JSON.string(Timestamp.precise(milliseconds: $0)) } ?? .null
         let (to, cc) = readers(of: post, followers: .string("\(actor)/followers"), links)
-        let text = post.words
+        let text = post.ownText
         let content = JSON.string(links.html(post.details.body(of: text)))
         var note: JSON = [
             "id": .string(id), "type": post.poll == nil ? "Note" : "Question",
@@ -148,10 +148,10 @@ extension AccountExport.Post {
     var portableVisibility: Visibility { details.isMembersOnly ? .direct : visibility }
 
     /// The author's text, without what the message has for programs that know neither pictures nor polls.
-    fileprivate var words: String {
+    fileprivate var ownText: String {
         var details = PostDetails()
         details.poll = poll?.poll
         details.images = pictures.map { AttachedPicture(id: $0.id ?? .init(0), description: "", width: 0, height: 0) }
-        return details.words(of: message)
+        return details.ownText(of: message)
     }
 }

@@ -43,10 +43,14 @@ enum MastodonFile {
         post.details.replyPolicy = people(allowedBy: policy?["canReply"])
         post.id = note.id
         post.answers = note.inReplyTo.map { .init(id: $0, user: "") }
+        post.quotes = note.quote.map { .init(id: $0, user: "") }
+        if !note.tags.emoji.isEmpty { leftOut.add("Custom emoji, whose codes stay as text") }
         post.details.isSensitive = note.isSensitive
         post.details.language = note.language
         warn(of: note.warning, &post)
-        post.pictures = note.attachments.map { .init(description: $0.description, path: $0.url) }
+        post.pictures = note.attachments.map {
+            .init(description: $0.description, path: $0.url, focus: $0.focus.flatMap { try? PictureFocus($0) })
+        }
         if let host = HTMLText.host(of: note.author) { post.callPeople(at: String(host)) }
         return post
     }
@@ -73,13 +77,17 @@ enum MastodonFile {
         switch member.name {
         case "name": export.profile.displayName = member.value.string ?? ""
         case "summary": export.profile.note = HTMLText.text(of: member.value.string ?? "")
-        case "icon": export.avatar = member.value["url"]?.string
-        case "image": export.header = member.value["url"]?.string
+        case "icon": (export.avatar, export.avatarDescription) = picture(member.value)
+        case "image": (export.header, export.headerDescription) = picture(member.value)
         case "manuallyApprovesFollowers": export.personal.preferences.approvesFollowers = member.value.isTrue
         case "indexable": export.personal.preferences.isIndexable = member.value.isTrue
         case "discoverable": export.personal.preferences.isDiscoverable = member.value.isTrue
         default: return
         }
+    }
+
+    private static func picture(_ image: JSON) -> (path: String?, description: String) {
+        (image["url"]?.string, image["summary"]?.string ?? image["name"]?.string ?? "")
     }
 
     static func read(filter: JSON, into export: inout AccountExport, _ leftOut: inout SkippedItems) {

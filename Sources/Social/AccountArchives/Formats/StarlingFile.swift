@@ -48,6 +48,8 @@ enum StarlingFile {
         ]
         let optional = [
             ("site", export.site), ("email", export.email), ("avatar", export.avatar), ("header", export.header),
+            ("avatar_description", export.avatarDescription.isEmpty ? nil : export.avatarDescription),
+            ("header_description", export.headerDescription.isEmpty ? nil : export.headerDescription),
         ].compactMap {
             name, text in
             text.map { JSON.Member(name, .string($0)) }
@@ -84,7 +86,8 @@ enum StarlingFile {
     }
 
     private static func picture(_ picture: AccountExport.Picture) -> JSON {
-        let description: JSON = ["description": .string(picture.description)]
+        var description: JSON = ["description": .string(picture.description)]
+        if let focus = picture.focus { description = description.adding(["focus": .string(focus.text)]) }
         return picture.path.map { description.adding(["file": .string($0)]) } ?? description
     }
 
@@ -128,6 +131,8 @@ enum StarlingFile {
         case "site": export.site = member.value.string
         case "avatar": export.avatar = member.value.string
         case "header": export.header = member.value.string
+        case "avatar_description": export.avatarDescription = member.value.string ?? ""
+        case "header_description": export.headerDescription = member.value.string ?? ""
         case "preferences": export.personal.read(preferences: member.value)
         case _ where knows(member.name):
             throw .unreadable("\(member.name) is not an array")
@@ -159,9 +164,12 @@ enum StarlingFile {
         post.details.replyPolicy = value["replies"]?.string.flatMap(QuotePolicy.init(rawValue:)) ?? .everybody
         post.details.language = value["language"]?.string
         post.pictures = (value["images"]?.elements ?? []).map {
-            .init(description: $0["description"]?.string ?? "", path: $0["file"]?.string)
+            .init(
+                description: $0["description"]?.string ?? "", path: $0["file"]?.string,
+                focus: $0["focus"]?.string.flatMap { try? PictureFocus($0) })
         }
         post.answers = value["answers"].flatMap(reference)
+        post.quotes = value["quotes"].flatMap(reference)
         return post
     }
 
@@ -179,7 +187,7 @@ extension FollowOptions {
     /// The settings for one person, without the usual ones.
     fileprivate func json(for name: AccountName) -> JSON {
         var members = [JSON.Member("user", .name(name))]
-        if wantsNews { members.append(.init("notify", true)) }
+        if wantsNotifications { members.append(.init("notify", true)) }
         if hidesBoosts { members.append(.init("boosts", false)) }
         if !languages.isEmpty { members.append(.init("languages", .array(languages.map { .string($0) }))) }
         if hearsMuted { members.append(.init("notifications", true)) }
@@ -191,7 +199,7 @@ extension FollowOptions {
 
     fileprivate init(_ json: JSON) {
         self.init()
-        wantsNews = json["notify"]?.isTrue ?? false
+        wantsNotifications = json["notify"]?.isTrue ?? false
         hidesBoosts = json["boosts"].map { !$0.isTrue } ?? false
         languages = json["languages"]?.elements.compactMap(\.string) ?? []
         hearsMuted = json["notifications"]?.isTrue ?? false

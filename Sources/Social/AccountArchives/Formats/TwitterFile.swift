@@ -100,7 +100,8 @@ enum TwitterFile {
             func picture(_ name: String) -> String? {
                 profile[name]?.string?.split(separator: "/").last.map { profilePictures + $0 }
             }
-            (export.avatar, export.header) = (picture("avatarMediaUrl"), picture("headerMediaUrl"))
+            export.avatar = picture("avatarMediaUrl")
+            export.header = picture("headerMediaUrl")
         }
         return entry["account"] != nil || entry["profile"] != nil
     }

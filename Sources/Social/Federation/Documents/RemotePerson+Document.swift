@@ -39,7 +39,9 @@ extension RemotePerson {
         let tags = NoteTags(document)
         let bio = FormattedText(html: document["summary"]?.string ?? "", hashtags: tags.hashtags).shortened(
             toBytes: Self.maximumNoteBytes)
-        (note, noteSpans, emoji) = (bio.text, bio.spans, tags.emoji)
+        note = bio.text
+        noteSpans = bio.spans
+        emoji = tags.emoji
         properties = (document["attachment"]?.values ?? []).lazy
             .filter { $0.types.contains("PropertyValue") }.prefix(Self.maximumProperties)
             .map { row in

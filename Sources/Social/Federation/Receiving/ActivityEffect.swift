@@ -185,7 +185,8 @@ struct Interpreter<Known: KnownState> {
         if activity.type == "Update", activity.objectID == activity.actor {
             guard let stored = known.person(id: activity.actor) else { return .nothing }
             guard isForwarded else { return .apply(.changeProfile) }
-            return activity.version == stored.version || known.refuses(stored) ? .nothing : .object(activity.actor)
+            // Even a version that equals the stored one needs a check: an earlier claim may still be waiting for its own.
+            return known.refuses(stored) ? .nothing : .object(activity.actor)
         }
         guard let note = activity.note else {
             // The activity has only the id of the note, so the activity itself must concern a local user.
@@ -217,9 +218,8 @@ struct Interpreter<Known: KnownState> {
             .flatMap { $0.isRemote || canRead($0, person) ? $0 : nil }
         // The edit of an old post is not shown to followers as new. But the edit of a recent post may overtake the
         // post, which then arrives with its old text. Direct posts must not reach followers.
-        let isRecent = note.published.map { $0 &+ FederationLimits.editMilliseconds > now } ?? false
         let isForFollowers = ![nil, .direct].contains(note.audience)
-        if activity.type == "Create" || isRecent, isForFollowers, isFollowed(person) {
+        if activity.type == "Create" || isRecent(note), isForFollowers, isFollowed(person) {
             return .post(note, answers: answered)
         }
         var people = note.people.compactMap(localUser)
@@ -228,6 +228,11 @@ struct Interpreter<Known: KnownState> {
         let isBlocked = person.map { person in people.allSatisfy { known.isBlocked(person.name, $0) } } ?? false
         guard answered != nil || !people.isEmpty, people.isEmpty || !isBlocked else { return nil }
         return .post(note, answers: answered)
+    }
+
+    /// Whether an edit of this note may have overtaken the note itself.
+    func isRecent(_ note: Note) -> Bool {
+        note.published.map { $0 &+ FederationLimits.editMilliseconds > now } ?? false
     }
 
     private func effect(

@@ -133,7 +133,8 @@ package struct ActorResolver: Sendable {
         guard let user = document["preferredUsername"]?.string,
             let person = RemotePerson(document, name: "", keyID: keyID, fetched: now)
         else { return .nobody }
-        (preferredName, candidate) = (user, person)
+        preferredName = user
+        candidate = person
         if let known, known.id == person.id, let name = FullName(known.handle),
             name.user.lowercased() == user.lowercased()
         {

@@ -1,3 +1,5 @@
+import TupleJSON
+
 /// The checks that need no fetch.
 extension InboxRequest {
     /// Takes the place of `begin` while the site does not federate. Other instances never repeat an activity after 404.
@@ -7,15 +9,12 @@ extension InboxRequest {
             let owner = known.person(keyID: signature.keyID)
         else { return .answer(404) }
         (self.signature, self.activity) = (signature, activity)
-        guard case .apply(let kind)? = effect(of: activity, provenBy: owner, known), kind.onlyEnds else {
-            return .answer(404)
-        }
-        return apply(kind, by: owner)
+        return effect(of: activity, provenBy: owner, known).flatMap { end($0, by: owner) } ?? .answer(404)
     }
 
     package mutating func begin(_ known: some KnownState) -> Step {
         isCurrent = isUncertain
-        isUncertain = false
+        (isUncertain, unappliedDigest) = (false, nil)
         guard let signature = request.signature,
             signature.problem(with: request, date: date, now: now / 1_000) == nil
         else { return .answer(401) }
@@ -48,6 +47,9 @@ extension InboxRequest {
             isUncertain =
                 signer.map { signature.isValid(for: request, by: $0.key, host: site.host) }
                 ?? (!isForwarded && interpreter.isAnswerToFollow(activity))
+            if isUncertain, !isForwarded, let signer, let header = request.header(FollowerDigest.header) {
+                unappliedDigest = FollowerDigest(header, of: signer).map { ($0, signer) }
+            }
             return .answer(202)
         }
         guard let signer else {
@@ -70,7 +72,17 @@ extension InboxRequest {
         if case .successor(let id) = effect, !known.isBlocked(host: actor.host) {
             return search(ActorResolver(id: id, now: now), known) { .successor($0, of: actor) }
         }
-        guard case .apply(let kind) = effect, kind.onlyEnds else { return .answer(403) }
+        return end(effect, by: actor) ?? .answer(403)
+    }
+
+    /// Applies an effect that only ends something; nil for any other.
+    private mutating func end(_ effect: ActivityEffect, by actor: RemotePerson) -> Step? {
+        guard case .apply(let kind) = effect else { return nil }
+        guard case .changeProfile = kind else { return kind.onlyEnds ? apply(kind, by: actor) : nil }
+        guard activity?.object["suspended"]?.isTrue == true else { return nil }
+        var actor = actor
+        // The end of the suspension would be refused, so the actor's next activity must cause a fetch.
+        (actor.isSuspended, actor.fetched) = (true, 0)
         return apply(kind, by: actor)
     }
 
@@ -81,6 +93,7 @@ extension InboxRequest {
         guard activity.actor == actor.id, signature?.isValid(for: request, by: actor.key, host: site.host) == true,
             // The deletion of an unknown post would leave a record.
             activity.type != "Delete" || activity.objectID == actor.id || known.post(uri: activity.objectID) != nil
+                || known.hasApproval(activity.objectID, by: actor.name)
         else { return nil }
         return Interpreter(site: site, known: known).effect(of: activity, by: actor, isForwarded: false)
     }
@@ -90,7 +103,9 @@ extension VerifiedActivity.Kind {
     /// Whether the action ends something, and shows nothing new to anybody. Such an action applies in every state.
     fileprivate var onlyEnds: Bool {
         switch self {
-        case .delete, .deleteAccount, .undo, .undoByID, .reject, .block, .pin(_, isSet: false): true
+        case .delete, .deleteAccount, .undo, .undoByID, .reject, .block, .pin(_, isSet: false),
+            .response(_, _, approval: nil):
+            true
         case .follow, .refusedFollow, .post, .edit, .like, .boost, .boostNote, .changeProfile, .accept, .move, .report,
             .vote, .request, .response, .pin, .relay:
             false

@@ -25,6 +25,8 @@ extension InboxRequest {
             return fetch(wanted, known)
         case .found(let current):
             guard activity?.type == "Update", activity?.version ?? current.version == current.version else {
+                // The actor may have changed again. The origin's copy wins, unless it may be older than the stored one.
+                if person.fetched + FederationLimits.cacheMilliseconds <= now { refreshed = current }
                 return finish(Self.unconfirmed)
             }
             return known.refuses(current) ? finish(.answer(202)) : apply(.changeProfile, by: current)
@@ -38,7 +40,8 @@ extension InboxRequest {
         switch result {
         case .silence: return finish(.answer(503))
         // Mastodon responds so for a deleted post, but also for one that this site may not fetch.
-        case .notFound where activity.type == "Delete" && known.post(uri: id)?.isForAll != false:
+        case .notFound
+        where activity.type == "Delete" && known.post(uri: id).map({ $0.isForAll || $0.isHidden }) != false:
             return deleted(id, known)
         case .missing, .notFound, .page: return finish(.answer(202))
         case .gone: return deleted(id, known)

@@ -50,13 +50,15 @@ package struct InboxRequest: Sendable {
     var fetches = 0
     /// The digest of an activity that is tried again without its request.
     var storedDigest: [UInt8]?
-    /// The signer, if fetched anew because the stored key did not fit. Pass this to `remember` whatever the response
+    /// An actor who was fetched anew, such as a signer whose stored key did not fit. Pass this to `remember` whatever the response
     /// is: otherwise, each forged request would cause a fetch.
     package internal(set) var refreshed: RemotePerson?
     /// Whether `begin` found that the activity has no effect, although it comes from a known actor or responds to a
     /// follow. Another server of the cluster may know more by now, such as a follow that was accepted a moment ago.
     /// Wait until this server has caught up, and call `begin` once more.
     package internal(set) var isUncertain = false
+    /// The followers that a verified activity without an effect names. The sender may count a follow that has ended here.
+    package internal(set) var unappliedDigest: (digest: FollowerDigest, person: RemotePerson)?
 
     /// - Parameters:
     ///   - date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.

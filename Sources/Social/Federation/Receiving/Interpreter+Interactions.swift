@@ -52,6 +52,12 @@ extension Interpreter {
                 activity.announced == nil && known.post(uri: activity.objectID) == nil
                 && known.allows(activity.objectID)
             return isWanted ? .apply(.relay(.offers(activity.objectID))) : .nothing
+        case "Update" where relay.state == .accepted:
+            // The fetch of the post itself may still be running, and return the text from before the edit.
+            guard let note = activity.note, note.updated != nil, isRecent(note), known.post(uri: note.id) == nil,
+                note.isForAll, known.allows(note.id)
+            else { return nil }
+            return .object(note.id)
         default: return nil
         }
     }

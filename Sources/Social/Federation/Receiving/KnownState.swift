@@ -74,6 +74,8 @@ package struct KnownPost: Hashable, Sendable {
     package var isForAll: Bool
     /// Whether the post is remote and was fetched. If its instance delivers it later, it still counts as new.
     package var isFetched = false
+    /// Whether the post is remote and public or unlisted, but hidden here. For example, its author is suspended.
+    package var isHidden = false
     /// Whether the post is a remote reply that this site publishes below a local post.
     package var isInLocalThread = false
 

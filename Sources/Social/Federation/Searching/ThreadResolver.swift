@@ -132,7 +132,8 @@ package struct ThreadResolver: DocumentSearch {
             return nil
         }
         fetches += 1
-        (self.stage, lastHost) = (stage, host)
+        self.stage = stage
+        lastHost = host
         return .fetch(wanted)
     }
 

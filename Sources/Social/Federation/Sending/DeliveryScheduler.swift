@@ -49,7 +49,7 @@ package struct DeliveryScheduler: Sendable {
     /// No instance outside `ready` has a task before this time.
     private var alarm: UInt64 = 0
     var deletions = PendingDeletions()
-    private var recent = RecentDeliveries()
+    private(set) var recent: RecentDeliveries
 
     /// The activity in the record of `HostRecord.others`.
     var position: UInt64
@@ -63,9 +63,14 @@ package struct DeliveryScheduler: Sendable {
     var writing: Writing?
 
     /// - Parameters:
-    ///   - acts: all activities that exist, in any order.
+    ///   - entries: all activities that exist, in any order.
     ///   - hosts, late: the records of the previous scheduler.
-    package init(_ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord]) {
+    ///   - pause: the milliseconds that an activity waits after one on which it depends.
+    package init(
+        _ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord],
+        pause: UInt64 = FederationLimits.dependencyMilliseconds
+    ) {
+        recent = RecentDeliveries(pause: pause)
         position = hosts.first { $0.host == HostRecord.others }?.sent ?? 0
         assigned = position
         for entry in entries.sorted(by: { $0.id < $1.id }) { add(entry) }
@@ -143,7 +148,7 @@ package struct DeliveryScheduler: Sendable {
                 alarm = min(alarm, host.record.nextTry)
             }
         }
-        tasks += follows(for: name, &host)
+        tasks += follows(for: name, &host, at: now, recipients)
         if host.lateAttempt?.isInFlight != true, !host.isSilent,
             let (entry, time) = nextLate(of: host, at: now, recipients)
         {
@@ -181,34 +186,18 @@ package struct DeliveryScheduler: Sendable {
             guard host.attempt?.isInFlight != true else { return nil }
             guard let entry = host.queue.first.flatMap({ entries[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
-            let earlier = host.late.last { entries[$0.entry]?.object == entry.object }
-            let pause = host.isSilent ? nil : end(ofPauseBefore: entry, host, at: now, recipients)
+            let earlier = host.late.last { entries[$0.entry]?.matter == entry.matter }
+            let soon = now + recent.pause
+            // Only an activity in the queue can find out that an unreachable instance is back.
+            let pause = host.isSilent ? nil : end(ofPauseBefore: entry, host, at: now, recipients).map { min($0, soon) }
             guard let time = earlier?.nextTry ?? deletions.time(of: entry.object) ?? pause else { return entry }
-            let soon = now + FederationLimits.dependencyMilliseconds
-            if host.late.count >= FederationLimits.latePerHost, !host.isSilent,
-                pause != nil || host.late.contains(where: { $0.failures == 0 && $0.nextTry <= soon })
-            {
+            if time <= soon, host.late.count >= FederationLimits.dependentPerHost, !host.isSilent {
                 // There will be room in a moment, so the instance does not count as unreachable.
-                alarm = min(alarm, pause ?? soon)
+                alarm = min(alarm, soon)
                 return nil
             }
             guard postpone(entry.id, of: &host, until: time, at: now) else { return nil }
         }
-    }
-
-    /// Nil if the instance has had time to store all posts on which the activity depends.
-    private func end(
-        ofPauseBefore entry: OutboxEntry, _ host: HostProgress, at now: UInt64, _ recipients: some Recipients
-    ) -> UInt64? {
-        let posts = recipients.prerequisites(of: entry)
-        guard !posts.isEmpty else { return nil }
-        // A post that has failed may never arrive, so nothing waits for it.
-        let isUnsent = host.late.contains { late in
-            late.entry < entry.id && late.failures == 0 && entries[late.entry].map { posts.contains($0.object) } == true
-        }
-        let latest = now + FederationLimits.dependencyMilliseconds
-        let end = isUnsent ? latest : min(latest, recent.time(ofStoring: posts, at: host.record.host))
-        return end > now ? end : nil
     }
 
     /// The next activities for an instance that is behind: one, or several about follows.
@@ -232,7 +221,9 @@ package struct DeliveryScheduler: Sendable {
     /// local user within a minute, or an actor with thousands of local followers may move there. Later posts would
     /// otherwise wait for all of these. Other activities keep their order: a post must not arrive before the `Accept`
     /// that makes its recipient a follower.
-    private func follows(for name: String, _ host: inout HostProgress) -> [DeliveryTask] {
+    private func follows(for name: String, _ host: inout HostProgress, at now: UInt64, _ recipients: some Recipients)
+        -> [DeliveryTask]
+    {
         guard let first = host.attempt, first.isInFlight, !first.needsRefresh, !host.isSilent,
             entries[first.entry]?.isAboutFollow == true
         else { return [] }
@@ -240,41 +231,12 @@ package struct DeliveryScheduler: Sendable {
         for id in host.queue.prefix(FederationLimits.followsAtOnce) {
             // Activities between the same two people must arrive in order.
             guard let entry = entries[id], entry.isAboutFollow, people.insert([entry.person] + entry.to).inserted,
-                !host.late.contains(where: { entries[$0.entry]?.object == entry.object })
+                !host.late.contains(where: { entries[$0.entry]?.matter == entry.matter }),
+                end(ofPauseBefore: entry, host, at: now, recipients) == nil
             else { break }
             if id != first.entry, host.beginCompanion(id) { tasks.append(.deliver(entry, to: name)) }
         }
         return tasks
-    }
-
-    /// Lets later activities overtake this one.
-    /// - Returns: false if too many activities are postponed already. Then the instance is tried again later.
-    private mutating func postpone(
-        _ entry: UInt64, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
-    ) -> Bool {
-        isChanged = true
-        guard host.late.count < FederationLimits.latePerHost else {
-            host.fail(entry, pause: 0, at: now)
-            return false
-        }
-        host.late.append(LateRecord(host: host.record.host, entry: entry, failures: failures, nextTry: time))
-        host.settle(entry)
-        return true
-    }
-
-    /// The late activity that is due first, and when. Of several activities about one post, only the oldest can be
-    /// sent.
-    private func nextLate(of host: HostProgress, at now: UInt64, _ recipients: some Recipients) -> (
-        OutboxEntry, UInt64
-    )? {
-        var objects: Set<UInt64> = []
-        let first = host.late.compactMap { record -> (OutboxEntry, UInt64)? in
-            guard let entry = entries[record.entry], objects.insert(entry.object).inserted else { return nil }
-            // A deletion is certain only after it is recorded, which takes a moment longer.
-            let certain = deletions.time(of: entry.object).map { max($0, now + 1_000) } ?? 0
-            return (entry, max(record.nextTry, certain, end(ofPauseBefore: entry, host, at: now, recipients) ?? 0))
-        }
-        return first.min { ($0.1, $0.0.id) < ($1.1, $1.0.id) }
     }
 
     // MARK: - Outcomes
@@ -317,8 +279,8 @@ package struct DeliveryScheduler: Sendable {
     package mutating func finish(_ task: DeliveryTask, _ outcome: Outcome, at now: UInt64) {
         guard var host = hosts[task.host] else { return }
         let id = task.entry.id
-        if case .answered(200..<300, _) = outcome, [.post, .edit, .pin, .unpin].contains(task.entry.action) {
-            recent.add(task.entry.object, to: task.host, at: now)
+        if case .answered(200..<300, _) = outcome, task.entry.delaysSuccessors {
+            recent.add(task.entry.matter, to: task.host, at: now)
         }
         if var attempt = host.attempt, attempt.isInFlight, attempt.entry == id {
             attempt.isInFlight = false

@@ -147,10 +147,10 @@ package protocol Recipients {
     func hosts(for entry: OutboxEntry) -> Set<String>
     /// Whether one instance must receive the activity. This is cheaper than `hosts(for:)`.
     func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool
-    /// The local posts that an instance must have stored before it gets the activity: the parent of a reply, or the post of an edit.
-    func prerequisites(of entry: OutboxEntry) -> [UInt64]
+    /// The matters whose earlier activities an instance must have stored before it gets this one, such as the parent of a reply.
+    func prerequisites(of entry: OutboxEntry) -> [Matter]
 }
 
 extension Recipients {
-    package func prerequisites(of entry: OutboxEntry) -> [UInt64] { [] }
+    package func prerequisites(of entry: OutboxEntry) -> [Matter] { [] }
 }

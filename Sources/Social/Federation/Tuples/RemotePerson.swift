@@ -101,9 +101,12 @@ package struct RemotePerson: Hashable, Sendable {
 
     /// A hash of what people see of the actor. Actors' documents do not say when they were changed.
     var version: UInt64 {
-        let texts = [
-            displayName, note, avatar ?? "", header ?? "", successor ?? "", key, "\(isSuspended) \(approvesFollowers)",
-        ]
+        let texts =
+            [
+                displayName, note, avatar ?? "", header ?? "", successor ?? "", key, avatarDescription,
+                headerDescription,
+                "\([isSuspended, approvesFollowers, isDiscoverable, isIndexable, isBot])",
+            ] + aliases
         let hash = SHA256.hash((texts + properties.flatMap { [$0.name, $0.value] }).joined(separator: "\0"))
         return hash.prefix(7).reduce(0) { $0 << 8 | UInt64($1) }
     }

@@ -156,7 +156,7 @@ extension AccountService {
 extension BlogIndex.State {
     /// The topic in its owner's spelling, with the number of the owner's posts there that everybody may read.
     fileprivate func featuredTopic(_ id: UInt64, _ key: String, of name: AccountName) -> FeaturedTopic? {
-        guard case .record(let record)? = facts[id], let word = record.values.first?.text else { return nil }
+        guard case .record(let record)? = facts[id], let word = record[.hashtag].text else { return nil }
         var topic = FeaturedTopic(id: TupleID(id), name: word)
         guard let posts = person(name)?.posts else { return topic }
         // Only members see the profiles of a closed site.

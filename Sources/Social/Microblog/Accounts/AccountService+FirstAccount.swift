@@ -4,7 +4,7 @@ import TupleSpace
 
 /// The first account. Before it exists, anybody may write anything under any name. None of that may count afterwards.
 extension AccountService {
-    fileprivate static let mark = SetupMark.layout.template()
+    static let mark = SetupMark.layout.template()
 
     /// Whether there are accounts.
     package func hasAccounts() async throws -> Bool {

@@ -25,8 +25,7 @@ package struct AccountService: BlogService {
 
     /// All accounts, oldest first, for programs without an index.
     package func readAccounts() async throws -> [Account] {
-        let any = Template(Array(repeating: .any, count: 5))
-        return try await server.readAllPages(any, from: BlogSpaces.accounts).compactMap(Account.init)
+        try await server.readAllPages(Account.layout.template(), from: BlogSpaces.accounts).compactMap(Account.init)
             .filter { $0.standing != .deleted }
     }
 

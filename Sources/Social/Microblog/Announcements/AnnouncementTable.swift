@@ -18,7 +18,7 @@ struct AnnouncementTable: Sendable {
     }
 
     mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        if record.kind == .announcementRead, record.values.count == 1, let target = record.values[0].id {
+        if record.kind == .announcementRead, record.isWellFormed, let target = record[.announcement].id {
             readers[target, default: [:]].set(record.by, id, isPresent: isPresent)
             if readers[target]?.isEmpty == true { readers[target] = nil }
         } else if let (target, name) = record.announcementReaction {
@@ -32,7 +32,8 @@ struct AnnouncementTable: Sendable {
 
 extension PersonalRecord {
     var announcementReaction: (announcement: UInt64, name: String)? {
-        guard kind == .announcementReaction, values.count == 2, let id = values[0].id, let name = values[1].text,
+        guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].id,
+            let name = self[.emoji].text,
             name.utf8.count <= 64
         else { return nil }
         return (id, name)

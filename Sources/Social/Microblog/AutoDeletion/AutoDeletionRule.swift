@@ -24,7 +24,7 @@ struct ConfirmedRule: Sendable {
     let restored: UInt64
 
     init?(_ record: PersonalRecord, id: UInt64) {
-        guard record.kind == .autoDeletion, record.values.count == 1, let entries = record.values[0].entries,
+        guard record.kind == .autoDeletion, record.isWellFormed, let entries = record[.map].entries,
             let days = entries["days"]?.int, BlogLimits.autoDeletionDays.contains(days)
         else { return nil }
         var rule = AutoDeletionRule(days: days)

@@ -112,7 +112,8 @@ package struct AutoDeletionService: BlogService {
                         }
                         guard visit(TupleID(id), verdict) else { return false }
                     }
-                    (last, count) = (id, count + 1)
+                    last = id
+                    count = count + 1
                     return count < Self.batch
                 }
                 return count == Self.batch

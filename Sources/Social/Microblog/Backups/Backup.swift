@@ -54,7 +54,9 @@ package struct Backup: Equatable, Sendable {
     fileprivate var lostFields: [Value] { Self.lostLayout.fields(map) }
 
     private var map: Value {
-        let (member, place, mount) = (keeper?.member, keeper?.place, keeper?.mountPoint)
+        let member = keeper?.member
+        let place = keeper?.place
+        let mount = keeper?.mountPoint
         let unchecked: Value? = keeper?.canCheck == false ? .bool(true) : nil
         return .map([
             "file": .string(file), "machine": .string(machine), "time": time == 0 ? nil : .id(time),

@@ -75,7 +75,11 @@ package struct SharedCertificate: Equatable, Sendable {
     /// Opens this server's copy.
     /// - Returns: nil if there is none, or if it comes from no member.
     package func open(with keys: Keys, members: [[UInt8]]) -> String? {
-        guard isSealed(byOneOf: members), let copy = copies.first(where: { $0.reader == keys.publicKey }),
+        isSealed(byOneOf: members) ? openFromAnySealer(with: keys) : nil
+    }
+
+    func openFromAnySealer(with keys: Keys) -> String? {
+        guard let copy = copies.first(where: { $0.reader == keys.publicKey }),
             let key = keys.common(with: sealer), let bytes = SecretBox.open(copy.sealed, key: key)
         else { return nil }
         return String(decoding: bytes, as: UTF8.self)
@@ -88,7 +92,12 @@ package struct SharedCertificate: Equatable, Sendable {
         "certificate", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[2].entries,
+        guard Self.layout.matches(fields) else { return nil }
+        self.init(map: fields[2])
+    }
+
+    init?(map: Value) {
+        guard let entries = map.entries,
             let sealer = entries["from"]?.bytes, case .list(let list)? = entries["for"]
         else { return nil }
         self.sealer = sealer
@@ -106,12 +115,14 @@ package struct SharedCertificate: Equatable, Sendable {
         Template([.literal(layout.tag), .literal(.string(name)), .type(.map)])
     }
 
-    func fields(for name: String) -> [Value] {
+    func fields(for name: String) -> [Value] { [Self.layout.tag, .string(name), map] }
+
+    var map: Value {
         let list = copies.map { Value.list([.bytes($0.reader), .bytes($0.sealed)]) }
         // Earlier releases ignore the last entry.
         let entries: KeyValuePairs<String, Value?> = [
             "for": .list(list), "from": .bytes(sealer), "exposed": wasExposed ? .bool(true) : nil,
         ]
-        return [Self.layout.tag, .string(name), .map(entries)]
+        return .map(entries)
     }
 }

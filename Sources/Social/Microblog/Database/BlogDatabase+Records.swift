@@ -109,7 +109,7 @@ extension BlogDatabase {
         return (record, thing)
     }
 
-    static let notKept = BlogError(.conflict, "This was not saved. Try again.")
+    static let notSaved = BlogError(.conflict, "This was not saved. Try again.")
 
     // MARK: - Facts
 

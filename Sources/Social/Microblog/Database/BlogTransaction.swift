@@ -30,7 +30,7 @@ struct BlogTransaction: Sendable {
         /// - Throws: `conflict` if an idempotency key returned the results of another kind of transaction.
         func id(of step: StepReference) throws(BlogError) -> TupleID {
             guard results.indices.contains(step.number), case .written(let id, _) = results[step.number] else {
-                throw BlogDatabase.notKept
+                throw BlogDatabase.notSaved
             }
             return id
         }

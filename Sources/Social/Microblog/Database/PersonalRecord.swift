@@ -82,7 +82,6 @@ package struct PersonalRecord: Hashable, Sendable {
         case announcementReaction = "announcement-reaction"
         /// `(number, last read post, last removed post)`: a conversation of direct posts.
         case conversation
-
     }
 
     package var kind: Kind
@@ -107,4 +106,16 @@ package struct PersonalRecord: Hashable, Sendable {
     }
 
     var fields: [Value] { [.string(kind.rawValue), .name(by)] + values }
+
+    /// The field in a column of the kind's layout. It is null if the tuple is too short, because users' programs may write any tuple.
+    subscript(column: OwnedColumn) -> Value {
+        guard let position = columns.firstIndex(of: column), position < values.count else { return .null }
+        return values[position]
+    }
+
+    /// Whether the record has exactly the columns of its kind's layout.
+    var isWellFormed: Bool { values.count == columns.count }
+
+    private var columns: [OwnedColumn] { Self.columnsByKind[kind] ?? [] }
+    private static let columnsByKind = Dictionary(uniqueKeysWithValues: Kind.allCases.map { ($0, $0.layout.columns) })
 }

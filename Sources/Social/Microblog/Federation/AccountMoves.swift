@@ -29,8 +29,8 @@ extension FederationService {
                 .init(name: alias.name, arrived: followers.count { $0.value > alias.tuple && $0.key.isRemote })
             }
             let successor = state.successorRecord(of: name)
-            moving.successor = successor?.values.first?.name
-            moving.successorID = successor?.values.last?.text
+            moving.successor = successor?[.handle].name
+            moving.successorID = successor?[.actor].text
             return moving
         }
     }
@@ -38,7 +38,7 @@ extension FederationService {
     /// The id of the account to which a local user has moved. Each document of a person needs it, so this does not look
     /// at the followers.
     package func successorID(of name: AccountName) -> String? {
-        index.read { $0.successorRecord(of: name)?.values.last?.text }
+        index.read { $0.successorRecord(of: name)?[.actor].text }
     }
 
     /// Lets a remote account move here. Its owner then starts the move there.
@@ -196,7 +196,7 @@ extension InboxService {
                     $0.moderation.steps(toCopyLimitOf: AccountName(old.name), to: AccountName(person.name))
                 })
         }
-        try await federation.steps(toRemember: old, in: &transaction)
+        try await federation.steps(toRemember: old, isChange: true, in: &transaction)
         // If the server dies midway, the `Move` comes again, and the rest is copied then.
         for kind in FederationService.Restriction.allCases {
             try await federation.copy(kind, of: AccountName(old.name), to: new)
@@ -274,7 +274,7 @@ extension BlogIndex.State {
         if let options = personal.followOptions[old]?.followOptions {
             let template = PersonalRecord.Kind.followOptions.template(by: follower, about: .name(new))
             transaction.add(.takeIfAny(space: BlogSpaces.own, .init(template)))
-            transaction.add(options.record(of: new, by: follower, newsSince: nil).written)
+            transaction.add(options.record(of: new, by: follower, notifiesSince: nil).written)
         }
         for list in personal.members.filter({ $0.value[old] != nil }).keys.sorted() {
             let members = [old, new].map { PersonalRecord.member($0, of: TupleID(list), by: follower) }

@@ -22,9 +22,9 @@ struct Approval: Sendable {
     }
 
     init?(_ record: PersonalRecord) {
-        guard record.kind == .approval, record.values.count == 3, let post = record.values[0].id,
-            case .list(let about) = record.values[1], let interaction = about.first?.text.flatMap(Interaction.init),
-            let target = about.last?.id, let id = record.values[2].text,
+        guard record.kind == .approval, record.isWellFormed, let post = record[.post].id,
+            case .list(let about) = record[.target], let interaction = about.first?.text.flatMap(Interaction.init),
+            let target = about.last?.id, let id = record[.proof].text,
             record.by.isRemote || interaction == .quote && id.isEmpty
         else { return nil }
         self.init(id, Key(interaction: interaction, post: post, target: target, author: record.by))

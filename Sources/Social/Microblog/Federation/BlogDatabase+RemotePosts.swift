@@ -6,20 +6,10 @@ extension BlogDatabase {
 
     private static let factsAtOnce = 500
 
-    private static func templates(ofFactsAbout post: UInt64) -> [(space: String, template: Template)] {
-        let id = TemplateField.literal(.id(post))
-        return [
-            (BlogSpaces.relations, Template([.any, .any, id, .any])),
-            (BlogSpaces.relations, Template([.any, .any, id, .any, .any])),
-            (BlogSpaces.relations, Template([.literal(.string(PersonalRecord.Kind.pin.rawValue)), .any, id])),
-            (BlogSpaces.own, Template([.literal(.string("bookmark")), .any, id])),
-        ]
-    }
-
     /// All facts about a post, such as its likes, its parent and its bookmarks.
     func facts(about post: UInt64) async throws -> [StoredFact] {
         var facts: [StoredFact] = []
-        for (space, template) in Self.templates(ofFactsAbout: post) {
+        for (template, space) in OwnedLayout.templates(about: TupleID(post)) {
             facts += try await readAll(template, from: space).map { (space, $0) }
         }
         return facts
@@ -45,7 +35,7 @@ extension BlogDatabase {
         transaction.add(.take(space: BlogSpaces.limited, .init(exactly: fields)))
         transaction.add(contentsOf: facts.prefix(Self.factsAtOnce).map(Self.step))
         transaction.add(
-            contentsOf: Self.templates(ofFactsAbout: post.id.rawValue).map {
+            contentsOf: OwnedLayout.templates(about: post.id).map {
                 .absent(space: $0.space, .init($0.template))
             })
     }

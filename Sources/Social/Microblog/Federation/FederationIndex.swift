@@ -3,6 +3,11 @@ import TupleSpace
 
 /// This server's index of other instances, their actors and their posts. It is a part of `BlogIndex.State`.
 ///
+/// `people` has each remote actor under a key that never changes, so that follows and posts survive a renaming. The handle may change, and
+/// may pass to another actor. The private dictionaries lead from a handle, an actor id, a key id or an account id back to that key.
+/// `followers`, `followed` and `wanted` hold the follows in both directions, and `links` counts the linked actors of each host. `rules` has
+/// the admins' decisions, and `suspensions` the actors whom they hide.
+///
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the tables are bounded.
 struct FederationIndex: Sendable {
     struct Known: Sendable {
@@ -192,7 +197,7 @@ struct FederationIndex: Sendable {
     }
 
     mutating func change(closedBoost record: PersonalRecord, isPresent: Bool) {
-        guard record.by.isRemote, let post = record.values[0].id else { return }
+        guard record.by.isRemote, let post = record[.post].id else { return }
         closedBoosts.set(record.by, in: post, isPresent: isPresent)
     }
 

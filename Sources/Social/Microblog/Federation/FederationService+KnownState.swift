@@ -31,6 +31,8 @@ extension FederationService: KnownState {
             let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
             var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
             known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
+            known.isHidden =
+                !isForAll && state.federation.posts[id] != nil && state.limited.visibility(of: id)?.isClosed != true
             known.isInLocalThread = isForAll && state.isInLocalThread(id)
             return known
         }

@@ -36,11 +36,16 @@ extension FederationService {
     /// Adds the steps that store a person. The tuple keeps its id, which tells since when the actor's instance has been
     /// known.
     /// - Parameter person: an actor that `identify` returned. The steps fail if another server has given it another key.
-    func steps(toRemember person: RemotePerson, in transaction: inout BlogTransaction) async throws {
+    /// - Parameter isChange: whether an activity has changed the actor. Otherwise, the copy may have been read before another activity
+    ///   changed it, so the newer of the two stays.
+    func steps(toRemember person: RemotePerson, isChange: Bool = false, in transaction: inout BlogTransaction)
+        async throws
+    {
         var person = person
         let (space, known) = (FederationSpaces.people, RemotePerson.template(id: person.id))
         let found = try await server.read(known, from: space, timeout: .none, consistency: .local).tuple
         let former = found.flatMap { RemotePerson($0.tuple.fields) }
+        if !isChange, let former, person.fetched < former.fetched, former.fetched <= clock.now { return }
         // An actor's document does not have the survey.
         if person.survey?.time ?? 0 < former?.survey?.time ?? 0 { person.survey = former?.survey }
         if former?.isSame(as: person) == true { return }

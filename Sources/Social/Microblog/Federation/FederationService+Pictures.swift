@@ -16,7 +16,7 @@ extension FederationService {
         guard let tuple = index.read({ $0.limited[picture.subject]?.tuple }) else {
             // Moderators see a reported post until the report is resolved, even if the post is deleted.
             let copies = try await server.readAll(
-                Template(Array(repeating: .any, count: 4)), from: BlogSpaces.reports,
+                ReportedPost.layout.template(), from: BlogSpaces.reports,
                 page: Page(only: TupleID(picture.subject)), consistency: .local)
             return copies.tuples.isEmpty ? nil : .direct
         }

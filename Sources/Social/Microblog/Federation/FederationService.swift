@@ -8,27 +8,27 @@ import TupleSpace
 package struct FederationService: BlogService {
     let database: BlogDatabase
     /// Tells how remote instances reach this server; nil in commands.
-    let place: @Sendable () async -> FederationEndpoint?
+    let endpoint: @Sendable () async -> FederationEndpoint?
     let memory = FederationMemory()
 
     /// The setting as this server's index has it; nil if federation was never turned on.
     package var setting: FederationSetting? { index.read { $0.federation.setting?.setting } }
 
     /// The state of federation on this server.
-    package func state() async -> FederationState { await place().map(state(in:)) ?? .off }
+    package func state() async -> FederationState { await endpoint().map(state(in:)) ?? .off }
 
-    /// The state of federation for a server in this place.
-    func state(in place: FederationEndpoint) -> FederationState {
+    /// The state of federation for a server with this endpoint.
+    func state(in endpoint: FederationEndpoint) -> FederationState {
         guard let (id, setting) = index.read({ $0.federation.setting }), let site = setting.site else {
             // Other instances would take a wrong "off" as permanent.
             return index.isComplete ? .off : .paused(.starting)
         }
-        let isCopy = setting.isCopy(in: place.cluster)
+        let isCopy = setting.isCopy(in: endpoint.cluster)
         if setting.state == .off {
             let end = clock.time(of: TupleID(id)) + FederationLimits.outboxMilliseconds
             return isCopy || clock.now >= end ? .off : .ending(site)
         }
-        guard let address = place.address else { return .paused(.noAddress) }
+        guard let address = endpoint.address else { return .paused(.noAddress) }
         guard address == setting.address else {
             return .paused(.otherAddress(address, expected: setting.address))
         }
@@ -37,9 +37,9 @@ package struct FederationService: BlogService {
 
     /// The reason why this server does not federate although federation is on; nil if there is none.
     package func interruption() async -> FederationProblem? {
-        guard let setting, setting.state == .on, let place = await place() else { return nil }
-        if setting.isCopy(in: place.cluster) { return .copy }
-        guard case .paused(let problem) = state(in: place) else { return nil }
+        guard let setting, setting.state == .on, let endpoint = await endpoint() else { return nil }
+        if setting.isCopy(in: endpoint.cluster) { return .copy }
+        guard case .paused(let problem) = state(in: endpoint) else { return nil }
         return problem
     }
 
@@ -80,7 +80,7 @@ final class FederationMemory: Sendable {
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
     /// The remote posts that were within a quota at the last sweep.
-    let keptPosts = Mutex((count: 0, bytes: 0))
+    let retainedPosts = Mutex((count: 0, bytes: 0))
     /// See `FederationAdmin.quotaHolders`.
     let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
     /// The posts that this server has yet to send again.

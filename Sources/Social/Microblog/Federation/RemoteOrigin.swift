@@ -42,7 +42,8 @@ package struct RemoteOrigin: Hashable, Sendable {
             totals = list.compactMap(\.int)
             counted = entries["counted"]?.id
         }
-        (answers, written) = (entries["answers"]?.text, entries["written"]?.id)
+        answers = entries["answers"]?.text
+        written = entries["written"]?.id
     }
 
     var entries: [Value.MapEntry] {

@@ -29,7 +29,7 @@ package struct AccountExport: Equatable, Sendable {
         /// The results of the post's poll. They cannot be imported, but the options are also part of the message.
         package var poll: PollResults?
         package var answers: Reference?
-        /// The quoted post. An import does not repeat quotes, but the post's text ends with the address of the quoted post.
+        /// The quoted post, whose address is also in the message. An import repeats only the quotes of the account's own posts.
         package var quotes: Reference?
 
         package init(time: UInt64?, topic: String? = nil, message: String) {
@@ -47,10 +47,12 @@ package struct AccountExport: Equatable, Sendable {
         package var variants: [String] = []
         /// The picture's id, if it is stored here.
         package var id: TupleID?
+        package var focus: PictureFocus?
 
-        package init(description: String, path: String? = nil, id: TupleID? = nil) {
+        package init(description: String, path: String? = nil, id: TupleID? = nil, focus: PictureFocus? = nil) {
             self.description = description
             self.path = path
+            self.focus = focus
             self.id = id
         }
     }
@@ -76,6 +78,8 @@ package struct AccountExport: Equatable, Sendable {
     /// The avatar and header, by their paths within an archive.
     package var avatar: String?
     package var header: String?
+    package var avatarDescription = ""
+    package var headerDescription = ""
     /// The oldest post comes first.
     package var posts: [Post] = []
     /// Posts that will be published at their times.

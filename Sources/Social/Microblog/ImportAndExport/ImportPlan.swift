@@ -4,7 +4,7 @@ import TupleSpace
 /// The posts of a file that an account lacks, in the form in which they are imported. Long posts are split, and descriptions replace missing
 /// pictures.
 struct ImportPlan {
-    /// The posts of one round can be written at the same time. A reply is in a later round than its parent.
+    /// The posts of one round can be written at the same time. A reply or quote is in a later round than the post to which it refers.
     private(set) var rounds: [[AccountExport.Post]] = []
     /// The ids of posts that are here, by their ids in the file.
     var ids: [String: TupleID] = [:]
@@ -30,7 +30,7 @@ struct ImportPlan {
         // A post with the same text and time is the same post. Files of earlier releases have no ids, and their posts got the day's own time when
         // they were imported. For these, the same text is enough.
         var others: [(number: Int, post: AccountExport.Post)] = []
-        for (number, var post) in posts.enumerated() {
+        for (number, var post) in Self.distinguished(posts).enumerated() {
             // Formatting cannot reach from one part of a thread into the next.
             if let plain = post.plainMessage, splitter.split(post.message).count > 1 {
                 leftOut.add("The formatting of posts that were too long")
@@ -53,7 +53,21 @@ struct ImportPlan {
                 if !isKnown(part, known) { new.append(part) }
             }
         }
-        arrange(new)
+        groupByDepth(new)
+    }
+
+    /// A post's id is made of its text and time. So different posts that share both get times that are a millisecond apart.
+    private static func distinguished(_ posts: [AccountExport.Post]) -> [AccountExport.Post] {
+        var twins: [UInt64: [String: [String: UInt64]]] = [:]
+        return posts.map { post in
+            guard let time = post.time else { return post }
+            let count = UInt64(twins[time]?[post.message]?.count ?? 0)
+            let offset = twins[time]?[post.message]?[post.id] ?? count
+            twins[time, default: [:]][post.message, default: [:]][post.id] = offset
+            var post = post
+            post.time = time + offset
+            return post
+        }
     }
 
     private mutating func isKnown(_ post: AccountExport.Post, _ id: TupleID?) -> Bool {
@@ -87,6 +101,7 @@ struct ImportPlan {
                 part.id = " \(number) \(index)"
                 part.time = post.time.map { $0 + UInt64(index) }
                 part.answers = .init(id: previous.id, user: "")
+                part.quotes = nil
             } else if part.id.isEmpty {
                 part.id = " \(number)"
             }
@@ -141,22 +156,24 @@ struct ImportPlan {
         return false
     }
 
-    private mutating func arrange(_ posts: [AccountExport.Post]) {
-        let parents = Dictionary(posts.map { ($0.id, $0.answers?.id) }) { first, _ in first }
+    private mutating func groupByDepth(_ posts: [AccountExport.Post]) {
+        let references = Dictionary(posts.map { ($0.id, [$0.answers?.id, $0.quotes?.id].compactMap { $0 }) }) {
+            first, _ in first
+        }
         var depths: [String: Int] = [:]
+        // The references in a file may form a cycle, so each post is visited once.
+        var seen: Set<String> = []
         for post in posts {
-            var chain = [post.id]
-            // Replies in a file may form a cycle.
-            var seen: Set = [post.id]
-            while depths[chain[chain.count - 1]] == nil, let parent = parents[chain[chain.count - 1]] ?? nil,
-                parents[parent] != nil, seen.insert(parent).inserted
-            {
-                chain.append(parent)
-            }
-            var depth = depths[chain[chain.count - 1]] ?? 0
-            for id in chain.reversed() {
-                depths[id] = depths[id] ?? depth
-                depth = (depths[id] ?? 0) + 1
+            var chain = seen.insert(post.id).inserted ? [post.id] : []
+            while let id = chain.last {
+                let earlier = (references[id] ?? []).filter { references[$0] != nil }
+                if let next = earlier.first(where: { seen.insert($0).inserted }) {
+                    chain.append(next)
+                } else {
+                    let deepest = earlier.compactMap { depths[$0] }.max()
+                    depths[id] = deepest.map { $0 + 1 } ?? 0
+                    chain.removeLast()
+                }
             }
             while rounds.count <= depths[post.id] ?? 0 { rounds.append([]) }
             rounds[depths[post.id] ?? 0].append(post)
@@ -184,7 +201,9 @@ private struct KnownMessages {
 
     /// The message without the address of a quoted post. A file lacks the address if that post was withdrawn then, and the site may have another
     /// address by now.
-    private static func key(_ message: String) -> String { QuotedAddress.divide(message).words }
+    private static func key(_ message: String) -> String {
+        String(QuotedAddress.divide(message).words.drop { $0 == "\n" })
+    }
 
     mutating func take(_ message: String) -> TupleID? { ids[Self.key(PostRules.plain(message: message))]?.popLast() }
 

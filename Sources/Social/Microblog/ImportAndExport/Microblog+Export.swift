@@ -12,6 +12,8 @@ extension Microblog {
     package func export(of user: Account) async throws -> AccountExport {
         var export = AccountExport()
         export.profile = user.profile
+        let descriptions = pictures.descriptions(ofProfile: user)
+        (export.avatarDescription, export.headerDescription) = (descriptions.avatar, descriptions.header)
         // The index must be up to date, because only it knows which posts the user's posts reply to.
         try await database.catchUp(.linearizable)
         export.posts = try await ownPosts(of: user.name)
@@ -79,6 +81,11 @@ extension Microblog {
             posts.map { post in
                 var exported = AccountExport.Post(
                     post, state.status(post, for: .member(name)).original.post, at: clock.time(of: post.id))
+                for (place, picture) in exported.pictures.enumerated() {
+                    exported.pictures[place].focus = picture.id.flatMap {
+                        state.media.records[$0.rawValue]?.files?.focus
+                    }
+                }
                 // Another instance may show the topic to everybody.
                 if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
                 return exported

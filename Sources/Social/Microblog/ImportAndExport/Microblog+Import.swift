@@ -61,10 +61,10 @@ extension Microblog {
         let total = plan.count + marks.count
         var done = 0
         for round in plan.rounds {
-            try await each(round.map { (post: $0, draft: draft($0, plan.ids)) }) { [self] post, draft in
-                let (draft, leftOut) = try await add(post.pictures, of: archive, to: draft, as: user)
+            try await each(round) { [self, ids = plan.ids] post in
+                var (draft, leftOut) = try await add(post.pictures, of: archive, to: self.draft(post), as: user)
                 let outcome = try await attempt("Posts") {
-                    try await answering(draft) { try await self.posts.post($0, as: user) }
+                    try await linking(draft, like: post, ids, &leftOut) { try await self.posts.post($0, as: user) }
                 }
                 return (post.id, leftOut, outcome)
             } then: { name, leftOut, outcome in
@@ -96,9 +96,10 @@ extension Microblog {
                 if result.leftOut.take(outcome) != nil { result.marks += 1 }
             }
         }
-        try await complete(with: export.personal, plan.ids, as: user) { what, body in
+        let missing = try await complete(with: export.personal, plan.ids, as: user) { what, body in
             if result.leftOut.take(try await attempt(what, body)) != nil { result.marks += 1 }
         }
+        result.leftOut.add(missing)
         _ = result.leftOut.take(try await attempt("Profile") { try await complete(export.profile, as: user) })
         if let archive {
             let outcome = try await attempt("Profile pictures") {
@@ -144,34 +145,6 @@ extension Microblog {
 
     // MARK: - Posts
 
-    private func draft(_ post: AccountExport.Post, _ ids: [String: TupleID]) -> Draft {
-        let answered = post.answers.flatMap { parent in
-            // The parent post may belong to another person in this cluster.
-            ids[parent.id]
-                ?? UInt64(parent.id).flatMap { id in
-                    index.read { $0.author(ofPost: id) } == parent.user ? TupleID(id) : nil
-                }
-        }
-        var draft = Draft(message: post.message, topic: post.topic, answers: answered)
-        draft.details = post.details
-        draft.visibility = post.visibility
-        draft.quotePolicy = post.quotePolicy
-        // A post with a time notifies nobody, so set one even if the file has none.
-        draft.written = post.time ?? clock.now
-        return draft
-    }
-
-    /// - Parameter write: called again without the parent post, if that post is gone or hidden from the user.
-    private func answering<Done>(_ draft: Draft, _ write: (Draft) async throws -> Done) async throws -> Done {
-        do {
-            return try await write(draft)
-        } catch let problem as BlogError where problem.kind == .notFound && draft.answers != nil {
-            var draft = draft
-            draft.answers = nil
-            return try await write(draft)
-        }
-    }
-
     /// - Returns: the parts that could not be imported, or nil if the post was here already.
     private func schedule(
         _ post: AccountExport.Post, _ ids: [String: TupleID], of known: AccountExport,
@@ -188,13 +161,13 @@ extension Microblog {
             throw BlogError(.invalid, "Their time has passed.")
         }
         let pictures = post.pictures.filter { archive != nil && $0.path != nil }.prefix(BlogLimits.picturesPerPost)
-        var (draft, leftOut) = try await add(Array(pictures), of: archive, to: draft(post, ids), as: user)
+        var (draft, leftOut) = try await add(Array(pictures), of: archive, to: draft(post), as: user)
         for picture in post.pictures where !pictures.contains(picture) {
             leftOut.add("Pictures of scheduled posts", draft.describe(picture) ? nil : picture.description)
         }
         guard !isPresent(draft.message) else { return nil }
         draft.written = nil
-        _ = try await answering(draft) { try await posts.schedule($0, at: time, as: user) }
+        _ = try await linking(draft, like: post, ids, &leftOut) { try await posts.schedule($0, at: time, as: user) }
         return leftOut
     }
 

@@ -23,11 +23,11 @@ extension Microblog {
         for picture in pictures {
             guard let path = picture.path else { continue }
             do {
-                let description = String(picture.description.prefix(BlogLimits.pictureDescriptionLength))
-                let image = try await bring(path, of: archive, for: .post, description: description, as: user)
+                let image = try await bring(path, of: archive, for: .post, description: picture.description, as: user)
                 _ = await self.pictures.processed(image.id, within: .seconds(12 * 3_600))
                 try Task.checkCancellation()
                 try await self.pictures.checkProcessed([image.id])
+                if let focus = picture.focus { try await self.pictures.focus(image.id, on: focus, as: user) }
                 draft.details.images.append(image)
             } catch let problem as BlogError where problem.kind == .invalid {
                 let isSaid = draft.describe(picture)
@@ -42,6 +42,7 @@ extension Microblog {
         _ path: String, of archive: any ImportedPictures, for use: PictureRequest.Use, description: String,
         as user: SignedInUser
     ) async throws -> AttachedPicture {
+        let description = String(description.prefix(BlogLimits.pictureDescriptionLength))
         func upload() async throws -> AttachedPicture {
             try await importTurns.run {
                 try await self.pictures.upload(archive.picture(path), for: use, description: description, as: user)
@@ -65,10 +66,14 @@ extension Microblog {
         let old = try await database.currentAccount(user.name)?.profile ?? user.account.profile
         var new = old
         if old.avatar == nil, let path = export.avatar {
-            new.avatar = try await bring(path, of: archive, for: .avatar, description: "", as: user).id
+            new.avatar = try await bring(
+                path, of: archive, for: .avatar, description: export.avatarDescription, as: user
+            ).id
         }
         if old.header == nil, let path = export.header {
-            new.header = try await bring(path, of: archive, for: .header, description: "", as: user).id
+            new.header = try await bring(
+                path, of: archive, for: .header, description: export.headerDescription, as: user
+            ).id
         }
         if new != old { _ = try await accounts.update(new, of: user) }
     }

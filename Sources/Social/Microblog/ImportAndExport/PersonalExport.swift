@@ -92,9 +92,9 @@ package struct PersonalExport: Equatable, Sendable {
 
     /// Adds somebody to the list with this title, which is made if there is none yet.
     package mutating func add(_ name: AccountName, toList title: String) {
-        let place = lists.firstIndex { $0.title == title } ?? lists.count
-        if place == lists.count { lists.append(List(title: title)) }
-        lists[place].people.append(name)
+        let position = lists.firstIndex { $0.title == title } ?? lists.count
+        if position == lists.count { lists.append(List(title: title)) }
+        lists[position].people.append(name)
     }
 }
 

@@ -28,12 +28,12 @@ extension BlogIndex.Attention {
     }
 
     mutating func change(accepted record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard let other = record.values[0].name else { return }
+        guard let other = record[.user].name else { return }
         accepted[other] = isPresent ? id : nil
     }
 
     mutating func change(refused record: PersonalRecord, isPresent: Bool) {
-        guard record.values.count == 2, let other = record.values[0].name, let last = record.values[1].id else {
+        guard record.isWellFormed, let other = record[.user].name, let last = record[.notification].id else {
             return
         }
         refused[other] = isPresent ? last : nil
@@ -43,8 +43,8 @@ extension BlogIndex.Attention {
 extension BlogIndex.State {
     /// Applies the part of `FollowOptions` that asks for a notification of each post.
     mutating func change(watching record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard let other = record.values[0].name else { return }
-        let since = isPresent ? FollowOptions.newsSince(record, id) : nil
+        guard let other = record[.user].name else { return }
+        let since = isPresent ? FollowOptions.notifiesSince(record, id) : nil
         followers.set(watcher: record.by, of: other, since: since)
         guard let since, let posts = person(other)?.posts else { return }
         // While the index is being built, it reads the posts before these records.

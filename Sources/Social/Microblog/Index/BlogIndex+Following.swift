@@ -100,7 +100,7 @@ extension BlogIndex {
     /// Applies each batch under one lock, so that no reader sees a part of a transaction.
     private func apply(_ feed: any ChangeFeed) async throws(Failure) {
         while let batch = try await feed.next() {
-            if !batch.events.isEmpty { news.publish(apply(batch.events)) }
+            if !batch.events.isEmpty { changeFeed.publish(apply(batch.events)) }
             if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { reportReferences() }
             progress.reached(batch.position)
         }

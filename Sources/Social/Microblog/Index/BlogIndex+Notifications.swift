@@ -41,13 +41,13 @@ extension BlogIndex.State {
     /// - Parameter kind: removes only the notification of this kind that comes from the tuple; nil: all.
     mutating func retract(_ name: AccountName, _ id: UInt64, only kind: NotificationKind? = nil) {
         guard let person = numbers[name].map(Int.init) else { return }
-        var place = people[person].notifications.place(of: id)
-        while place < people[person].notifications.count, people[person].notifications[place].id == id {
-            if kind.map({ $0 == people[person].notifications[place].kind }) ?? true {
-                people[person].notifications.remove(at: place)
+        var position = people[person].notifications.position(of: id)
+        while position < people[person].notifications.count, people[person].notifications[position].id == id {
+            if kind.map({ $0 == people[person].notifications[position].kind }) ?? true {
+                people[person].notifications.remove(at: position)
                 people[person].attention.lastWithdrawn = max(people[person].attention.lastWithdrawn, id)
             } else {
-                place += 1
+                position += 1
             }
         }
     }
@@ -142,8 +142,8 @@ extension BlogIndex.State {
     ) -> some BidirectionalCollection<BlogIndex.Notification> {
         let person = person(reader.name) ?? BlogIndex.Person(name: reader.name)
         let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
-        let first = above < .max ? person.notifications.place(of: above + 1) : person.notifications.count
-        let range = first..<max(first, person.notifications.place(of: below))
+        let first = above < .max ? person.notifications.position(of: above + 1) : person.notifications.count
+        let range = first..<max(first, person.notifications.position(of: below))
         return person.notifications[range].lazy.map(notification).filter(isNotified)
     }
 

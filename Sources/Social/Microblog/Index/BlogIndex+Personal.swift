@@ -54,27 +54,27 @@ extension BlogIndex.State {
 
 extension BlogIndex.Personal {
     mutating func change(pin record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let post = record.values[0].id else { return }
+        guard record.isWellFormed, let post = record[.post].id else { return }
         pins.set(post, id, isPresent, upTo: BlogLimits.pins)
     }
 
     mutating func change(mutedThread record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let post = record.values[0].id else { return }
+        guard record.isWellFormed, let post = record[.post].id else { return }
         mutedThreads.set(post, id, isPresent, upTo: BlogLimits.mutedThreads)
     }
 
     mutating func change(featuredTopic record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let topic = record.values[0].text else { return }
+        guard record.isWellFormed, let topic = record[.hashtag].text else { return }
         featuredTopics.set(TopicTable.key(topic), id, isPresent, upTo: BlogLimits.featuredTopics)
     }
 
     mutating func change(endorsement record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let name = record.values[0].name else { return }
+        guard record.isWellFormed, let name = record[.user].name else { return }
         endorsed.set(name, id, isPresent, upTo: BlogLimits.endorsements)
     }
 
     mutating func change(note record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 2, let name = record.values[0].name else { return }
+        guard record.isWellFormed, let name = record[.user].name else { return }
         notes.set(name, id, isPresent, upTo: BlogLimits.notes)
     }
 
@@ -84,7 +84,7 @@ extension BlogIndex.Personal {
     }
 
     mutating func change(listMember record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 2, let list = record.values[0].id, let name = record.values[1].name,
+        guard record.isWellFormed, let list = record[.list].id, let name = record[.user].name,
             !isPresent || members.count < BlogLimits.lists || members[list] != nil
         else { return }
         members[list, default: [:]].set(name, id, isPresent, upTo: BlogLimits.listMembers)
@@ -99,7 +99,7 @@ extension BlogIndex.Personal {
     }
 
     mutating func change(collected record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 2, let collection = record.values[0].id, let name = record.values[1].name,
+        guard record.isWellFormed, let collection = record[.collection].id, let name = record[.user].name,
             !isPresent || collected.count < BlogLimits.collections || collected[collection] != nil
         else { return }
         collected[collection, default: [:]].set(name, id, isPresent, upTo: BlogLimits.collectedPeople)
@@ -112,7 +112,7 @@ extension BlogIndex.Personal {
     }
 
     mutating func change(followOptions record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 2, let name = record.values[0].name else { return }
+        guard record.isWellFormed, let name = record[.user].name else { return }
         if isPresent, let new = FollowOptions(record),
             followOptions.count < BlogLimits.followOptions || followOptions[name] != nil
         {
@@ -123,7 +123,7 @@ extension BlogIndex.Personal {
     }
 
     mutating func change(preferences record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let entries = record.values[0].entries else { return }
+        guard record.isWellFormed, let entries = record[.map].entries else { return }
         var known = preferences ?? (0, 0, Preferences())
         let isFurther = record.kind == .furtherPreferences
         guard isPresent || (isFurther ? known.furtherID : known.id) == id else { return }

@@ -78,7 +78,7 @@ extension BlogIndex.State {
     private mutating func add(_ new: LimitedPost, _ post: Post) {
         let id = post.id.rawValue
         if let remote = new.remote { federation.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
-        if new.isShared { sharedPosts.insert(id) }
+        if new.isShared { sharedPosts[id] = new.addressees }
         let details = new.remote == nil ? new.details : new.details.outline
         limited[id] = .init(
             tuple: new.tuple.rawValue, visibility: new.visibility, audience: Set(new.audience),
@@ -97,7 +97,7 @@ extension BlogIndex.State {
         previews.remove(post: id)
         let isRemote = federation.posts[id] != nil
         federation.remove(post: id)
-        sharedPosts.remove(id)
+        sharedPosts[id] = nil
         let author = people[Int(header.author)].name
         people[Int(header.author)].posts.remove(id)
         let old = limited.removeValue(forKey: id)

@@ -102,7 +102,7 @@ extension BlogIndex.State {
             let author = posts[post]?.author
         else { return false }
         return (people[Int(author)].records[.formerFollower] ?? [:]).contains { removed, record in
-            record.values[0].name == reader && post < removed
+            record[.user].name == reader && post < removed
         }
     }
 

@@ -17,7 +17,7 @@ extension BlogIndex.State {
         case .collection: changePersonal(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
         case .collected:
             changePersonal(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
-            guard let name = record.values.last?.name else { return }
+            guard let name = record[.user].name else { return }
             if isPresent {
                 notify(name, .init(id: id, kind: .addedToCollection, from: record.by))
             } else {
@@ -49,7 +49,7 @@ extension BlogIndex.State {
         case .acceptingFollowers: requests.change(accepting: record, id, isPresent: isPresent)
         case .successor: change(successor: record, id, isPresent: isPresent)
         case .blockedHost:
-            guard record.values.count == 1, let host = record.values[0].text else { return }
+            guard record.isWellFormed, let host = record[.host].text else { return }
             people[person].blockedHosts.change(host, id, isPresent: isPresent)
             knownConversations.forget([record.by])
         // These are read from `Person.records`.

@@ -116,7 +116,9 @@ extension BlogIndex.State {
         let (isListed, canRead) = (isListed(for: reader), canRead(reader))
         // A thread that does not branch fills the page.
         let room = max(Self.shownBelow, limit / max(1, marks.count(.answer, on: post)))
-        var (page, last, rest) = (BlogIndex.AnswerPage(), last, StatusPage.lookedAt)
+        var page = BlogIndex.AnswerPage()
+        var last = last
+        var rest = StatusPage.lookedAt
         marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
@@ -124,7 +126,8 @@ extension BlogIndex.State {
                 page.earlier = last.map { canRead($0) ? $0 : answer + ($0 - answer + 1) / 2 }
                 return false
             }
-            (last, rest) = (answer, rest - 1)
+            last = answer
+            rest = rest - 1
             guard isAnswer(answer, to: post) else { return true }
             // If the reader may not see the reply, its own page is not available, so this page has everything below it.
             let branch = branch(from: answer, upTo: isListed(answer) ? room : limit, lookingAt: &rest, isListed)
@@ -142,7 +145,9 @@ extension BlogIndex.State {
     private func branch(
         from root: UInt64, upTo room: Int, lookingAt maximum: inout Int, _ isListed: (UInt64) -> Bool
     ) -> (ids: [UInt64], cut: [UInt64]) {
-        var (ids, cut, place) = ([root], [UInt64](), 0)
+        var ids = [root]
+        var cut = [UInt64]()
+        var place = 0
         while place < ids.count {
             let rest = room + 1 - ids.count
             let answers = listedAnswers(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
@@ -182,7 +187,10 @@ extension BlogIndex.State {
         let isListed = isListed(for: reader)
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
-        var (found, known, rest, steps) = ([UInt64](), [post: true], StatusPage.lookedAt, Self.longestWalk)
+        var found = [UInt64]()
+        var known = [post: true]
+        var rest = StatusPage.lookedAt
+        var steps = Self.longestWalk
         allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
             guard found.count < Self.newAnswers, rest > 0 else { return false }
             rest -= 1
@@ -230,7 +238,8 @@ extension BlogIndex.State {
             !isUnwelcome(place, below: parent)
         {
             path.append(place)
-            (place, steps) = (parent, steps - 1)
+            place = parent
+            steps = steps - 1
         }
         let isBelow = known[place] ?? false
         for post in path { known[post] = isBelow }

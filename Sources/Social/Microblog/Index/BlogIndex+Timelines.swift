@@ -16,10 +16,10 @@ extension BlogIndex.State {
         var lists = [person.posts, person.boosts] + followed.compactMap { topics[$0]?.posts }
         lists += followed.compactMap(remotePosts(under:)) + followed.compactMap(membersPosts(under:))
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { numbers[$0] })
-        for place in person.followed where !hidden.contains(place) {
+        for followed in person.followed where !hidden.contains(followed) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
-            lists.append(people[Int(place)].posts)
-            lists.append(people[Int(place)].boosts)
+            lists.append(people[Int(followed)].posts)
+            lists.append(people[Int(followed)].boosts)
         }
         return page.merge(lists, where: isShown)
     }
@@ -35,7 +35,9 @@ extension BlogIndex.State {
         guard limit >= 2 * page.limit, page.minID == nil, person.topics.isEmpty else { return nil }
         let written = posts.places.newest(limit, above: page.sinceID, below: page.maxID)
         let boosted = facts.boosts.newest(limit, above: page.sinceID, below: page.maxID)
-        var (found, post, boost) = (PageIDs(isUpwards: false), 0, 0)
+        var found = PageIDs(isUpwards: false)
+        var post = 0
+        var boost = 0
         while post < written.count || boost < boosted.count {
             // Below the end of a full list there may be more of its kind.
             if post == limit || boost == limit { return nil }

@@ -81,7 +81,8 @@ extension BlogIndex.State {
             var (isKnown, rest) = (false, StatusPage.lookedAt)
             for list in lists(of: topic, for: reader.name) where !isKnown {
                 list.forEach(newestFirst: true) { id in
-                    (isKnown, rest) = (canRead(id), rest - 1)
+                    isKnown = canRead(id)
+                    rest = rest - 1
                     return !isKnown && rest > 0
                 }
             }

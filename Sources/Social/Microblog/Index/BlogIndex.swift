@@ -54,7 +54,7 @@ package final class BlogIndex: Sendable {
         /// Follows, mutes and blocks that several tuples state.
         var repeated = RepeatedFacts()
         /// Posts for followers that also went to followers at other instances.
-        var sharedPosts: Set<UInt64> = []
+        var sharedPosts: [UInt64: [AccountName]] = [:]
         var polls = PollTable()
         let knownConversations = KnownConversations()
         /// Tuples of scheduled posts, by the time of the post.
@@ -124,7 +124,7 @@ package final class BlogIndex: Sendable {
     /// See `Microblog.Settings.onAbsentIndexRead`.
     private let onAbsentRead: (@Sendable (String) -> Void)?
     let progress = IndexProgress()
-    let news = BlogChanges()
+    let changeFeed = BlogChanges()
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     package init(
@@ -210,7 +210,7 @@ package final class BlogIndex: Sendable {
 
     /// Makes a change that comes from the passing of time, and not from an event.
     func change(_ body: (inout State) -> Void) {
-        news.publish(
+        changeFeed.publish(
             state.withLock { state in
                 state.notified = []
                 body(&state)

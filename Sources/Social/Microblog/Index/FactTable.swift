@@ -1,7 +1,10 @@
 import TupleSpace
 
-/// The content of all tuples in `BlogSpaces.relations` and `BlogSpaces.own`, by tuple id. There are several for each post, so the usual kinds are
-/// rows of numbers.
+/// The content of all tuples in `BlogSpaces.relations` and `BlogSpaces.own`, by tuple id.
+///
+/// There are several facts for each post, so each common kind has a table of small rows. A row names people by their numbers in
+/// `BlogIndex.State.people`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rows of
+/// details refer to `allDetails`, where common values are shared. Rare kinds stay whole in `others`. The subscript assembles the `Fact` again.
 struct FactTable: Sendable {
     /// A favourite, boost or bookmark.
     struct Mark: BitwiseCopyable, Sendable {

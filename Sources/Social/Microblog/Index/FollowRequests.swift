@@ -196,19 +196,19 @@ extension BlogIndex.State {
     }
 
     mutating func change(approvedFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 1, let follower = record.values[0].name else { return }
+        guard record.isWellFormed, let follower = record[.user].name else { return }
         requests.agree(.init(follower, record.by), id, isPresent: isPresent)
         settle(.init(follower, record.by))
     }
 
     mutating func change(heldFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard let follower = record.values[0].name else { return }
+        guard let follower = record[.user].name else { return }
         requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
         settle(.init(follower, record.by))
     }
 
     mutating func change(successor record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values.count == 2, let account = record.values[1].text else { return }
+        guard record.isWellFormed, let account = record[.actor].text else { return }
         changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
     }
 
@@ -299,7 +299,7 @@ extension BlogIndex.State {
         // Do not copy the person out of the array: the record is large.
         guard let place = numbers[name].map(Int.init), let records = people[place].records[.alias] else { return [] }
         return records.sorted { $0.key < $1.key }.compactMap { id, record in
-            guard record.values.count == 2, let name = record.values[0].name, let account = record.values[1].text else {
+            guard record.isWellFormed, let name = record[.handle].name, let account = record[.actor].text else {
                 return nil
             }
             return (id, name, account)

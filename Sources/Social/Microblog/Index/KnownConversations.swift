@@ -14,14 +14,14 @@ final class KnownConversations: Sendable {
 
     private let entries = Mutex<[AccountName: UnreadConversations]>([:])
 
-    func news(for reader: AccountName, _ find: () -> UnreadConversations) -> UnreadConversations {
+    func state(for reader: AccountName, _ find: () -> UnreadConversations) -> UnreadConversations {
         if let known = entries.withLock({ $0[reader] }) { return known }
-        let news = find()
+        let found = find()
         entries.withLock { entries in
             if entries.count >= Self.limit { entries.removeAll() }
-            entries[reader] = news
+            entries[reader] = found
         }
-        return news
+        return found
     }
 
     /// Drops the news of these users: a direct post or a mark was added or removed, or one of them mutes or blocks another.

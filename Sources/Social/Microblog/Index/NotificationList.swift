@@ -39,16 +39,18 @@ struct NotificationList: RandomAccessCollection, Sendable {
     var startIndex: Int { 0 }
     var endIndex: Int { rows.count - removed }
 
-    subscript(place: Int) -> Item {
-        let row = rows[removed + place]
-        let (id, post, kind) = (row.id.value, row.post.value, Self.kinds[Int(row.tag >> Self.personBits)])
+    subscript(position: Int) -> Item {
+        let row = rows[removed + position]
+        let id = row.id.value
+        let post = row.post.value
+        let kind = Self.kinds[Int(row.tag >> Self.personBits)]
         return Item(
             id: id, kind: kind, from: Int32(row.tag & (1 << Self.personBits - 1)), post: post == 0 ? nil : post,
             pollEnd: kind == .poll ? pollEnds[id] : nil)
     }
 
     /// The index of the first notification with this id or a higher one.
-    func place(of id: UInt64) -> Int {
+    func position(of id: UInt64) -> Int {
         // Most notifications are newer than nearly all others, so the search begins at the end.
         var (high, step) = (rows.count, 1)
         while high - step >= removed, rows[high - step].id.value >= id { (high, step) = (high - step, step * 4) }
@@ -65,14 +67,14 @@ struct NotificationList: RandomAccessCollection, Sendable {
     func has(_ number: Int, newerThan id: UInt64) -> Bool { count >= number && rows[rows.count - number].id.value > id }
 
     func hasMention(_ id: UInt64) -> Bool {
-        let place = place(of: id)
-        return place < count && self[place].id == id && self[place].kind == .mention
+        let position = position(of: id)
+        return position < count && self[position].id == id && self[position].kind == .mention
     }
 
     /// Whether no other notification from the same tuple comes before this one.
     func isFirst(_ id: UInt64, _ kind: Kind) -> Bool {
-        let place = place(of: id)
-        return place < count && self[place].id == id && self[place].kind == kind
+        let position = position(of: id)
+        return position < count && self[position].id == id && self[position].kind == kind
     }
 
     // MARK: - Changing
@@ -80,13 +82,13 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// Adds a notification.
     /// - Returns: whether it is the first one from its tuple; nil if it was there already.
     mutating func insert(_ new: Item) -> Bool? {
-        let first = place(of: new.id)
+        let first = position(of: new.id)
         var end = first
         while end < count, self[end].id == new.id {
             if self[end].kind == new.kind { return nil }
             end += 1
         }
-        let place =
+        let position =
             switch new.kind {
             case .mention: first
             case .quote: hasMention(new.id) ? first + 1 : first
@@ -101,18 +103,18 @@ struct NotificationList: RandomAccessCollection, Sendable {
             // An array that grows by itself doubles its memory.
             rows.reserveCapacity(rows.count + Swift.max(4, rows.count / 4))
         }
-        if place == count { rows.append(row) } else { rows.insert(row, at: removed + place) }
+        if position == count { rows.append(row) } else { rows.insert(row, at: removed + position) }
         if let end = new.pollEnd { pollEnds[new.id] = end }
         return first == end
     }
 
-    mutating func remove(at place: Int) {
-        if self[place].kind == .poll { pollEnds[self[place].id] = nil }
-        rows.remove(at: removed + place)
+    mutating func remove(at position: Int) {
+        if self[position].kind == .poll { pollEnds[self[position].id] = nil }
+        rows.remove(at: removed + position)
     }
 
     mutating func removeAll(where isUnwanted: (Item) -> Bool) {
-        for place in indices.reversed() where isUnwanted(self[place]) { remove(at: place) }
+        for position in indices.reversed() where isUnwanted(self[position]) { remove(at: position) }
     }
 
     /// Removes the oldest notifications of one kind.
@@ -120,9 +122,9 @@ struct NotificationList: RandomAccessCollection, Sendable {
         guard count > limit else { return }
         let code = UInt32(Self.kinds.firstIndex(of: kind) ?? 0)
         var newer = 0
-        for place in indices.reversed() where rows[removed + place].tag >> Self.personBits == code {
+        for position in indices.reversed() where rows[removed + position].tag >> Self.personBits == code {
             newer += 1
-            if newer > limit { remove(at: place) }
+            if newer > limit { remove(at: position) }
         }
     }
 
@@ -130,7 +132,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     mutating func shorten(to count: Int) {
         let excess = self.count - count
         guard excess > 0 else { return }
-        if !pollEnds.isEmpty { for place in 0..<excess { pollEnds[self[place].id] = nil } }
+        if !pollEnds.isEmpty { for position in 0..<excess { pollEnds[self[position].id] = nil } }
         removed += excess
     }
 }

@@ -56,7 +56,9 @@ package struct StatusPage: Equatable, Sendable {
             lists.indices.lazy.filter { !lists[$0].isEmpty }.map { index in
                 Run(rank: isUpwards ? .max : lists[index].newest ?? .max, list: index)
             })
-        var (ids, last, rest) = ([UInt64](), UInt64?.none, maximum)
+        var ids = [UInt64]()
+        var last = UInt64?.none
+        var rest = maximum
         while ids.count < limit, rest > 0, let run = waiting.popMax() {
             let rival = waiting.max?.rank ?? 0
             var next: UInt64?
@@ -68,7 +70,8 @@ package struct StatusPage: Equatable, Sendable {
                     next = id
                     return false
                 }
-                (last, rest) = (id, rest - 1)
+                last = id
+                rest = rest - 1
                 if isWanted(id) { ids.append(id) }
                 return true
             }

@@ -33,7 +33,8 @@ package struct MailboxService: BlogService {
         guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
         var mailbox = Mailbox(of: user.name, address: try MailAddress(entered: address).text, language: language.code)
         if let former = try await confirmed(of: user.name) {
-            (mailbox.getsStaffMail, mailbox.getsMissedMail) = (former.getsStaffMail, former.getsMissedMail)
+            mailbox.getsStaffMail = former.getsStaffMail
+            mailbox.getsMissedMail = former.getsMissedMail
         }
         let proof = try await sessions.checkPassword(password, of: user.name)
         guard var steps = try await queue.steps(toUse: .daily("confirmation"), of: user.name) else {

@@ -135,6 +135,6 @@ extension BlogIndex.State {
         guard mayBeFederated(post), let limited = limited[post] else { return false }
         func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
         return limited.audience.contains(where: isPresent)
-            || sharedPosts.contains(post) && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
+            || reachesRemoteFollowers(post) && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
     }
 }

@@ -141,7 +141,7 @@ extension ModerationService {
         }
     }
 
-    static let anyReport = Template(Array(repeating: .any, count: 5))
+    static let anyReport = Report.layout.template()
 
     /// All open reports, or those of one reporter.
     func reports(by reporter: AccountName? = nil) async throws -> [Report] {
@@ -212,7 +212,7 @@ extension ModerationService {
 
     /// - Parameter id: the report's id before it was resolved.
     package func reopen(report id: TupleID, by user: SignedInUser) async throws {
-        try await reopen(Template(Array(repeating: .any, count: 5) + [.literal(.id(id.rawValue))]), by: user)
+        try await reopen(Report.resolvedLayout.template([.id: .id(id.rawValue)]), by: user)
     }
 
     /// Reopens all reports about a user that were resolved within the last minutes.
@@ -226,9 +226,10 @@ extension ModerationService {
         let page = Page(limit: Limits.pageTuples, after: after)
         let found = try await server.readAll(resolved, from: BlogSpaces.reports, page: page).tuples
         guard !found.isEmpty else { throw Self.isResolvedForGood }
-        for kept in found.map(\.tuple.fields) { try checkReports(about: kept[0].name ?? "", by: user) }
-        for kept in found.map(\.tuple.fields) {
-            var report = Report.resolved(StoredTuple(id: TupleID(0), tuple: Tuple(kept)))
+        let rows = found.compactMap { Report.resolvedLayout.row($0) }
+        for row in rows { try checkReports(about: row[.user].name ?? "", by: user) }
+        for row in rows {
+            var report = Report.resolved(StoredTuple(id: TupleID(0), tuple: Tuple(row.fields)))
             // Servers of 0.2.0 could not resolve a report that keeps its id.
             if database.hasFeatureLevel10 { report?.isReopened = true }
             if let report {
@@ -240,11 +241,11 @@ extension ModerationService {
                     BlogTransaction(
                         for: user, atLeast: .moderator,
                         [
-                            .take(space: BlogSpaces.reports, .init(exactly: kept)),
+                            .take(space: BlogSpaces.reports, .init(exactly: row.fields)),
                             .write(
-                                report?.fields ?? Array(kept.dropLast()), to: BlogSpaces.reports,
+                                report?.fields ?? Array(row.fields.dropLast()), to: BlogSpaces.reports,
                                 lease: .milliseconds(Limits.leaseMilliseconds)),
-                            .auditEntry("reopen", user.name, kept[0].text ?? "", kept[2].text ?? ""),
+                            .auditEntry("reopen", user.name, row[.user].text ?? "", row[.category].text ?? ""),
                         ]))
             } catch let failure as Failure where failure.code == .statementFailed { throw Self.isResolvedForGood }
         }

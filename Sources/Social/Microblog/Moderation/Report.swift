@@ -47,7 +47,8 @@ package struct Report: Sendable, Identifiable {
             let category = fields[2].text, let comment = fields[3].text, case .list(let posts) = fields[4]
         else { return nil }
         let first = posts.lazy.compactMap { $0.entries?["report"]?.id }.first
-        (id, isReopened) = (first.map(TupleID.init) ?? stored.id, first != nil)
+        id = first.map(TupleID.init) ?? stored.id
+        isReopened = first != nil
         self.name = name
         self.reporter = reporter
         self.category = category

@@ -27,7 +27,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .scheduledPostFailed: Phrase("A scheduled post was not published, and stays in your list. \(detail)")
         case .restored:
             Phrase(
-                "This site was restored from a backup, and went back to \(detail). What you posted, edited or deleted since then is undone."
+                "This site was restored from a backup, and went back to \(detail). What you posted or edited since then is undone."
             )
         case .secretsReplaced:
             Phrase("This site has replaced its keys. Turn push notifications on again. Apps may ask you to sign in.")

@@ -14,20 +14,27 @@ package enum AccountNotice: Equatable, Sendable {
     case event(AccountEvent, key: UInt64, detail: Phrase?)
 
     static let lease = Timeout.milliseconds(366 * BlogIndex.State.day)
+    /// The characters that are shown of a stored text.
+    private static let textLimit = 400
 
     init?(_ record: PersonalRecord) {
-        guard record.values.count >= 2, let target = record.values[0].text.map({ String($0.prefix(400)) }),
-            let id = record.values[1].id
-        else { return nil }
-        switch (record.kind, record.values.last) {
-        case (.overQuota, _): self = .overQuota(month: id)
-        case (.notice, let detail?):
-            guard let event = AccountEvent(rawValue: target) else { return nil }
-            self = .event(event, key: id, detail: Phrase(stored: detail))
-        case (.undelivered, _): self = .undelivered(target: target, post: id)
-        case (.severed, .list(let counts)?) where counts.count == 2:
+        func text(_ column: OwnedColumn) -> String? { record[column].text.map { String($0.prefix(Self.textLimit)) } }
+        switch record.kind {
+        case .overQuota:
+            guard text(.quota) != nil, let month = record[.month].id else { return nil }
+            self = .overQuota(month: month)
+        case .notice:
+            guard let event = text(.event).flatMap(AccountEvent.init), let key = record[.key].id else { return nil }
+            self = .event(event, key: key, detail: Phrase(stored: record[.detail]))
+        case .undelivered:
+            guard let target = text(.target), let post = record[.post].id else { return nil }
+            self = .undelivered(target: target, post: post)
+        case .severed:
+            guard let target = text(.target), let rule = record[.rule].id, case .list(let counts) = record[.counts],
+                counts.count == 2
+            else { return nil }
             self = .severed(
-                target: target, rule: id, followers: Int(counts[0].int ?? 0), followed: Int(counts[1].int ?? 0))
+                target: target, rule: rule, followers: Int(counts[0].int ?? 0), followed: Int(counts[1].int ?? 0))
         default: return nil
         }
     }

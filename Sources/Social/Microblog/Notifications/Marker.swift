@@ -15,8 +15,8 @@ package struct Marker: Equatable, Sendable {
     package var version: Int
 
     init?(_ record: PersonalRecord, _ tuple: UInt64) {
-        guard record.kind == .marker, record.values.count == 3, let last = record.values[1].id,
-            let timeline = record.values[0].text.flatMap(Timeline.init), let version = record.values[2].int
+        guard record.kind == .marker, record.isWellFormed, let last = record[.lastRead].id,
+            let timeline = record[.timeline].text.flatMap(Timeline.init), let version = record[.version].int
         else { return nil }
         self.tuple = TupleID(tuple)
         self.timeline = timeline

@@ -40,7 +40,7 @@ package struct NotificationNumbers: Sendable {
     package func number(of id: UInt64) -> UInt64 {
         if areIDs { return id }
         let second = Self.second(of: id)
-        let next = place(of: id)
+        let next = position(of: id)
         guard next < entries.count else { return max(second, entries.last?.number ?? 0) }
         if entries[next].id == id { return entries[next].number }
         return max(min(second, entries[next].number - 1), next > 0 ? entries[next - 1].number : 0)
@@ -82,7 +82,7 @@ package struct NotificationNumbers: Sendable {
     }
 
     /// The index of the first entry with this id or a higher one.
-    private func place(of id: UInt64) -> Int {
+    private func position(of id: UInt64) -> Int {
         var (low, high) = (0, entries.count)
         while low < high {
             let middle = (low + high) / 2
@@ -104,7 +104,7 @@ private struct NumberBatch {
     }
 
     init?(_ record: PersonalRecord) {
-        guard record.values.count == 2, let number = record.values[0].id, case .list(let list) = record.values[1]
+        guard record.isWellFormed, let number = record[.batch].id, case .list(let list) = record[.list]
         else { return nil }
         let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.id)
         let entries = stride(from: 1, to: numbers.count, by: 2).map {

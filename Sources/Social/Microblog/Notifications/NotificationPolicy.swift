@@ -59,7 +59,7 @@ struct PolicyHistory: Sendable {
     init() {}
 
     init(_ record: PersonalRecord) {
-        let entries = record.values.first?.entries ?? []
+        let entries = record[.map].entries ?? []
         current = NotificationPolicy(entries)
         guard case .list(let list)? = entries["former"] else { return }
         former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.id ?? 0) }

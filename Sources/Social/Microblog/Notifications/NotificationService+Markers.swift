@@ -57,7 +57,7 @@ extension NotificationService {
 extension BlogIndex.Person {
     /// The notification that a client means. Some clients in browsers store its id as a double, which loses the last digits.
     func notification(near id: UInt64) -> UInt64? {
-        let first = notifications.place(of: id - min(id, 64))
+        let first = notifications.position(of: id - min(id, 64))
         return notifications[first...].prefix { $0.id <= id &+ 64 }.last { Double($0.id) == Double(id) }?.id
     }
 }

@@ -225,7 +225,7 @@ extension BlogIndex.State {
         of reader: Reader, only selection: BlogIndex.NotificationSelection
     ) -> some BidirectionalCollection<BlogIndex.Notification> {
         let last = person(reader.name)?.attention.markers[.notifications]?.lastRead ?? 0
-        let read = conversationNews(for: reader.name).read
+        let read = unreadState(for: reader.name).read
         return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
             notification.kind != .mention || !(notification.post.map(read.contains) ?? false)
         }

@@ -43,9 +43,9 @@ package struct PushSubscription: Equatable, Sendable {
 
     /// Returns nil also for a record that is longer than any that a server writes.
     init?(_ record: PersonalRecord) {
-        guard record.kind == .push, record.values.count == 2,
-            let session = record.values[0].text.flatMap(TokenDigest.init),
-            let entries = record.values[1].entries, let endpoint = entries["endpoint"]?.text,
+        guard record.kind == .push, record.isWellFormed,
+            let session = record[.session].text.flatMap(TokenDigest.init),
+            let entries = record[.map].entries, let endpoint = entries["endpoint"]?.text,
             let key = entries["key"]?.bytes, let secret = entries["secret"]?.bytes,
             let token = entries["token"]?.bytes, let origin = entries["origin"]?.text,
             let policy = entries["policy"]?.text.flatMap(Policy.init), case .list(let alerts)? = entries["alerts"],

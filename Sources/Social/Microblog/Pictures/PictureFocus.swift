@@ -16,5 +16,5 @@ package struct PictureFocus: Equatable, Sendable {
         y = numbers[1]
     }
 
-    var text: String { "\(x),\(y)" }
+    package var text: String { "\(x),\(y)" }
 }

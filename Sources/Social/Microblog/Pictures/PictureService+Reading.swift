@@ -60,7 +60,8 @@ extension PictureService {
         let profile = account.shownProfile
         var descriptions = ProfileDescriptions()
         if let person = account.remote, account.standing == .active {
-            (descriptions.avatar, descriptions.header) = (person.avatarDescription, person.headerDescription)
+            descriptions.avatar = person.avatarDescription
+            descriptions.header = person.headerDescription
         }
         guard profile.avatar != nil || profile.header != nil else { return descriptions }
         index.read { state in
@@ -70,7 +71,8 @@ extension PictureService {
                 }
                     ?? ""
             }
-            (descriptions.avatar, descriptions.header) = (description(profile.avatar), description(profile.header))
+            descriptions.avatar = description(profile.avatar)
+            descriptions.header = description(profile.header)
         }
         return descriptions
     }

@@ -18,9 +18,10 @@ struct LimitedPost: Hashable, Sendable {
     /// The users whom the post named when it was written, and who had an account. Remote users have their full names
     /// here.
     var audience: [AccountName] = []
-    /// Whether a post for followers also goes to followers at other instances. Its author approved each follower when
-    /// it was written.
+    /// Whether a post for followers also goes to followers at other instances: see `FollowersOnlyChange`.
     var isShared = false
+    /// For a shared post, one follower of each inbox that it went to.
+    var addressees: [AccountName] = []
     var details = PostDetails()
     /// True for imported or fetched posts, which notify nobody.
     var isBackfilled = false
@@ -60,6 +61,7 @@ extension Post {
             tuple: stored.id, visibility: visibility, details: PostDetails(entries, isRemote: entries["uri"] != nil))
         limited.isBackfilled = entries["old"] == .bool(true)
         limited.isShared = entries["shared"] == .bool(true)
+        if case .list(let names)? = entries["addressees"] { limited.addressees = names.compactMap(\.name) }
         limited.remote = RemoteOrigin(entries)
         if case .list(let names)? = entries["audience"] { limited.audience = names.compactMap(\.name) }
         self.limited = limited
@@ -83,6 +85,7 @@ extension Post {
             "visibility": visibility == .public ? nil : .string(visibility.rawValue),
             "audience": audience.isEmpty ? nil : .list(audience.map { .name($0) }),
             "old": limited.isBackfilled ? .bool(true) : nil, "shared": limited.isShared ? .bool(true) : nil,
+            "addressees": limited.addressees.isEmpty ? nil : .list(limited.addressees.map { .name($0) }),
         ])
         let details = ((limited.details.value.entries ?? []) + (more.entries ?? []) + (limited.remote?.entries ?? []))
             .sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }

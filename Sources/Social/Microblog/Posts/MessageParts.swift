@@ -146,9 +146,9 @@ extension MessagePart {
         // Names at other instances can have dots and hyphens, too.
         let long = Substring(
             text.utf8.prefix { isOfName($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") })
-        let behind = text[long.endIndex...].unicodeScalars
-        if let last = long.utf8.last, isOfName(last), let sign = behind.first, sign == "@" || sign == "\u{FF20}" {
-            return host(Substring(behind.dropFirst())).map { .handle(name: long, host: $0) }
+        let following = text[long.endIndex...].unicodeScalars
+        if let last = long.utf8.last, isOfName(last), let sign = following.first, sign == "@" || sign == "\u{FF20}" {
+            return host(Substring(following.dropFirst())).map { .handle(name: long, host: $0) }
         }
         let name = Substring(text.utf8.prefix(while: isOfName))
         let rest = text[name.endIndex...].unicodeScalars

@@ -45,7 +45,9 @@ package struct Poll: Hashable, Sendable {
     package var hasEnd: Bool { end < Self.endLimit - 1 }
 
     private func problem(lasting seconds: Int) -> Phrase? {
-        let (count, length, time) = (Self.optionCount, Self.optionLength, Self.seconds)
+        let count = Self.optionCount
+        let length = Self.optionLength
+        let time = Self.seconds
         guard count.contains(options.count) else {
             return Phrase(
                 "A poll has \(count.lowerBound) to \(count.upperBound) options; this one has \(options.count).")
@@ -118,8 +120,8 @@ extension PostDetails {
         words.hasSuffix(optionLines) ? words : words + optionLines
     }
 
-    /// The author's own words, without the options.
-    package func words(of message: String) -> String {
+    /// The author's own text, without the options.
+    package func ownText(of message: String) -> String {
         if !images.isEmpty, message == PostRules.wordlessMessage { return "" }
         guard poll != nil, message.hasSuffix(optionLines) else { return message }
         return String(message.dropLast(optionLines.count))

@@ -70,7 +70,7 @@ extension PostDetails {
 }
 
 extension PostContent {
-    package var body: FormattedText { details.body(of: words) }
+    package var body: FormattedText { details.body(of: ownText) }
 
     /// The topic, unless the author chose none.
     package var namedTopic: String? { topic.isEmpty || topic == Post.noTopic ? nil : topic }

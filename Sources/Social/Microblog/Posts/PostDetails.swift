@@ -65,6 +65,20 @@ package struct PostDetails: Hashable, Sendable {
         for index in images.indices where images[index].id == image { images[index].description = description }
     }
 
+    /// Checks the sizes of a local post's warning and pictures.
+    func checkLimits() throws(BlogError) {
+        guard warning.utf8.count <= PostRules.messageBytes, warning.count <= BlogLimits.warningLength else {
+            throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
+        }
+        guard images.count <= BlogLimits.picturesPerPost else {
+            throw BlogError(
+                .invalid, "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(images.count).")
+        }
+        guard images.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
+            throw BlogError(.invalid, "A description has at most \(BlogLimits.pictureDescriptionLength) characters.")
+        }
+    }
+
     static func check(language: String) throws(BlogError) {
         guard (1...16).contains(language.utf8.count), language.allSatisfy({ $0.isLetter || $0 == "-" }) else {
             throw BlogError(.invalid, "A language is a short code such as en.")

@@ -1,6 +1,7 @@
 import Localization
 
-/// The rules for the plain form of posts that people make here. Raw tuples may break them, so code that shows posts must accept anything.
+/// The rules for the plain form of posts that people make here. `PostScreen` applies only their lengths to programs, and older
+/// tuples may break those, too. So code that shows posts must accept anything.
 ///
 /// - user: 1 to 32 characters of `A-Z a-z 0-9 _`.
 /// - topic: 1 to 64 characters, without white space, control characters and `/`. `.` and `..` are forbidden, because they do not work in addresses.
@@ -62,7 +63,11 @@ package enum PostRules {
             return PostError(.topic, "a topic has no spaces, slashes or control characters: remove \(sign)")
         }
         if topic == "." || topic == ".." { return PostError(.topic, "a topic cannot be “.” or “..”") }
-        guard topicLength.contains(topic.count) else {
+        return problem(lengthOfTopic: topic)
+    }
+
+    static func problem(lengthOfTopic topic: String) -> PostError? {
+        guard topic.count <= topicLength.upperBound else {
             return PostError(
                 .topic, "a topic has at most \(topicLength.upperBound) characters; this one has \(topic.count)")
         }
@@ -80,10 +85,13 @@ package enum PostRules {
         if let sign = forbidden(in: message, where: { isControl($0) && $0 != "\n" && $0 != "\t" }) {
             return PostError(.message, "a message has no control characters except newline and tab: remove \(sign)")
         }
+        return problem(lengthOf: message, limit: limit)
+    }
+
+    static func problem(lengthOf message: String, limit: Int) -> PostError? {
         let count = length(of: message)
-        guard messageLength.contains(count) else {
-            return PostError(
-                .message, "a message has at most \(messageLength.upperBound) characters; this one has \(count)")
+        guard count <= limit else {
+            return PostError(.message, "a message has at most \(limit) characters; this one has \(count)")
         }
         guard message.utf8.count <= messageBytes else {
             return PostError(

@@ -19,21 +19,22 @@ extension PostService {
         (details.application, details.replyRule, details.needsQuoteApproval) = (
             old.application, old.replyRule, old.needsQuoteApproval
         )
-        (details.replySeal, details.isMembersOnly) = (old.replySeal, post.isMembersOnly)
+        details.replySeal = old.replySeal
+        details.isMembersOnly = post.isMembersOnly
         if post.isMembersOnly {
             let known = mentioned(in: post.message, old)
             try refuseRemote(among: mentioned(in: message, details).filter { !known.contains($0) })
         }
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
-            of: old.words(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))
+            of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))
         let limit = max(index.read { $0.settings.site.postLength }, min(length, Site.postLengths.upperBound))
         let quoted = index.read { $0.claims(of: id.rawValue)?.quoted }.map { TupleID($0) }
-        let former = quoted.map { QuotedAddress.split(old.words(of: post.message), quoting: $0) }
-        let words = Self.words(message, details, quoting: quoted)
+        let former = quoted.map { QuotedAddress.split(old.ownText(of: post.message), quoting: $0) }
+        let words = Self.ownText(message, details, quoting: quoted)
         new.message = details.message(former?.address?.added(to: words) ?? words)
         new.topic = topic(
-            of: post, formerly: old.hashtags(in: former?.words ?? old.words(of: post.message)).first,
+            of: post, formerly: old.hashtags(in: former?.words ?? old.ownText(of: post.message)).first,
             now: details.hashtags(in: words).first)
         try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
         try check(details)

@@ -92,7 +92,7 @@ extension PostService {
         // The kept post contains its details, so this tuple is not needed to restore it.
         try await database.takeAll(
             FactKind.details.template(about: .id(id.rawValue)), BlogSpaces.relations)
-        for (template, space) in Self.facts(of: id) {
+        for (template, space) in OwnedLayout.templates(about: id) {
             if isKept {
                 try await renew(template, space, lease: .milliseconds(whatIsSaidMilliseconds))
             } else {
@@ -142,7 +142,7 @@ extension PostService {
         // Renew the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
         try await pictures.show(images, by: author)
-        for (template, space) in Self.facts(of: id) { try await renew(template, space, lease: .forever) }
+        for (template, space) in OwnedLayout.templates(about: id) { try await renew(template, space, lease: .forever) }
         do {
             try await database.commit(
                 BlogTransaction(
@@ -155,7 +155,7 @@ extension PostService {
                 LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
             if there.tuple == nil {
                 try await pictures.show([], insteadOf: pictures.onlyShown(by: id, images, of: author), by: author)
-                for (template, space) in Self.facts(of: id) {
+                for (template, space) in OwnedLayout.templates(about: id) {
                     try await renew(template, space, lease: .milliseconds(whatIsSaidMilliseconds))
                 }
             }
@@ -183,18 +183,6 @@ extension PostService {
         ).tuple?.tuple.fields
     }
 
-    /// Likes, replies, edits and the like. They are shown nowhere without their post, so an interrupted deletion does
-    /// no harm.
-    private static func facts(of id: TupleID) -> [(template: Template, space: String)] {
-        let id = TemplateField.literal(.id(id.rawValue))
-        return [
-            (Template([.any, .any, id, .any]), BlogSpaces.relations),
-            (Template([.any, .any, id, .any, .any]), BlogSpaces.relations),
-            (Template([.literal(.string("bookmark")), .any, id]), BlogSpaces.own),
-            (Template([.literal(.string(PersonalRecord.Kind.pin.rawValue)), .any, id]), BlogSpaces.relations),
-        ]
-    }
-
     private func renew(_ template: Template, _ space: String, lease: Timeout) async throws {
         var pages = PageReader(template, from: space, of: server, first: Page(limit: 100))
         while let tuples = try await pages.next() {
@@ -210,7 +198,7 @@ extension PostService {
 extension Post {
     /// The tuple that keeps a deleted post. It has one more field than a post, so that nothing takes it for one.
     /// - Parameter name: the user who deleted the post.
-    fileprivate func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
+    func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
         var post = self
         post.limited = post.limited ?? LimitedPost(tuple: TupleID(0), details: details)
         // The restored post will have a new tuple with the same id field.

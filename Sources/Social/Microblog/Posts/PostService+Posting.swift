@@ -47,7 +47,7 @@ extension PostService {
         if let parent { try await checkReply(in: &draft, to: parent.id.rawValue, as: user) }
         try await checkQuote(in: &draft, answering: parent, as: user)
         try checkMembers(in: &draft, answering: parent)
-        let words = Self.words(draft.message, draft.details, quoting: draft.quoted?.post)
+        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
         let topic = try topic(of: draft, words, answering: parent, by: user)
         try PostRules.check(
             user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
@@ -64,9 +64,12 @@ extension PostService {
         }
         if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
-            post.limited?.isShared = index.read { state in
+            let addressees = index.read { state in
                 (isKnown || state.requests.approves(user.name)) && !state.isPrivate(topic: TopicTable.key(topic))
+                    ? state.remoteAddressees(ofPostBy: user.name) : nil
             }
+            post.limited?.isShared = addressees != nil
+            post.limited?.addressees = addressees ?? []
         }
         if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.mayLeave(post) }) {
             throw BlogError(
@@ -117,8 +120,8 @@ extension PostService {
     }
 
     /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.
-    static func words(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
-        let words = details.words(of: PostRules.plain(message: message), quoting: quoted)
+    static func ownText(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
+        let words = details.ownText(of: PostRules.plain(message: message), quoting: quoted)
         let needsWords = details.images.isEmpty && quoted == nil
         return !needsWords && words.allSatisfy(\.isWhitespace) ? PostRules.wordlessMessage : words
     }
@@ -301,15 +304,7 @@ extension PostService {
 
     func check(_ details: PostDetails) throws {
         if details.isMarkdown || details.replyRule != nil { try database.requireFeatureLevel9() }
-        guard details.warning.count <= BlogLimits.warningLength, details.warning.utf8.count <= PostRules.messageBytes
-        else {
-            throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
-        }
-        guard details.images.count <= BlogLimits.picturesPerPost else {
-            throw BlogError(
-                .invalid,
-                "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(details.images.count).")
-        }
+        try details.checkLimits()
         guard details.poll == nil || details.images.isEmpty else {
             throw BlogError(.invalid, "A post can have pictures or a poll, but not both.")
         }

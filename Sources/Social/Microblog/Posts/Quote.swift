@@ -92,9 +92,9 @@ package struct QuotedAddress: Equatable, Sendable {
 }
 
 extension PostDetails {
-    /// The author's own words, without the options of a poll and the address of a quoted post.
-    func words(of message: String, quoting post: TupleID?) -> String {
-        let words = words(of: message)
+    /// The author's own text, without the options of a poll and the address of a quoted post.
+    func ownText(of message: String, quoting post: TupleID?) -> String {
+        let words = ownText(of: message)
         guard let post, remote == nil else { return words }
         let own = QuotedAddress.split(words, quoting: post).words
         return own == PostRules.wordlessMessage ? "" : own

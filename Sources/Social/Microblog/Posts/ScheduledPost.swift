@@ -64,8 +64,8 @@ extension ScheduledPost: ChangeableRecord {
 
     /// Returns nil also for a record that is no valid post.
     init?(_ record: PersonalRecord, id: TupleID) {
-        guard record.kind == .scheduled, record.values.count == 2, let time = record.values[0].id,
-            let entries = record.values[1].entries, let message = (entries["message"] ?? entries["text"])?.text,
+        guard record.kind == .scheduled, record.isWellFormed, let time = record[.time].id,
+            let entries = record[.map].entries, let message = (entries["message"] ?? entries["text"])?.text,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
         draft = Draft(

@@ -21,9 +21,9 @@ struct Vote: Equatable, Sendable {
 
     /// - Returns: nil for a record of another kind, and for impossible choices.
     init?(_ record: PersonalRecord, id: UInt64) {
-        guard record.kind == .vote, record.values.count == 3, let post = record.values[0].id,
-            case .list(let choices) = record.values[1], choices.count <= FederationLimits.pollOptions,
-            let question = record.values[2].id
+        guard record.kind == .vote, record.isWellFormed, let post = record[.post].id,
+            case .list(let choices) = record[.choices], choices.count <= FederationLimits.pollOptions,
+            let question = record[.question].id
         else { return nil }
         self.init(by: record.by, post: TupleID(post), choices: choices.compactMap(\.int), question: question)
         self.id = TupleID(id)

@@ -4,7 +4,7 @@ import TupleSpace
 /// A user's settings for one person whom they follow or mute, if these are not the usual ones. Kept as `("wishes", owner, user, map)`.
 package struct FollowOptions: Equatable, Sendable {
     /// For a followed user: whether to notify the owner of each new post.
-    package var wantsNews = false
+    package var wantsNotifications = false
     package var hidesBoosts = false
     /// Language codes. Posts in another language are not on the home timeline. Empty: all languages.
     package var languages: [String] = []
@@ -20,7 +20,7 @@ package struct FollowOptions: Equatable, Sendable {
     /// Unites the settings for somebody whom the user both follows and mutes.
     package func adding(_ other: FollowOptions) -> FollowOptions {
         var all = self
-        all.wantsNews = wantsNews || other.wantsNews
+        all.wantsNotifications = wantsNotifications || other.wantsNotifications
         all.hidesBoosts = hidesBoosts || other.hidesBoosts
         if languages.isEmpty { all.languages = other.languages }
         all.hearsMuted = hearsMuted || other.hearsMuted
@@ -39,10 +39,10 @@ package struct FollowOptions: Equatable, Sendable {
 
     /// Nil if this is another kind of record.
     init?(_ record: PersonalRecord) {
-        guard record.kind == .followOptions, record.values.count == 2, let entries = record.values[1].entries else {
+        guard record.kind == .followOptions, record.isWellFormed, let entries = record[.map].entries else {
             return nil
         }
-        wantsNews = entries["notify"] == .bool(true)
+        wantsNotifications = entries["notify"] == .bool(true)
         hidesBoosts = entries["no-boosts"] == .bool(true)
         if case .list(let list)? = entries["languages"] {
             languages = list.prefix(Self.languageLimit).compactMap(\.text)
@@ -54,16 +54,17 @@ package struct FollowOptions: Equatable, Sendable {
 
     /// The id after which the owner wants notifications of posts; nil if the owner wants none.
     /// - Parameter id: the id of the record's tuple, which is the result unless the wish is older.
-    static func newsSince(_ record: PersonalRecord, _ id: UInt64) -> UInt64? {
-        guard let followOptions = FollowOptions(record), followOptions.wantsNews else { return nil }
-        return record.values[1].entries?["notify-since"]?.id ?? id
+    static func notifiesSince(_ record: PersonalRecord, _ id: UInt64) -> UInt64? {
+        guard let followOptions = FollowOptions(record), followOptions.wantsNotifications else { return nil }
+        return record[.map].entries?["notify-since"]?.id ?? id
     }
 
-    /// - Parameter newsSince: the id after which the owner has wanted notifications of posts; nil: from now on.
-    func record(of other: AccountName, by name: AccountName, newsSince: UInt64?) -> PersonalRecord {
+    /// - Parameter notifiesSince: the id after which the owner has wanted notifications of posts; nil: from now on.
+    func record(of other: AccountName, by name: AccountName, notifiesSince: UInt64?) -> PersonalRecord {
         func flag(_ isSet: Bool) -> Value? { isSet ? .bool(true) : nil }
         let map = Value.map([
-            "notify": flag(wantsNews), "notify-since": wantsNews ? newsSince.map { .id($0) } : nil,
+            "notify": flag(wantsNotifications),
+            "notify-since": wantsNotifications ? notifiesSince.map { .id($0) } : nil,
             "no-boosts": flag(hidesBoosts),
             "languages": languages.isEmpty ? nil : .list(languages.map { .string($0) }),
             "hears-muted": flag(hearsMuted), "muted-until": mutedUntil.map { .id($0) },

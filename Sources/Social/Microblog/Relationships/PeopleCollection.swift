@@ -42,8 +42,8 @@ extension PeopleCollection: ChangeableRecord {
     func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
 
     init?(_ record: PersonalRecord, id: TupleID) {
-        guard record.kind == .collection, record.values.count == 2, let name = record.values[0].text,
-            let entries = record.values[1].entries
+        guard record.kind == .collection, record.isWellFormed, let name = record[.name].text,
+            let entries = record[.map].entries
         else { return nil }
         self.id = id
         self.name = name

@@ -117,15 +117,15 @@ extension RelationshipService {
             let there = try await server.read(new.template, from: space, timeout: .none, consistency: .linearizable)
             if let id = there.tuple?.id { return id }
         }
-        throw BlogDatabase.notKept
+        throw BlogDatabase.notSaved
     }
 
     /// Removes somebody from a collection. Its owner can do that, and the person.
     package func remove(_ entry: TupleID, fromCollection id: TupleID, as user: SignedInUser) async throws {
         guard case .record(let record)? = index.read({ $0.facts[entry.rawValue] }), record.kind == .collected,
-            record.values.first?.id == id.rawValue
+            record[.collection].id == id.rawValue
         else { throw BlogError.noRecord }
-        guard [record.by, record.values.last?.name].contains(user.name) else { throw BlogError.noRecord }
+        guard [record.by, record[.user].name].contains(user.name) else { throw BlogError.noRecord }
         // The server does it, because the tuple may belong to somebody else.
         let step = Transaction.Step.takeIfAny(space: record.kind.space, .init(record.template))
         try await database.commit(BlogTransaction(for: user, [step], federating: .nothing))
@@ -143,7 +143,7 @@ extension RelationshipService {
 extension BlogIndex.State {
     /// Nil if the collection no longer shows the user.
     func collection(of notification: BlogIndex.Notification, for name: AccountName) -> PeopleCollection? {
-        guard case .record(let record)? = facts[notification.id], let id = record.values.first?.id,
+        guard case .record(let record)? = facts[notification.id], let id = record[.collection].id,
             let personal = personal[notification.from], personal.collected[id]?[name] == notification.id,
             canCollect(name, by: notification.from)
         else { return nil }

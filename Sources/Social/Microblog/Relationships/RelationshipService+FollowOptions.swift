@@ -22,7 +22,7 @@ extension RelationshipService {
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
         guard followOptions != FollowOptions() else { return [taken] }
         let since = index.read { $0.followers.watchers[other]?[name] }
-        return [taken, followOptions.record(of: other, by: name, newsSince: since).written]
+        return [taken, followOptions.record(of: other, by: name, notifiesSince: since).written]
     }
 
     /// Mutes a user, or changes the settings of the mute.
@@ -55,7 +55,7 @@ extension RelationshipService {
             followOptions.mutedUntil = nil
             return try await setFollowOptions(followOptions, about: name, as: user)
         }
-        followOptions.wantsNews = false
+        followOptions.wantsNotifications = false
         followOptions.hidesBoosts = false
         followOptions.languages = []
         try await setFollowOptions(followOptions, about: name, as: user)
@@ -142,6 +142,6 @@ extension RelationshipService {
 extension BlogIndex.State {
     func note(of name: AccountName, on other: AccountName) -> String {
         guard let id = personal[name]?.notes[other], case .record(let record)? = facts[id] else { return "" }
-        return record.values.last?.text.map { String($0.prefix(BlogLimits.noteLength)) } ?? ""
+        return record[.text].text.map { String($0.prefix(BlogLimits.noteLength)) } ?? ""
     }
 }

@@ -42,8 +42,8 @@ extension UserList: ChangeableRecord {
     static let kind = PersonalRecord.Kind.list
 
     init?(_ record: PersonalRecord, id: TupleID) {
-        guard record.kind == .list, record.values.count == 2, let title = record.values[0].text,
-            let entries = record.values[1].entries
+        guard record.kind == .list, record.isWellFormed, let title = record[.title].text,
+            let entries = record[.map].entries
         else { return nil }
         self.id = id
         self.title = title

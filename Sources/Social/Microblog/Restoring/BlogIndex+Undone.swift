@@ -72,10 +72,9 @@ extension BlogIndex.State {
     private func deletedPosts(
         since later: LatestState, _ now: LatestState, _ clock: ClusterClock
     ) -> [UndoneAction] {
-        let kept = Set(later.posts)
         var deleted: [AccountName: [TupleID]] = [:]
-        for id in now.posts where !kept.contains(id) && clock.time(of: TupleID(id)) <= later.time {
-            if let author = author(ofPost: id) { deleted[author, default: []].append(TupleID(id)) }
+        for id in now.posts(deletedIn: later, clock) {
+            if let author = author(ofPost: id.rawValue) { deleted[author, default: []].append(id) }
         }
         return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneAction] in
             let atOnce = ids.count <= Self.postsOneByOne ? 1 : BlogLimits.undonePosts
@@ -85,5 +84,12 @@ extension BlogIndex.State {
                 return action
             }
         }
+    }
+}
+
+extension LatestState {
+    func posts(deletedIn later: LatestState, _ clock: ClusterClock) -> [TupleID] {
+        let kept = Set(later.posts)
+        return posts.filter { !kept.contains($0) }.map { TupleID($0) }.filter { clock.time(of: $0) <= later.time }
     }
 }

@@ -41,6 +41,8 @@ struct LatestState: Equatable, Sendable {
     var safeguards: [[Value]] = []
     /// Nil in a state of release 0.2.0.
     var rights: CarriedRights?
+    /// Nil in a state of release 0.2.0, and if the site has never federated.
+    var follows: CarriedFollows?
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = PasswordRecord.layout.template()
@@ -108,6 +110,7 @@ struct LatestState: Equatable, Sendable {
         if access != .open { add(access.fields) }
         for ids in Self.packed(posts) { add([.string("posts"), ids]) }
         for fields in rights?.tuples ?? [] { add(fields) }
+        for fields in follows?.tuples ?? [] { add(fields) }
         let signature = SHA256.authenticationCode(of: writer.bytes, key: secret)
         add([.string("signature"), .bytes(signature)])
         return writer.take()
@@ -173,7 +176,8 @@ struct LatestState: Equatable, Sendable {
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2): return Self.unpack(fields[1], into: &posts)
         case ("rights", 1): rights = CarriedRights()
-        default: return rights?.read(fields) ?? false
+        case ("follows", 1): follows = CarriedFollows()
+        default: return rights?.read(fields) == true || follows?.read(fields) == true
         }
         return true
     }

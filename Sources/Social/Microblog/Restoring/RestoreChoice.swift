@@ -10,18 +10,19 @@ import TupleSpace
 package final class RestoreChoice: BlogService {
     let database: BlogDatabase
     private let site: SiteService
-    private let backups: BackupService
-    private let isRestored: Bool
+    private let restoring: RestoreService
     /// Nil until the first decision.
     private let latest = Mutex<Bool?>(nil)
     private let search = Mutex<(task: Task<Bool, Never>, began: ContinuousClock.Instant)?>(nil)
 
-    init(database: BlogDatabase, site: SiteService, backups: BackupService, isRestored: Bool) {
+    init(database: BlogDatabase, site: SiteService, restoring: RestoreService) {
         self.database = database
         self.site = site
-        self.backups = backups
-        self.isRestored = isRestored
+        self.restoring = restoring
     }
+
+    private var backups: BackupService { restoring.backups }
+    private var isRestored: Bool { restoring.restored != nil }
 
     /// Each request asks this, so a site that does not wait gets its answer from memory.
     package func isPending() async -> Bool {
@@ -29,17 +30,25 @@ package final class RestoreChoice: BlogService {
         return await decide()
     }
 
-    /// Tells the server of each change, until there is an account or the task is cancelled.
+    /// Tells the server whether to refuse native clients, until the site has accounts and is open, or the task is cancelled.
     func run() async {
         guard let store = backups.store else { return }
         var told: Bool?
         repeat {
-            let isPending = await decide()
-            if isPending != told { store.setAwaitsRestore(isPending) }
-            told = isPending
-            if !isPending, site.accounts.isKnownToHaveAccounts { return }
+            // A server that is busy or stopping keeps its last decision.
+            let isClosed = (try? await isClosedByRestore()) ?? told ?? isRestored
+            let refuses = await decide() || isClosed
+            if refuses != told { store.setAwaitsRestore(refuses) }
+            told = refuses
+            if !refuses, site.accounts.isKnownToHaveAccounts, restoring.isKnownToBeOver { return }
             // Tuples of other servers cause no event here.
         } while await Task.pause(for: told == true ? .milliseconds(200) : .seconds(1))
+    }
+
+    /// While a restored site is closed, revoked tokens may still be valid, and private topics public.
+    private func isClosedByRestore() async throws -> Bool {
+        guard try await site.accounts.hasAccounts() else { return false }
+        return try await restoring.stage() != nil
     }
 
     private func decide() async -> Bool {

@@ -37,13 +37,7 @@ extension RestoreService {
             try await database.commit(transaction)
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
-        for actor in Set(later.actors).subtracting(now.actors) {
-            let checks = [RemotePerson.template(id: actor.id), RemotePerson.template(name: actor.name)].map {
-                Transaction.Step.absent(space: FederationSpaces.people, .init($0))
-            }
-            try await database.commitUnlessChanged(
-                BlogTransaction(checks + [.write(actor.fields, to: FederationSpaces.people)], federating: .nothing))
-        }
+        for actor in Set(later.actors).subtracting(now.actors) { try await addIfUnknown(actor) }
         for rules in Array(Set(later.rules).subtracting(now.rules)).batches(of: 400) {
             let steps = rules.flatMap { rule -> [Transaction.Step] in
                 [

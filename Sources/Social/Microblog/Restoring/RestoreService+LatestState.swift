@@ -87,7 +87,10 @@ extension RestoreService {
         try await addBlocks(to: &latest)
         latest.safeguards = try await safeguards()
         // Release 0.2.0 could not read the state, and a server may still go back to it.
-        if database.hasFeatureLevel10 { latest.rights = try await carriedRights() }
+        if database.hasFeatureLevel10 {
+            latest.rights = try await carriedRights()
+            latest.follows = index.read(\.carriedFollows)
+        }
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()

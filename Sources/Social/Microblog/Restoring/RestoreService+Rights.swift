@@ -7,7 +7,8 @@ extension RestoreService {
     struct RightsChanges {
         var removed: [(id: TupleID, record: CarriedRights.Record)] = []
         var added: [CarriedRights.Record] = []
-        var policies: [String: Policy] = [:]
+        /// Nil for a space whose policy was removed. The default policy may be stricter.
+        var policies: [String: Policy?] = [:]
 
         /// The lines for the admins' page: one for each policy, topic and person.
         var actions: [UndoneAction] {
@@ -31,9 +32,11 @@ extension RestoreService {
 
     func carriedRights() async throws -> CarriedRights {
         var rights = CarriedRights()
-        rights.grants = try await grants().map(\.id.rawValue).sorted()
-        rights.records = try await tuples(.addedFromLatestState, .replacedFromLatestState).map(\.record)
         rights.policies = try await policies()
+        let programs = programRights(under: rights.policies)
+        rights.grants = try await (grants() + tuples(of: programs.grants)).map(\.id.rawValue).sorted()
+        rights.records = try await tuples(.addedFromLatestState, .replacedFromLatestState).map(\.record)
+        rights.records += try await tuples(of: programs.restrictions).map(\.record)
         rights.federation = index.read { $0.federation.setting?.setting }
         rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
         for stored in try await database.readAll(FactKind.edit.template(), from: BlogSpaces.relations) {
@@ -47,14 +50,16 @@ extension RestoreService {
         var changes = RightsChanges()
         let (granted, kept) = (Set(later.grants), Set(later.records))
         let choices = try await tuples(.replacedFromLatestState)
-        let withdrawn = try await grants().filter { !granted.contains($0.id.rawValue) }
+        let programs = programRights(under: later.policies)
+        let withdrawn = try await (grants() + tuples(of: programs.grants)).filter { !granted.contains($0.id.rawValue) }
         changes.removed = (withdrawn + choices.filter { !kept.contains($0.record) })
             .filter { clock.time(of: $0.id) <= time }
-        let present = Set((choices + (try await tuples(.addedFromLatestState))).map(\.record))
-        let spaces = Set(shapes.map(\.space))
+        let restrictions = try await tuples(.addedFromLatestState) + tuples(of: programs.restrictions)
+        let present = Set((choices + restrictions).map(\.record))
+        let spaces = Set(shapes.map(\.space) + programs.restrictions.map(\.space))
         changes.added = later.records.filter { !present.contains($0) && spaces.contains($0.space) }
         let current = try await policies()
-        changes.policies = later.policies.filter { space, policy in
+        let changed = later.policies.filter { space, policy in
             // `renewPolicies` upgrades these, and must first add tuples that today's policies look for.
             guard !BlogPolicies.former.contains(where: { $0.space == space && $0.policy == current[space] }) else {
                 return false
@@ -62,6 +67,11 @@ extension RestoreService {
             // The servers choose among their own policies by themselves.
             let isOwn = [policy, current[space]].allSatisfy { BlogPolicies.isBuiltIn($0, of: space) }
             return policy != current[space] && !isOwn
+        }
+        changes.policies = changed.mapValues { Optional($0) }
+        for (space, policy) in current where later.policies[space] == nil && !BlogPolicies.isBuiltIn(policy, of: space)
+        {
+            changes.policies.updateValue(nil, forKey: space)
         }
         return changes
     }
@@ -100,6 +110,21 @@ extension RestoreService {
             }
         }
         return found
+    }
+
+    private func programRights(under policies: [String: Policy]) -> ProgramRights {
+        ProgramRights(policies, beside: Set(shapes.map(\.space)))
+    }
+
+    /// Each tuple is listed once, even if several templates find it.
+    private func tuples(of kinds: [ProgramRights.Kind]) async throws -> [(id: TupleID, record: CarriedRights.Record)] {
+        var found: [TupleID: CarriedRights.Record] = [:]
+        for kind in kinds {
+            for stored in try await database.readAll(kind.template, from: kind.space) {
+                found[stored.id] = .init(space: kind.space, fields: stored.tuple.fields)
+            }
+        }
+        return found.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
     /// Rules for instances share one layout, and only some of them let anybody in.

@@ -50,12 +50,15 @@ package struct RestoreService: BlogService {
         if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
+        // The list of an earlier restore goes, so no admin could decide about its posts.
+        try await posts.dropWithheld(before: restored.time)
         var factors: [String: SecondFactors] = [:]
         if let later { factors = try await repeatChanges(of: later, tokens, restoredAt: restored.time) }
         try await sessions.secondFactors.finishRestore(restored, later: factors)
         // A cluster without accounts is in use for queues or locks, and has no admin to ask.
         let hasAccounts = try await database.isSetUp(.linearizable)
-        let awaitsAdmin = later == nil && hasAccounts
+        let isUnknown = if let later { try await isStale(later, restoredAt: restored.time) } else { true }
+        let awaitsAdmin = isUnknown && hasAccounts
         try await tellMembers(restoredAt: restored.time, isUnknown: awaitsAdmin)
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
         let steps: [Transaction.Step] = [
@@ -65,6 +68,12 @@ package struct RestoreService: BlogService {
             backups.claim.removal,
         ]
         try await database.submit(BlogTransaction(steps + RestoreStage.steps(to: awaitsAdmin ? .awaitsAdmin : nil)))
+    }
+
+    /// Whether servers had stopped saving the state long before the backup. Then it tells nothing about the time after the backup.
+    private func isStale(_ later: LatestState, restoredAt restored: UInt64) async throws -> Bool {
+        let limit = LatestState(time: later.time + BlogLimits.latestStateMilliseconds)
+        return try await !latestState().isOlder(than: limit, restoredAt: restored, clock)
     }
 
     /// Repeats what protects people, and lists what the restore undid.
@@ -95,13 +104,19 @@ package struct RestoreService: BlogService {
         } else {
             try await list(actions, restoredAt: restored)
         }
+        if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock)) }
         // No backup can know of itself.
         if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 { try await backups.site.remember(last) }
         try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys)
         try await reopenSessions(of: later, beside: now, restoredAt: restored)
         try await repeatBlocks(of: later, beside: now)
         try await repeatSafeguards(of: later, beside: now)
-        for action in actions { try await enforce(action) }
+        try await repeatFollows(of: later)
+        // New admins come first, because the last admin is never demoted or suspended.
+        let isNewAdmin = { (action: UndoneAction) in
+            action.kind == .role && action.detail == Account.Role.admin.rawValue
+        }
+        for action in actions.filter(isNewAdmin) + actions.filter({ !isNewAdmin($0) }) { try await enforce(action) }
         try await repeatDecisions(of: later)
         return later.factors
     }
@@ -269,6 +284,10 @@ package struct RestoreService: BlogService {
         guard let action = found.tuples.first.flatMap(UndoneAction.init) else { return }
         try await perform(action, by: user)
         _ = try await server.take(action.id, from: BlogSpaces.settings)
+        // The list has a limit, so it may not have named all deleted posts.
+        if try await server.count(UndoneAction.template, in: BlogSpaces.settings).count == 0 {
+            try await posts.dropWithheld()
+        }
     }
 
     /// Does all undone actions again that this admin can do, except that the admin stays signed in.
@@ -281,9 +300,14 @@ package struct RestoreService: BlogService {
         if let problem { throw problem }
     }
 
-    /// Forgets all these undone actions, so that everything stays as the backup had it.
+    /// Forgets all these undone actions, and brings the deleted posts back.
     package func dismissActions(by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
+        if try await posts.hasWithheld() {
+            try await database.commit(
+                BlogTransaction(for: user, atLeast: .admin, [.auditEntry("restore deleted posts", user.name, "")]))
+            try await posts.bringBackWithheld()
+        }
         try await database.takeAll(UndoneAction.template, BlogSpaces.settings)
     }
 
@@ -303,6 +327,8 @@ package struct RestoreService: BlogService {
         case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks: break
         case .deletedPosts:
             for post in action.posts {
+                try await posts.dropWithheld(post)
+                // A restore by release 0.2.0 withheld nothing.
                 do {
                     try await posts.delete(post, isNoted: false, as: user)
                 } catch let problem as BlogError where problem.kind == .notFound { continue }

@@ -59,7 +59,8 @@ struct ConditionReader {
             for spelling in known.spellings where spelling != "to" && Self.isSlip(name, of: spelling) {
                 guard condition(known, value) != nil else { continue }
                 let correction = "\(part.isExcluded ? "-" : "")\(spelling):\(value)"
-                (part.correction, part.mistake) = (correction, Phrase("Did you mean \(correction)?"))
+                part.correction = correction
+                part.mistake = Phrase("Did you mean \(correction)?")
                 return
             }
         }

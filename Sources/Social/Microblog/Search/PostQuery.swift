@@ -87,7 +87,9 @@ package struct PostQuery: Equatable, Sendable {
 
     /// Splits the text at white space, but not within quotes. Phones write curly quotes, and Japanese keyboards wide colons.
     private static func split(_ text: String) -> [String] {
-        var (parts, part, isQuoted) = ([String](), "", false)
+        var parts = [String]()
+        var part = ""
+        var isQuoted = false
         for character in text {
             if quotes.contains(character), isQuoted || ["", "-", "+"].contains(part) || part.last == ":" {
                 part.append("\"")

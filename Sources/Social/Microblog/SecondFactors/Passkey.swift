@@ -92,9 +92,12 @@ package struct PasskeyResponse: Sendable {
             data.count >= Self.counter.upperBound, data.starts(with: Sodium.SHA256.hash(party.host)),
             data[Self.flags] & Self.userPresent != 0, (1...1_023).contains(bytes("id").count)
         else { throw .wrongPasskey }
-        (id, self.challenge, host) = (Secret.text(of: bytes("id")), challenge, party.host)
+        id = Secret.text(of: bytes("id"))
+        self.challenge = challenge
+        host = party.host
         account = UInt64(String(decoding: bytes("user"), as: UTF8.self)).map { TupleID($0) }
-        (self.clientData, authenticatorData) = (clientData, data)
+        self.clientData = clientData
+        authenticatorData = data
         (signature, publicKey) = (bytes("signature"), bytes("publicKey"))
     }
 

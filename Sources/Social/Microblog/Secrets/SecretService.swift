@@ -31,6 +31,7 @@ package struct SecretService: BlogService {
                 .absent(space: space, .init(SecretVersion.layout.template([.number: number]))),
                 .write(SecretVersion.layout.fields(number, .bytes(Secret.bytes())), to: space),
                 .takeIfAny(space: space, .init(FederationService.keyTemplate)),
+                .takeIfAny(space: space, .init(PushTokenKey.template)),
                 .auditEntry("replace secrets", who, "", "\(result.version)"),
             ]))
         result.endedLinks = try await database.dropOneTimeRecords()

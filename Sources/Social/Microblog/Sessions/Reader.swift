@@ -16,7 +16,9 @@ package struct Reader: Hashable, Sendable {
     static func addressee(_ name: AccountName) -> Reader { Reader(name: name, isStaff: false, hearsOfReports: true) }
 
     fileprivate init(name: AccountName, isStaff: Bool, hearsOfReports: Bool) {
-        (self.name, self.isStaff, self.hearsOfReports) = (name, isStaff, hearsOfReports)
+        self.name = name
+        self.isStaff = isStaff
+        self.hearsOfReports = hearsOfReports
     }
 }
 

@@ -118,8 +118,8 @@ package struct Scopes: Hashable, Sendable {
 
 /// A user with the session by which they are signed in.
 package struct SignedInUser: Equatable, Sendable {
-    package var account: Account
-    package var session: SessionRecord
+    package internal(set) var account: Account
+    package internal(set) var session: SessionRecord
     /// Whether the request is one for moderators, and the application has the scope for it.
     package private(set) var isModerating = false
     /// Whether this is the browser of a moderator or admin who must add a second factor. It has only a user's rights until then.
@@ -130,7 +130,8 @@ package struct SignedInUser: Equatable, Sendable {
         (session.scopes.allow("admin") || isModerating) && !lacksSecondFactor ? account.role : .user
     }
 
-    package init(account: Account, session: SessionRecord) {
+    /// Other modules get a user only by showing a session's secret, so no route can make one with more rights.
+    init(account: Account, session: SessionRecord) {
         self.account = account
         self.session = session
     }

@@ -19,6 +19,21 @@ enum TopicRight {
                 onAccountDeletion: .remove(whereNamedIn: ["user"]), afterRestore: .ifInLatestState)
         }
 
+    /// One of these tuples.
+    struct Row: Equatable, Sendable {
+        let tag: String
+        let topic: String
+        /// Nil in a tuple that limits the topic.
+        let user: String?
+
+        init?(_ fields: [String]) {
+            guard (2...3).contains(fields.count) else { return nil }
+            tag = fields[0]
+            topic = fields[1]
+            user = fields.count == 3 ? fields[2] : nil
+        }
+    }
+
     /// Finds the tuples that limit topics. Nil matches anything.
     static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template { .strings(tag, topic) }
 

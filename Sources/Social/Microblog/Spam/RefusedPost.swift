@@ -17,6 +17,9 @@ package struct RefusedPost: Sendable {
             }
         }
 
+        /// The message for a local author.
+        var refusal: Phrase { Phrase("\(phrase) Change the post, or ask an admin.") }
+
         fileprivate var fields: [Value] {
             switch self {
             case .word(let word): [.string("word"), .string(word)]
@@ -65,7 +68,7 @@ extension BlogDatabase {
     func checkForSpam(_ post: Post, _ details: PostDetails) async throws(BlogError) {
         guard let reason = index.read({ $0.settings.spam })?.reason(toRefuse: post, details) else { return }
         await record(post, refusedFor: reason)
-        throw BlogError(.invalid, "\(reason.phrase) Change the post, or ask an admin.")
+        throw BlogError(.invalid, reason.refusal)
     }
 
     /// Authors whom a local user follows may mention many people, as replies in long threads do.
@@ -77,7 +80,7 @@ extension BlogDatabase {
         throw reason
     }
 
-    private func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
+    func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
         let isOpen = !post.visibility.isClosed && !index.read { $0.isPrivate(topic: TopicTable.key(post.topic)) }
         let fields: [Value] =
             [RefusedPost.layout.tag, .name(post.user)] + reason.fields + [.string(isOpen ? post.spamExcerpt : "")]

@@ -65,7 +65,7 @@ final class SpamFilter: Sendable {
 
     private static func mentions(in post: Post, _ details: PostDetails) -> Int {
         if let remote = details.remote { return remote.tags.mentions.count }
-        let text = FormattedText(plain: post.message)
+        let text = details.body(of: post.message)
         return Set(text.spans.filter { $0.kind == .mention }.map { text[$0.range].lowercased() }).count
     }
 }

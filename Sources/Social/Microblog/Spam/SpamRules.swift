@@ -29,6 +29,8 @@ package struct SpamRules: Equatable, Sendable {
 
     init() {}
 
+    var refusesPosts: Bool { !words.isEmpty || !links.isEmpty || mentions > 0 }
+
     init?(_ fields: [Value]) {
         guard Self.layout.matches(fields), let map = fields[1].entries else { return nil }
         func lines(_ key: String) -> [String] { (map[key]?.text ?? "").split(separator: "\n").map(String.init) }

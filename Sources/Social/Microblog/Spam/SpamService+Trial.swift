@@ -24,7 +24,8 @@ extension SpamService {
         try administrator.require(.admin)
         var (trial, new) = (RuleTrial(), SpamRules())
         let old = try await rules()
-        (new.words, new.links) = (words, links)
+        new.words = words
+        new.links = links
         new = try new.checked()
         new.words.removeAll(where: Set(old.words).contains)
         new.links.removeAll(where: Set(old.links).contains)

@@ -32,8 +32,8 @@ struct ConversationMark: Equatable, Sendable {
     init(of conversation: UInt64) { self.conversation = conversation }
 
     init?(_ record: PersonalRecord) {
-        guard record.values.count == 3, let id = record.values[0].id, let read = record.values[1].id,
-            let removed = record.values[2].id
+        guard record.isWellFormed, let id = record[.number].id, let read = record[.lastRead].id,
+            let removed = record[.lastRemoved].id
         else { return nil }
         conversation = id
         readUpTo = read
@@ -89,9 +89,9 @@ extension BlogIndex.State {
         return count
     }
 
-    func conversationNews(for name: AccountName) -> UnreadConversations {
+    func unreadState(for name: AccountName) -> UnreadConversations {
         guard let person = person(name), !person.directs.isEmpty else { return UnreadConversations() }
-        return knownConversations.news(for: name) {
+        return knownConversations.state(for: name) {
             let marks = conversationMarks(of: person)
             var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [UInt64: UInt64]())
             forEachDirect(of: person, between: (nil, nil), upTo: Self.recentDirects, &roots) { direct in
@@ -127,7 +127,8 @@ extension BlogIndex.State {
         var (rest, last) = (limit, UInt64?.none)
         person.directs.forEach(above: bounds.above, below: bounds.below, newestFirst: true) { post in
             guard rest > 0 else { return false }
-            (rest, last) = (rest - 1, post)
+            rest = rest - 1
+            last = post
             guard isListed(post), let author = author(ofPost: post) else { return true }
             let others = (limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
             let conversation = Self.number(ofThread: root(of: post, &roots), among: others)

@@ -115,11 +115,12 @@ extension PostFilter: ChangeableRecord {
 
     /// Reads a filter from a record. Any program may write such records, so everything beyond the limits is ignored.
     init?(_ record: PersonalRecord, id: TupleID) {
-        guard record.kind == .filter, record.values.count == 2, let title = record.values[0].text,
-            let entries = record.values[1].entries
+        guard record.kind == .filter, record.isWellFormed, let title = record[.title].text,
+            let entries = record[.map].entries
         else { return nil }
         func list(_ name: String) -> [Value] { if case .list(let list)? = entries[name] { list } else { [] } }
-        (self.id, self.title) = (id, title)
+        self.id = id
+        self.title = title
         places = Place.allCases.filter { list("places").contains(.string($0.rawValue)) }
         action = entries["action"]?.text.flatMap(Action.init) ?? .warn
         end = entries["end"]?.id
@@ -204,9 +205,9 @@ extension Status {
     func filtered(by filters: FilterSet) -> Status {
         let (id, _, post) = original
         let topic = post.chosenTopic.map { "#\($0)" } ?? ""
-        let further = (post.details.poll?.options ?? []) + post.details.furtherWords(of: post.words)
+        let further = (post.details.poll?.options ?? []) + post.details.furtherWords(of: post.ownText)
         let text = FilterText(
-            [post.details.warning, post.words, topic] + further + post.details.images.map(\.description))
+            [post.details.warning, post.ownText, topic] + further + post.details.images.map(\.description))
         return changed { $0.filters = filters.matches(text, [id, self.id]) }
     }
 }

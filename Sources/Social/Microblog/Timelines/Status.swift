@@ -147,15 +147,15 @@ package struct PostContent: Equatable, Sendable {
     package var visibilityForApps: Visibility { isNarrowerThanDefault && !visibility.isClosed ? .private : visibility }
 
     /// The text that an app posts again. It names the post's private topic, so that the new post stays there.
-    package var wordsForApps: String {
+    package var sourceForApps: String {
         guard isInPrivateTopic, parent == nil,
-            !details.hashtags(in: words).contains(where: { TopicTable.key($0) == TopicTable.key(topic) })
-        else { return words }
-        return "\(words)\n\n#\(topic)"
+            !details.hashtags(in: ownText).contains(where: { TopicTable.key($0) == TopicTable.key(topic) })
+        else { return ownText }
+        return "\(ownText)\n\n#\(topic)"
     }
 
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.
-    package var words: String { details.words(of: message, quoting: quote?.post) }
+    package var ownText: String { details.ownText(of: message, quoting: quote?.post) }
 }
 
 /// An image with its addresses.

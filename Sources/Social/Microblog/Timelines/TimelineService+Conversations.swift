@@ -57,7 +57,7 @@ extension TimelineService {
 
     /// The number of conversations with unread posts.
     package func unreadConversations(of user: SignedInUser) -> Int {
-        index.read { $0.conversationNews(for: user.name).unread }
+        index.read { $0.unreadState(for: user.name).unread }
     }
 
     /// The newest direct post that the user wrote or received, even if a conversation is not on the user's list.

@@ -101,7 +101,7 @@ extension TimelineService {
         versions.append((since, post.message, post.details))
         guard let quoted = post.quote?.post else { return versions }
         return versions.map { since, message, details in
-            (since, details.message(details.words(of: message, quoting: quoted)), details)
+            (since, details.message(details.ownText(of: message, quoting: quoted)), details)
         }
     }
 
@@ -299,7 +299,7 @@ extension BlogIndex.State {
             view.quote = quote
             // The address of a hidden post is of no use.
             if !quote.isReadable {
-                view.message = view.details.message(view.details.words(of: post.message, quoting: quote.post))
+                view.message = view.details.message(view.details.ownText(of: post.message, quoting: quote.post))
             }
         }
         view.card = card(of: post.id.rawValue)

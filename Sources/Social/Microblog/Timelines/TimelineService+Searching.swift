@@ -26,7 +26,9 @@ extension TimelineService {
         else { return FoundPosts() }
         let (above, below) = query.bounds
         let first = max(above, bounds.above?.rawValue ?? 0)
-        var (found, last, isAtEnd) = ([TupleID](), min(below, bounds.below?.rawValue ?? .max), false)
+        var found = [TupleID]()
+        var last = min(below, bounds.below?.rawValue ?? .max)
+        var isAtEnd = false
         // One more post tells whether there is a further page. Posts that the reader may not see are replaced by further results, because a gap
         // would reveal that they contain the words.
         let wanted = limit + offset + 1
@@ -41,7 +43,8 @@ extension TimelineService {
                         && author.map { state.author(ofPost: id.rawValue) == $0 } ?? true
                 }
             }
-            (isAtEnd, last) = (ids.count < batch, ids.last?.rawValue ?? last)
+            isAtEnd = ids.count < batch
+            last = ids.last?.rawValue ?? last
         }
         let page = found.dropFirst(offset).prefix(limit)
         return FoundPosts(

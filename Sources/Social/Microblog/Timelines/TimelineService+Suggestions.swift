@@ -82,7 +82,9 @@ extension BlogIndex.State {
 
     /// Returns a test of whether a person may be suggested to a user, who neither follows nor mutes them, nor has turned them down.
     fileprivate func isSuggested(to name: AccountName) -> (AccountName) -> Bool {
-        let (person, personal, isSeen) = (person(name), personal[name], isSeen(by: .member(name)))
+        let person = person(name)
+        let personal = personal[name]
+        let isSeen = isSeen(by: .member(name))
         return { other in
             other != name && person?.following[other] == nil && person?.muted[other] == nil && isSeen(other)
                 && !hasAsked(name, toFollow: other) && accounts[other.key]?.standing == .active

@@ -30,6 +30,10 @@ extension BlogError {
                 )
             case .tooMuchWork:
                 Phrase("This file could not be converted. Shorten it, or save it as MP4 with H.264 and AAC.")
+            case .noServer:
+                Phrase(
+                    "No server of this site can convert this file any more. Save it as MP4 with H.264 and AAC, without HDR."
+                )
             }
         self.init(.invalid, phrase)
     }

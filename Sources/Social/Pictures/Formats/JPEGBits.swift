@@ -95,7 +95,9 @@ struct JPEGBits {
             return short & 0xff
         }
         // Words of one length follow one another, and the first of them follows from those that are shorter.
-        var (word, first, index) = (0, 0, 0)
+        var word = 0
+        var first = 0
+        var index = 0
         for length in code.counts.indices {
             let count = code.counts[length]
             word |= try number(bits: 1)

@@ -85,7 +85,9 @@ struct JPEGBlocks {
         guard components.isEmpty, let height = file.big(1, 2), let width = file.big(3, 2), let count = file.big(5, 1),
             (1...4).contains(count), segment.count == 6 + 3 * count
         else { throw .damaged }
-        (isProgressive, self.width, self.height) = (marker == 0xc2, width, height)
+        isProgressive = marker == 0xc2
+        self.width = width
+        self.height = height
         for offset in stride(from: 6, to: segment.count, by: 3) {
             let (across, down) = (Int(segment[offset + 1] >> 4), Int(segment[offset + 1] & 15))
             guard (1...4).contains(across), (1...4).contains(down) else { throw .damaged }
@@ -121,7 +123,10 @@ struct JPEGBlocks {
     private func band(_ bytes: ArraySlice<UInt8>, _ components: Int) throws(PictureError) -> Band {
         guard isProgressive else { return Band(first: 0, last: 63, isRefined: false, isFinal: true) }
         let numbers = bytes.map(Int.init)
-        let (first, last, former, lowest) = (numbers[0], numbers[1], numbers[2] >> 4, numbers[2] & 15)
+        let first = numbers[0]
+        let last = numbers[1]
+        let former = numbers[2] >> 4
+        let lowest = numbers[2] & 15
         // The first coefficient comes by itself, and the others for one component at a time.
         guard first <= last, last <= 63, first > 0 ? components == 1 : last == 0, lowest <= 13,
             former == 0 || former == lowest + 1

@@ -78,8 +78,12 @@ private enum GIFCodes {
         let clear = 1 << codeSize
         // Each code means the former one's pixels and one more.
         var lengths = [Int](repeating: 0, count: 4_096)
-        var (next, width, former) = (clear + 2, codeSize + 1, 0)
-        var (buffer, bits, missing) = (0, 0, pixels)
+        var next = clear + 2
+        var width = codeSize + 1
+        var former = 0
+        var buffer = 0
+        var bits = 0
+        var missing = pixels
         for (offset, byte) in data.enumerated() {
             buffer |= Int(byte) << bits
             bits += 8

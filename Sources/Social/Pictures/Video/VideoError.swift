@@ -7,4 +7,6 @@ public enum VideoError: String, Error, Sendable, CaseIterable {
     case tooLong = "too-long"
     /// The conversion exceeded its time or memory, or was interrupted too often.
     case tooMuchWork = "too-much-work"
+    /// The server that accepted the upload has left, and no other one can convert it.
+    case noServer = "no-server"
 }

@@ -16,6 +16,8 @@ public enum VideoLimits {
     public static let waiting = 20
     /// A conversion is given up after this many attempts, in case that it is what ends the servers.
     public static let attempts = 3
+    /// An upload is given up if it waits for this long while no server converts anything.
+    public static let strandedMinutes = 60
 
     /// The media types that forms and apps offer.
     public static let types = [

@@ -116,7 +116,10 @@ public struct VideoProbe: Sendable {
 
     /// - Parameter packets: lines such as `packet,0.040000,K_`, for the main stream.
     mutating func read(packets: [UInt8]) throws(VideoError) {
-        var (keyframe, start, end, discarded) = (-Double.infinity, Double.infinity, 0.0, 0)
+        var keyframe = -Double.infinity
+        var start = Double.infinity
+        var end = 0.0
+        var discarded = 0
         for line in packets.split(separator: UInt8(ascii: "\n")) {
             let fields = line.split(separator: UInt8(ascii: ","))
             guard fields.count >= 3, let time = Double(String(decoding: fields[1], as: UTF8.self)) else { continue }

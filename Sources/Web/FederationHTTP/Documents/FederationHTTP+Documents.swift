@@ -142,7 +142,10 @@ extension FederationHTTP {
     private func post(_ context: RequestContext) async throws -> Response? {
         guard let id = UInt64(context.parameter("id")).map(TupleID.init) else { return nil }
         return try await document(context, withPosts: true) { site in
-            guard let status = try await microblog.outbox.publicPost(id, isSent: false) else {
+            // Mastodon fetches each pinned post, and drops the pin if that fails.
+            let isClosed = microblog.outbox.isClosedPin(id, for: context.signingHost)
+            if isClosed { try await checkSigner(context, at: site, isRequired: true) }
+            guard let status = try await microblog.outbox.publicPost(id, isSent: isClosed) else {
                 // The document of a remote post is served by its own instance.
                 if let uri = try await microblog.outbox.uri(of: id, at: site), site.target(of: uri) == nil {
                     return nil
@@ -150,7 +153,8 @@ extension FederationHTTP {
                 throw Self.nothing
             }
             return Self.response(
-                try await SiteDocuments(microblog: microblog, site: site).note(status).json(at: site))
+                try await SiteDocuments(microblog: microblog, site: site).note(status).json(at: site),
+                isPrivate: isClosed)
         }
     }
 
@@ -165,10 +169,13 @@ extension FederationHTTP {
             // Mastodon skips an embedded `Question`.
             notes.append(note.poll == nil ? note.json(at: site) : .string(site.post(note.id)))
         }
+        let closed = microblog.outbox.closedPins(of: name, for: context.signingHost)
+        if !closed.isEmpty { try await checkSigner(context, at: site, isRequired: true) }
+        notes += closed.map { .string(site.post($0.rawValue)) }
         return Self.response(
             OutgoingCollection.json(site.featured(by: name.text), count: notes.count).adding([
                 "orderedItems": .array(notes)
-            ]))
+            ]), isPrivate: !closed.isEmpty)
     }
 
     private func approval(_ context: RequestContext) async throws -> Response {
@@ -237,11 +244,9 @@ extension FederationHTTP {
         // The caller ends each follow that the list lacks.
         try await microblog.database.catchUp(.linearizable)
         let ids = microblog.federation.followers(of: name, at: context.signingHost).sorted()
-        var response = Self.response(
+        return Self.response(
             OutgoingCollection.json(site.followersAtCaller(of: name.text), count: ids.count)
-                .adding(["orderedItems": .array(ids.map { .string($0) })]))
-        response.headers[.cacheControl] = "private, no-store"
-        return response
+                .adding(["orderedItems": .array(ids.map { .string($0) })]), isPrivate: true)
     }
 
     private func count(
@@ -257,13 +262,15 @@ extension FederationHTTP {
     // MARK: - Responses
 
     /// - Parameter document: gets its context if it has none.
-    static func response(_ document: JSON) -> Response {
+    /// - Parameter isPrivate: whether the document is only for the instance that signed the request.
+    static func response(_ document: JSON, isPrivate: Bool = false) -> Response {
         var document = document
         if case .object(let members) = document, document["@context"] == nil {
             document = .object([Documents.context] + members)
         }
         var response = Response.json(document)
         response.headers[.contentType] = Documents.mediaType
+        if isPrivate { response.headers[.cacheControl] = "private, no-store" }
         return response
     }
 }

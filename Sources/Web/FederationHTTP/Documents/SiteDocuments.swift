@@ -84,7 +84,7 @@ struct SiteDocuments: Sendable {
         note.updated = post.edited.map(microblog.clock.time(of:))
         note.warning = post.details.warning
         note.isSensitive = post.details.isSensitive
-        note.language = post.details.language ?? PostDetails.language(of: post.words)
+        note.language = post.details.language ?? PostDetails.language(of: post.ownText)
         var people = post.mentioned
         if let parent = post.parent, !post.isParentGone {
             note.inReplyTo = try await microblog.outbox.uri(of: parent.post, at: site)
@@ -109,7 +109,8 @@ struct SiteDocuments: Sendable {
         )
         // A policy names the public, which a closed post must never do. The inbox still checks its replies.
         if !post.visibility.isClosed {
-            (note.quoteRule, note.replyRule) = (post.quotePolicy.rule, post.details.replyPolicy.rule)
+            note.quoteRule = post.quotePolicy.rule
+            note.replyRule = post.details.replyPolicy.rule
         }
         try await microblog.outbox.addApprovals(to: &note, at: site)
         return note

@@ -7,9 +7,9 @@ import TupleSpace
 /// Repairs follows if an activity says that its actor has other followers here than this site knows.
 extension RemoteResolver {
     /// Call this before the activity is applied, so that a removed follower is not notified of it.
-    func synchronizeFollowers(_ activity: VerifiedActivity, at site: SiteAddress) async {
-        guard let digest = activity.followers, microblog.index.isCurrent else { return }
-        let (person, known) = (activity.person, federation.localFollowers(of: activity.person))
+    func synchronize(_ digest: FollowerDigest, of person: RemotePerson, at site: SiteAddress) async {
+        guard microblog.index.isCurrent else { return }
+        let known = federation.localFollowers(of: person)
         guard !digest.matches(known.map { site.person($0.text) }) else { return }
         let work = background.begin("followers \(person.id) \(digest.field)", at: person.host, pause: .zero) { [self] in
             // Another digest shows that the list has changed meanwhile, or comes from a cache.

@@ -13,8 +13,8 @@ import WebBasics
 /// Fetches documents from other instances. The instance actor signs these requests, because some instances refuse
 /// unsigned ones.
 final class FederationClient: Sendable {
-    /// The time for which a result is remembered. Many activities may arrive at once that need the same document.
-    private static let memory = Duration.seconds(10)
+    /// The milliseconds for which a result is remembered. Many activities may arrive at once that need the same document.
+    private static let memory: UInt64 = 10_000
     private static let rememberedResults = 64
     /// Requests to one host at the same time.
     static let connections = 16
@@ -27,7 +27,7 @@ final class FederationClient: Sendable {
     private let state = Mutex(State())
 
     private struct State {
-        var recent: [Fetch: (result: FetchResult, end: ContinuousClock.Instant)] = [:]
+        var recent: [Fetch: (result: FetchResult, valid: Range<UInt64>)] = [:]
         /// The fetches in flight, each with the number of callers who wait for it.
         var running: [Fetch: (number: UInt64, task: Task<FetchResult, Never>, callers: Int)] = [:]
         var lastNumber: UInt64 = 0
@@ -45,9 +45,9 @@ final class FederationClient: Sendable {
     /// - Parameter isFresh: whether to ignore a remembered result.
     func get(_ fetch: Fetch, at site: SiteAddress, isFresh: Bool = false) async -> FetchResult {
         guard let url = OutgoingURL(written: fetch.url) else { return .missing }
-        let now = ContinuousClock.now
+        let now = microblog.clock.now
         let (known, number, task) = state.withLock { state -> (FetchResult?, UInt64, Task<FetchResult, Never>?) in
-            if !isFresh, let known = state.recent[fetch], known.end > now { return (known.result, 0, nil) }
+            if !isFresh, let known = state.recent[fetch], known.valid.contains(now) { return (known.result, 0, nil) }
             if let running = state.running[fetch] {
                 state.running[fetch]?.callers += 1
                 return (nil, running.number, running.task)
@@ -83,13 +83,13 @@ final class FederationClient: Sendable {
             if case .silence = result { return (result, false) }
             return (result, true)
         }
-        let now = ContinuousClock.now
+        let now = microblog.clock.now
         state.withLock { state in
             if state.running[fetch]?.number == number { state.running[fetch] = nil }
             guard let result, !Task.isCancelled else { return }
-            state.recent = state.recent.filter { $0.value.end > now }
+            state.recent = state.recent.filter { $0.value.valid.contains(now) }
             if state.recent.count >= Self.rememberedResults { state.recent.removeAll() }
-            state.recent[fetch] = (result, now + Self.memory)
+            state.recent[fetch] = (result, now..<now + Self.memory)
         }
         return result ?? .silence
     }

@@ -75,6 +75,10 @@ extension FederationHTTP {
             guard reached != nil, microblog.index.isCurrent else { throw Self.later }
             step = inboxRequest.begin(microblog.federation)
         }
+        if let (digest, person) = inboxRequest.unappliedDigest {
+            try limits.count(.activity, of: person.host)
+            await finder.synchronize(digest, of: person, at: site)
+        }
         guard case .fetch = step else { return try await Self.reply(finish(step, at: site).get()) }
         guard checked.enter(host, bytes: request.body.count) else { throw Self.later }
         // The check continues after the response. So if a thousand actors of a slow instance follow a user at once, all
@@ -140,7 +144,7 @@ extension FederationHTTP {
             let host = activity.person.host
             do throws(APIError) { try limits.count(limit(of: activity), of: host) } catch { return .failure(error) }
             await microblog.outbox.hear(from: host)
-            await finder.synchronizeFollowers(activity, at: site)
+            if let digest = activity.followers { await finder.synchronize(digest, of: activity.person, at: site) }
             guard case .done = await received.apply(activity) else { return .failure(Self.later) }
             // A relay repeats an activity for which the queue has no room.
             return await finder.complete(activity, at: site) ? .success(202) : .failure(Self.later)

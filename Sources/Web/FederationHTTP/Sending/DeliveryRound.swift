@@ -20,9 +20,6 @@ final class DeliveryRound: Sendable {
         case stopped
     }
 
-    /// How often the round checks the time. The next attempt, the next record and the end of the claim change with each
-    /// event, so one timer serves them all.
-    private static let tick = Duration.milliseconds(250)
     /// The longest time between two records, which also extend the claim.
     private static let renewal = Duration.seconds(3)
     static let lease = Duration.milliseconds(FederationLimits.senderMilliseconds)
@@ -30,13 +27,11 @@ final class DeliveryRound: Sendable {
     private static let timeout = lease / 5 * 4
     /// This server releases the work only if the next attempt is further away than this, in milliseconds.
     private static let near: UInt64 = 30_000
-    /// How long the round must be idle before it releases the work. More posts may follow, and an instance that is back
-    /// may be reported a moment later.
-    private static let quiet = Duration.seconds(1)
 
     private let outbox: OutboxService
     private let log: FailureLog
     private let clock: ClusterClock
+    private let times: FederationHTTP.Times
     private let claim: Claim
     /// When the claim was taken or extended last.
     private let claimed: ContinuousClock.Instant
@@ -47,11 +42,12 @@ final class DeliveryRound: Sendable {
 
     init(
         _ microblog: Microblog, _ claim: Claim, since claimed: ContinuousClock.Instant, _ runner: DeliveryWorker,
-        hear: @escaping @Sendable (OutboxEntry) -> Void
+        times: FederationHTTP.Times, hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
         outbox = microblog.outbox
         clock = microblog.clock
         log = microblog.log
+        self.times = times
         self.claim = claim
         self.claimed = claimed
         self.runner = runner
@@ -83,14 +79,16 @@ final class DeliveryRound: Sendable {
             }
         }
         for entry in known.entries.sorted(by: { $0.id < $1.id }) { hear(entry) }
-        var state = State(scheduler: DeliveryScheduler(known.entries, known.hosts, known.late), confirmed: confirmed)
+        let pause = UInt64(times.dependency / .milliseconds(1))
+        var state = State(
+            scheduler: DeliveryScheduler(known.entries, known.hosts, known.late, pause: pause), confirmed: confirmed)
         return await withDiscardingTaskGroup { group in
             group.addTask { [events] in
                 for await news in known.news { events.add(.news(news)) }
                 events.add(.newsEnded)
             }
-            group.addTask { [events] in
-                while (try? await Task.sleep(for: Self.tick)) != nil { events.tick() }
+            group.addTask { [events, times] in
+                while (try? await Task.sleep(for: times.tick)) != nil { events.tick() }
             }
             defer { group.cancelAll() }
             while true {
@@ -190,7 +188,8 @@ final class DeliveryRound: Sendable {
             await log.attempt(to: "release a claim") { try await claim.release() }
             return .unreachable
         }
-        guard state.inFlight == 0, now - state.latest >= Self.quiet,
+        let quiet = state.scheduler.isPausing(at: clock.now) ? max(times.quiet, times.dependency) : times.quiet
+        guard state.inFlight == 0, now - state.latest >= quiet,
             state.scheduler.nextTime(outbox).map({ $0 > clock.now + Self.near }) ?? true
         else {
             return nil

@@ -29,7 +29,7 @@ extension FederationHTTP {
                 switch await microblog.federation.state() {
                 case .on(let site), .ending(let site):
                     problem = nil
-                    await microblog.outbox.waitForWork()
+                    await microblog.outbox.waitForWork(lookingEvery: times.idle)
                     if !Task.isCancelled { await send(at: site, mentions) }
                 case .paused(let reason):
                     if reason != problem, reason != .starting { report(reason) }
@@ -78,7 +78,9 @@ extension FederationHTTP {
             refusals: refusals)
         var (claimed, pauses) = (claimed, BackOff())
         while true {
-            let round = DeliveryRound(microblog, claim, since: claimed, runner) { mentions.look(for: $0, at: site) }
+            let round = DeliveryRound(microblog, claim, since: claimed, runner, times: times) {
+                mentions.look(for: $0, at: site)
+            }
             let end = await round.run()
             guard end == .behind else { return end }
             // Each round reads the whole outbox, and a busy server may fall behind again at once.

@@ -114,11 +114,7 @@ package struct CertificateRenewal {
     }
 
     /// The public keys of all members, also those to which they are changing.
-    func members() async -> [[UInt8]] {
-        await cluster.snapshot().members.flatMap { status in
-            [status.member.publicKey, status.member.nextPublicKey ?? []].filter { !$0.isEmpty }
-        }
-    }
+    func members() async -> [[UInt8]] { await cluster.snapshot().memberKeys }
 
     private static func isNewer(_ certificate: PageCertificate, than other: PageCertificate?) -> Bool {
         other.map { $0.notValidBefore < certificate.notValidBefore } ?? true

@@ -18,9 +18,9 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
         guard let authority = Authority(rest.hasSuffix("/") ? rest.dropLast() : rest) else { return nil }
         isSecure = scheme == "https://"
         name = authority.host
-        let usual = isSecure ? 443 : 80
-        port = authority.port ?? usual
-        host = (name.contains(":") ? "[\(name)]" : name) + (port == usual ? "" : ":\(port)")
+        let defaultPort = isSecure ? 443 : 80
+        port = authority.port ?? defaultPort
+        host = (name.contains(":") ? "[\(name)]" : name) + (port == defaultPort ? "" : ":\(port)")
         description = scheme + host
         isDomain = authority.isDomain
     }

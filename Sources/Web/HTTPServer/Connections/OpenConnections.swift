@@ -86,7 +86,7 @@ package final class OpenConnections: Sendable {
     /// - Parameter close: ends the connection. Any thread may call it.
     func add(from peer: IPAddress?, close: @escaping @Sendable () -> Void) -> OpenConnection {
         let connection = OpenConnection(isProxy: isProxy(peer), close: close)
-        place(connection, at: connection.isProxy ? nil : peer?.network ?? "")
+        register(connection, at: connection.isProxy ? nil : peer?.network ?? "")
         return connection
     }
 
@@ -101,10 +101,10 @@ package final class OpenConnections: Sendable {
     func note(_ connection: OpenConnection, bears client: IPAddress?) {
         guard connection.isProxy else { return }
         // A proxy that sends its own requests, such as health checks, is still a proxy.
-        place(connection, at: client.flatMap { proxies.trust($0) ? nil : $0.network }, isNew: false)
+        register(connection, at: client.flatMap { proxies.trust($0) ? nil : $0.network }, isNew: false)
     }
 
-    private func place(_ connection: OpenConnection, at address: String?, isNew: Bool = true) {
+    private func register(_ connection: OpenConnection, at address: String?, isNew: Bool = true) {
         let least: OpenConnection? = state.withLock { state in
             // A connection may end during its request. It must not come back when the request is over, because nothing would remove it again.
             guard isNew || state.all[connection.id] != nil else { return nil }

@@ -53,7 +53,9 @@ package final class WebCertificate: Sendable {
             let loaded = try files.load()
             // Somebody has deleted the file.
             guard !loaded.isPlaceholder else { return }
-            (state.loaded, state.stamp, state.refusedStamp) = (loaded, stamp, nil)
+            state.loaded = loaded
+            state.stamp = stamp
+            state.refusedStamp = nil
             state.warnedAt = nil
             logger.notice("the certificate \(files.certificate) was reloaded")
         } catch {

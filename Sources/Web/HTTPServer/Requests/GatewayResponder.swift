@@ -133,7 +133,9 @@ package struct GatewayResponder: Sendable {
             guard let query = PercentCoding.pairs(context.request.uri.query ?? "") else {
                 throw APIError.malformed("the query is not percent-encoded UTF-8")
             }
-            (context.pattern, context.parameters, context.query) = (route.pattern, parameters, query)
+            context.pattern = route.pattern
+            context.parameters = parameters
+            context.query = query
             if let admission { context.caller = try await admission(context) }
             return try await route.handler(context)
         case .methodNotAllowed(let allowed, _):

@@ -7,7 +7,7 @@ package struct MultipartReader {
     }
 
     private enum ParserState {
-        case before, head, content, behind
+        case before, head, content, after
     }
 
     private static let partLimit = 64
@@ -44,7 +44,7 @@ package struct MultipartReader {
         case .head:
             let head = rest.drop(while: Multipart.isBlank)
             if rest.starts(with: Array("--".utf8)) {
-                parserState = .behind
+                parserState = .after
                 return true
             }
             guard head.count >= 2 else {
@@ -64,7 +64,7 @@ package struct MultipartReader {
             rest = rest[end.upperBound...]
             parserState = .content
             return true
-        case .behind:
+        case .after:
             rest = []
             return false
         }
@@ -75,7 +75,7 @@ package struct MultipartReader {
         case .before: throw Multipart.malformed("does not have the boundary that its header names")
         case .head: throw Multipart.malformed("has a part without a head")
         case .content: throw Multipart.malformed("does not end")
-        case .behind: return
+        case .after: return
         }
     }
 }

@@ -79,10 +79,10 @@ package struct Routes: Sendable {
 
     /// The properties that all routes with the same first component have in common, by this component.
     private var common: [Substring: RouteOptions] = [:]
-    private let usual: RouteOptions
+    private let defaultOptions: RouteOptions
 
-    /// - Parameter usual: the options of routes that name none, and of URLs whose first component no route has.
-    package init(_ usual: RouteOptions = .page) { self.usual = usual }
+    /// - Parameter defaultOptions: the options of routes that name none, and of URLs whose first component no route has.
+    package init(_ defaultOptions: RouteOptions = .page) { self.defaultOptions = defaultOptions }
 
     package var all: [Route] { Array(routes.values.joined()) }
 
@@ -98,7 +98,7 @@ package struct Routes: Sendable {
         }
         add(
             Route(
-                method: method, pattern: pattern, options: options ?? usual,
+                method: method, pattern: pattern, options: options ?? defaultOptions,
                 components: Self.components(pattern).map(Component.init), handler: handler))
     }
 
@@ -177,7 +177,7 @@ package struct Routes: Sendable {
             return .found(route, parameters: parameters)
         }
         guard let first = others.first else {
-            let options = common[shape.first] ?? usual
+            let options = common[shape.first] ?? defaultOptions
             // Programs for Ruby on Rails may name the format that they want. Only programs get JSON.
             let ending = ".json"
             guard options.isForPrograms, path.hasSuffix(ending) else { return .notFound(options) }

@@ -182,7 +182,7 @@ extension Entities {
         return [
             "id": .string(account.id.description), "following": .bool(isFollowing),
             "showing_reblogs": .bool((isFollowing || hasAsked) && !followOptions.hidesBoosts),
-            "notifying": .bool((isFollowing || hasAsked) && followOptions.wantsNews),
+            "notifying": .bool((isFollowing || hasAsked) && followOptions.wantsNotifications),
             "languages": followOptions.languages.isEmpty ? nil : .array(followOptions.languages.map { .string($0) }),
             "followed_by": .bool(relationship.isFollowedBy),
             "blocking": .bool(relationship.isBlocking), "blocked_by": .bool(relationship.isBlockedBy),

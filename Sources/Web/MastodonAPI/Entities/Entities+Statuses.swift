@@ -58,8 +58,8 @@ extension Entities {
             // Other instances do not name a language for each post, and a wrong one would hide the button that
             // translates it.
             "language": .text(
-                details.language ?? PostDetails.language(of: post.words)
-                    ?? (post.remote == nil ? PostLanguages.usual : nil)),
+                details.language ?? PostDetails.language(of: post.ownText)
+                    ?? (post.remote == nil ? PostLanguages.fallback : nil)),
             "uri": .string(post.remote?.uri ?? origin + PagePath.id(ofPost: status.post)),
             "url": .string(post.remote?.page ?? origin + PagePath.post(status.post, by: status.author)),
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
@@ -146,7 +146,7 @@ extension Entities {
                 "multiple": .bool(poll.isMultiple), "votes_count": 0,
             ]
         }
-        let words = details.words(of: message)
+        let words = details.ownText(of: message)
         let people = microblog.accounts.people(mentionedIn: words)
         return [
             "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words))),

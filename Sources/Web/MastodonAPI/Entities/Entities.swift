@@ -19,7 +19,7 @@ struct Entities: Sendable {
     /// The preferences of a user. As in Mastodon, there is always a language.
     func preferences(of name: AccountName) -> Preferences {
         var preferences = microblog.accounts.preferences(of: name)
-        preferences.language = preferences.language ?? PostLanguages.first(of: languages) ?? PostLanguages.usual
+        preferences.language = preferences.language ?? PostLanguages.first(of: languages) ?? PostLanguages.fallback
         return preferences
     }
 

@@ -31,7 +31,7 @@ package final class PushDelivery: Sendable {
     private let microblog: Microblog
     private let times: Times
     /// The number of servers that check a notification before this one. It depends on the given number.
-    private let place: @Sendable (UInt64) async -> Int
+    private let rank: @Sendable (UInt64) async -> Int
     private let writer: PushWriter
     private let sender: PushSender
     private let log: PushLog
@@ -41,11 +41,11 @@ package final class PushDelivery: Sendable {
     /// - Parameter server: the name of this server.
     package init(
         microblog: Microblog, http: OutgoingHTTP, times: Times = Times(), logger: Logger,
-        server: @escaping @Sendable () async -> String, place: @escaping @Sendable (UInt64) async -> Int
+        server: @escaping @Sendable () async -> String, rank: @escaping @Sendable (UInt64) async -> Int
     ) {
         self.microblog = microblog
         self.times = times
-        self.place = place
+        self.rank = rank
         log = PushLog(logger)
         writer = PushWriter(microblog: microblog)
         sender = PushSender(microblog: microblog, http: http, log: log, server: server)
@@ -69,16 +69,17 @@ package final class PushDelivery: Sendable {
                 }
             }
             group.addTask { await self.sendPostponed() }
+            group.addTask { await PushTokens(microblog: self.microblog).maintain(every: self.times.turn) }
             while !Task.isCancelled {
                 // Until the index is complete, subscriptions and notifications may be missing. No event tells when it is, and a check costs little.
                 while !microblog.index.isComplete, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let news = microblog.changes()
+                let feed = microblog.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could send these.
                 for (name, notification) in notifications.notificationsToPush(now: microblog.clock.now) {
                     push(notification, to: name)
                 }
                 // The stream ends if this server is too busy to read all changes.
-                for await changes in news {
+                for await changes in feed {
                     for case .notified(let name, let notification) in changes { push(notification, to: name) }
                 }
             }
@@ -93,7 +94,7 @@ package final class PushDelivery: Sendable {
         let number = push.notification.sharedID
         let claim = notifications.claim(toPush: number, to: push.subscription)
         await claim.whenFree(
-            after: await place(number ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
+            after: await rank(number ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
             failed: { [log] in log.warn(of: $0) }
         ) {
             switch await writer.draft(push) {
@@ -147,7 +148,7 @@ package final class PushDelivery: Sendable {
         var due: [PostponedPush] = []
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {
             // Another server is likely to be the first this time. The last one may be behind a closed firewall.
-            let servers = await place((push.notification ^ push.subscription.rawValue) &+ UInt64(push.attempts))
+            let servers = await rank((push.notification ^ push.subscription.rawValue) &+ UInt64(push.attempts))
             if push.due + Self.milliseconds(times.turn * servers) <= now { due.append(push) }
         }
         return due

@@ -34,16 +34,19 @@ struct PushWriter: Sendable {
                 $0.id == push.subscription
             })?.subscription,
             let endpoint = OutgoingURL(subscription.endpoint),
-            let keys = microblog.database.knownCurrentSecret.flatMap(WebPush.init),
-            let token = keys.open(subscription.token, of: subscription.session.text)
+            let keys = microblog.database.knownCurrentSecret.flatMap(WebPush.init)
         else { return .notAskedFor }
         guard let notice = await notice(push.notification, for: name, subscription.policy) else { return .unwanted }
         if notice.report != nil, !microblog.notifications.hearsOfReports(subscription) { return .notAskedFor }
+        // After a restore, the token is unknown until the app asks again. The device can still show the message's title and text.
+        let token = await microblog.log.attempt(to: "read an app's token for a push message") {
+            try await PushTokens(microblog: microblog).open(subscription) ?? ""
+        }
         // Without a language from the app, use the one in which the person posts.
         let language = subscription.language ?? microblog.accounts.preferences(of: name).language ?? ""
         let numbers = await microblog.notifications.numbers(of: name)
         let text = PushText(
-            notice, number: numbers.number(of: notice.notification.id), token: token,
+            notice, number: numbers.number(of: notice.notification.id), token: token ?? "",
             Entities(microblog: microblog, cache: cache, origin: subscription.origin, reader: .member(name)),
             in: Languages.best(for: language))
         let receiver = PushReceiver(

@@ -28,7 +28,8 @@ extension MastodonAPI {
             return call.respond(json(subscription))
         }
         on(&routes, .get, Self.path, needs: "push") { call, user in
-            call.respond(json(try current(user)))
+            await PushTokens(microblog: microblog).learn(call.context.applicationToken, of: user)
+            return call.respond(json(try current(user)))
         }
         on(&routes, .put, Self.path, needs: "push") { call, user in
             var subscription = try current(user)

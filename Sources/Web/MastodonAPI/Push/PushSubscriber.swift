@@ -20,14 +20,11 @@ package struct PushSubscriber: PushSubscribing {
     package func subscription(_ parameters: Parameters, of user: SignedInUser, token: String, origin: String)
         async throws -> PushSubscription
     {
-        guard let keys = WebPush(clusterSecret: try await microblog.database.currentSecret()) else {
-            throw APIError(.internalServerError, "internal", "OpenSSL could not derive the keys for push messages")
-        }
         let (key, secret) = try Self.keys(parameters)
         return PushSubscription(
             session: user.session.digest, endpoint: try Self.endpoint(parameters), key: key, secret: secret,
             isStandard: parameters.flag("subscription[standard]"), alerts: Self.kinds, policy: .all,
-            token: try keys.seal(token, of: user.session.digest.text), origin: origin)
+            token: try await PushTokens(microblog: microblog).seal(token, of: user.session.digest), origin: origin)
     }
 
     private static func invalid(_ sentence: String) -> APIError { APIError(.unprocessableContent, "invalid", sentence) }

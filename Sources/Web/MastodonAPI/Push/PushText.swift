@@ -20,7 +20,7 @@ struct PushText {
         let icon = entities.avatar(of: notice.account)
         let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
         let post = notice.status?.original.post
-        let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.words).visibleText }
+        let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText }
         let siteMessage =
             entities.microblog.decisions.decision(of: notice.notification)?.phrase
             ?? entities.microblog.notifications.accountNotice(notice.notification)?.phrase

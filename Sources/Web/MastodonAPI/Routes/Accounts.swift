@@ -15,7 +15,7 @@ extension MastodonAPI {
             call.respond(.array(call.accounts("id", upTo: 40).map(call.entities.account)))
         }
         on(&routes, .get, "/api/v1/accounts/:id") { call in call.respond(call.entities.account(try call.account())) }
-        onKept(&routes, "/api/v1/accounts/:id/statuses") { call in
+        onCached(&routes, "/api/v1/accounts/:id/statuses") { call in
             let account = try call.account()
             let (parameters, page) = (call.parameters, try call.parameters.page())
             // Moderators get an empty list, too, as in Mastodon. They see the posts on the page.
@@ -44,7 +44,7 @@ extension MastodonAPI {
             accounts(
                 call,
                 microblog.timelines.accounts(
-                    followedBy: try call.account().name, try call.parameters.page(usual: 40, maximum: 80),
+                    followedBy: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader
                 ))
         }
@@ -52,7 +52,7 @@ extension MastodonAPI {
             accounts(
                 call,
                 microblog.timelines.accounts(
-                    following: try call.account().name, try call.parameters.page(usual: 40, maximum: 80),
+                    following: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader)
             )
         }

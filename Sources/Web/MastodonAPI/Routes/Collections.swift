@@ -105,7 +105,7 @@ extension MastodonAPI {
 
 extension MastodonAPI.Call {
     fileprivate func collections(_ all: [ShownCollection]) -> Response {
-        let limit = parameters.limit(usual: 40, maximum: 80)
+        let limit = parameters.limit(default: 40, maximum: 80)
         let shown = all.dropFirst(offset).prefix(limit + 1)
         return respond(shown.map(entities.collection), limit: limit, named: "collections")
     }

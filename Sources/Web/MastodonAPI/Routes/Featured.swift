@@ -29,10 +29,10 @@ extension MastodonAPI {
             }
         }
         on(&routes, .get, "/api/v1/endorsements", needs: "read:accounts") { call, user in
-            endorsements(call, of: user.account, try call.parameters.page(usual: 40, maximum: 80))
+            endorsements(call, of: user.account, try call.parameters.page(default: 40, maximum: 80))
         }
         on(&routes, .get, "/api/v1/accounts/:id/endorsements") { call in
-            endorsements(call, of: try call.account(), try call.parameters.page(usual: 40, maximum: 80))
+            endorsements(call, of: try call.account(), try call.parameters.page(default: 40, maximum: 80))
         }
         addFeaturedTags(to: &routes)
     }

@@ -74,8 +74,8 @@ extension MastodonAPI {
         _ word: PostFilter.Word, of filter: PostFilter, by new: PostFilter.Word?, as user: SignedInUser
     ) async throws {
         _ = try await microblog.timelines.changeFilter(filter.id, as: user) { filter in
-            guard let place = filter.words.firstIndex(where: { $0.id == word.id }) else { throw APIError.noRecord }
-            filter.words.replaceSubrange(place...place, with: [new].compactMap { $0 })
+            guard let position = filter.words.firstIndex(where: { $0.id == word.id }) else { throw APIError.noRecord }
+            filter.words.replaceSubrange(position...position, with: [new].compactMap { $0 })
         }
     }
 
@@ -143,14 +143,16 @@ extension MastodonAPI {
             let (known, word) = try word(call, user)
             let new = word.changed(to: call.parameters["phrase"], isWhole: call.parameters["whole_word"])
             let filter = try await microblog.timelines.changeFilter(known.id, as: user) { filter in
-                guard let place = filter.words.firstIndex(where: { $0.id == word.id }) else { throw APIError.noRecord }
+                guard let position = filter.words.firstIndex(where: { $0.id == word.id }) else {
+                    throw APIError.noRecord
+                }
                 let changed = try changedAsBefore(filter, call.parameters)
                 guard changed == filter || filter.words.count == 1 else {
                     throw APIError.invalid(
                         "this filter has several words, so only newer clients can change where and how long it counts")
                 }
                 filter = changed
-                filter.words[place] = new
+                filter.words[position] = new
             }
             return call.respond(call.entities.filter(filter, new))
         }

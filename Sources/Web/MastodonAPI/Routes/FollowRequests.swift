@@ -9,7 +9,7 @@ import TupleSpace
 extension MastodonAPI {
     func addFollowRequests(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/follow_requests", needs: "read:follows") { call, user in
-            let page = try call.parameters.page(usual: 40, maximum: 80)
+            let page = try call.parameters.page(default: 40, maximum: 80)
             return accounts(call, microblog.relationships.requests(to: user.name, page))
         }
         for (path, isAccepted) in [("authorize", true), ("reject", false)] {
@@ -26,11 +26,11 @@ extension MastodonAPI {
         on(&routes, .get, path, needs: "read:blocks") { call, user in
             let hosts = microblog.relationships.hosts(blockedBy: user.name)
             // Pages go by the place in the list. The oldest block is the first, so that a new one does not move the others.
-            let blocks = hosts.enumerated().map { (place: TupleID(UInt64(hosts.count - $0)), host: $1) }
-            let shown = try call.parameters.page(usual: 80, maximum: 80).part(of: blocks, \.place)
-            let oldest = shown.last?.place.rawValue
+            let blocks = hosts.enumerated().map { (number: TupleID(UInt64(hosts.count - $0)), host: $1) }
+            let shown = try call.parameters.page(default: 80, maximum: 80).part(of: blocks, \.number)
+            let oldest = shown.last?.number.rawValue
             return call.respond(
-                shown.map { .string($0.host) }, oldest: oldest, newest: shown.first?.place.rawValue,
+                shown.map { .string($0.host) }, oldest: oldest, newest: shown.first?.number.rawValue,
                 hasOlder: oldest ?? 0 > 1)
         }
         for (method, isSet) in [(HTTPRequest.Method.post, true), (.delete, false)] {

@@ -130,7 +130,7 @@ extension MastodonAPI {
                 "domain_count": .count(1 + microblog.federation.peerCount),
             ],
             "thumbnail": .string(call.entities.origin + (microblog.site.look.thumbnail?.path ?? Asset.thumbnail.url)),
-            "languages": [.string(PostLanguages.usual)],
+            "languages": [.string(PostLanguages.fallback)],
             "registrations": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
             "invites_enabled": .bool(rule == .invitation),
             "configuration": await configuration(), "contact_account": contactAccount(call), "rules": rules,
@@ -156,7 +156,7 @@ extension MastodonAPI {
                 "url": thumbnail, "description": "", "blurhash": .text(blurhash),
                 "versions": ["@1x": thumbnail, "@2x": thumbnail],
             ], "icon": [icon],
-            "languages": [.string(PostLanguages.usual)],
+            "languages": [.string(PostLanguages.fallback)],
             "configuration": await configuration().adding([
                 "urls": [
                     "streaming": .string(streaming(call)), "status": nil, "about": about,

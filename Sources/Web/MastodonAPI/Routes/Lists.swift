@@ -35,7 +35,7 @@ extension MastodonAPI {
     private func addListAccounts(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/lists/:id/accounts", needs: "read:lists") { call, user in
             // A limit of 0 asks for all accounts at once, so there is no other page.
-            let page = try call.parameters["limit"] == "0" ? nil : call.parameters.page(usual: 40, maximum: 80)
+            let page = try call.parameters["limit"] == "0" ? nil : call.parameters.page(default: 40, maximum: 80)
             let found = try microblog.relationships.accounts(onList: try call.id(), of: user.name, page)
             return page == nil ? call.respond(.array(found.accounts.map(call.entities.account))) : accounts(call, found)
         }

@@ -63,7 +63,7 @@ extension MastodonAPI {
 
     func addNotificationRequests(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/notifications/requests", needs: "read:notifications") { call, user in
-            let page = try call.parameters.page(usual: 40, maximum: 80)
+            let page = try call.parameters.page(default: 40, maximum: 80)
             let found = try await microblog.notifications.notificationRequests(of: user)
             let shown = page.part(of: found, \.account.id)
             let oldest = shown.last?.account.id

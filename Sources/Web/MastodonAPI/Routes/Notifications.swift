@@ -14,7 +14,7 @@ extension MastodonAPI {
             let numbers = await microblog.notifications.numbers(of: user.name)
             let selection = try selection(call)
             let found = try await microblog.notifications.notifications(
-                of: user, only: selection, numbers.ids(try call.parameters.page(usual: 40, maximum: 80)))
+                of: user, only: selection, numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             let (oldest, newest) = (found.last?.notification.id, found.first?.notification.id)
             return call.respond(
                 found.map { call.entities.notification($0, numbers, fallback(call)) },
@@ -90,7 +90,7 @@ extension MastodonAPI {
             let selection = try selection(call)
             let found = try await microblog.notifications.notificationGroups(
                 of: user, only: selection, together: Self.grouped(call),
-                numbers.ids(try call.parameters.page(usual: 40, maximum: 80)))
+                numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             return call.respond(
                 call.entities.notificationGroups(found.groups, numbers, fallback(call), isPartial: accounts != "full"),
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),

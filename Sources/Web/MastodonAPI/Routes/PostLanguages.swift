@@ -13,7 +13,7 @@ enum PostLanguages {
         })
 
     /// The language of people and posts that have named none. `/api/v2/instance` names it, too. Some apps fail if there is no language.
-    static let usual = "en"
+    static let fallback = "en"
 
     /// The first language in the `Accept-Language` header of a device, such as `de-AT, en;q=0.7`; nil if there is none.
     static func first(of wishes: String) -> String? {

@@ -10,7 +10,9 @@ import TupleSpace
 extension MastodonAPI {
     func addProfile(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/accounts/verify_credentials", needs: "profile") { call, user in
-            call.respond(call.entities.ownAccount(user.account))
+            // Apps ask this whenever they start.
+            await PushTokens(microblog: microblog).learn(call.context.applicationToken, of: user)
+            return call.respond(call.entities.ownAccount(user.account))
         }
         onUpload(&routes, .patch, "/api/v1/accounts/update_credentials", needs: "write:accounts") { call, user in
             call.respond(call.entities.ownAccount(try await updateProfile(call, user)))

@@ -75,7 +75,7 @@ extension MastodonAPI {
     /// Values that the request does not contain stay unchanged.
     private static func changed(_ followOptions: FollowOptions, _ parameters: Parameters) -> FollowOptions {
         var followOptions = followOptions
-        if parameters["notify"] != nil { followOptions.wantsNews = parameters.flag("notify") }
+        if parameters["notify"] != nil { followOptions.wantsNotifications = parameters.flag("notify") }
         if parameters["reblogs"] != nil { followOptions.hidesBoosts = !parameters.flag("reblogs") }
         if parameters.has("languages") { followOptions.languages = parameters.all("languages").filter { !$0.isEmpty } }
         return followOptions
@@ -84,7 +84,7 @@ extension MastodonAPI {
     private func addRelationLists(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/mutes", needs: "read:mutes") { call, user in
             let found = microblog.timelines.accounts(
-                mutedBy: user.name, try call.parameters.page(usual: 40, maximum: 80))
+                mutedBy: user.name, try call.parameters.page(default: 40, maximum: 80))
             let accounts = found.accounts.map { account in
                 let end = microblog.relationships.followOptions(of: user.name, about: account.name).mutedUntil
                 return call.entities.account(account).adding([
@@ -96,7 +96,7 @@ extension MastodonAPI {
         on(&routes, .get, "/api/v1/blocks", needs: "read:blocks") { call, user in
             accounts(
                 call,
-                microblog.timelines.accounts(blockedBy: user.name, try call.parameters.page(usual: 40, maximum: 80)))
+                microblog.timelines.accounts(blockedBy: user.name, try call.parameters.page(default: 40, maximum: 80)))
         }
     }
 }

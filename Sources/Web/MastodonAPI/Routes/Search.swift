@@ -16,14 +16,14 @@ extension MastodonAPI {
         // `trends` is the path before Mastodon 3.5.
         for path in ["trends", "trends/tags"] {
             on(&routes, .get, "/api/v1/\(path)") { call in
-                let limit = call.parameters.limit(usual: 10, maximum: 20)
+                let limit = call.parameters.limit(default: 10, maximum: 20)
                 let topics = microblog.timelines.popularTopics(
                     limit: limit + 1, offset: call.offset, for: call.reader)
                 return call.respond(topics.map { call.entities.tag($0) }, limit: limit)
             }
         }
         on(&routes, .get, "/api/v1/trends/links") { call in
-            let limit = call.parameters.limit(usual: 10, maximum: 20)
+            let limit = call.parameters.limit(default: 10, maximum: 20)
             let pages = microblog.previews.trending(limit: limit + 1, offset: call.offset, for: call.reader)
             return call.respond(pages.map(call.entities.trending), limit: limit)
         }
@@ -32,7 +32,7 @@ extension MastodonAPI {
             guard let order = DirectoryOrder(rawValue: name.isEmpty ? "active" : name) else {
                 throw APIError.invalid("'order' is active or new, and not '\(name.prefix(32))'")
             }
-            let limit = try call.parameters.page(usual: 40, maximum: 80).limit
+            let limit = try call.parameters.page(default: 40, maximum: 80).limit
             let found = microblog.timelines.directory(order, limit: limit, offset: call.offset, for: call.reader)
             return call.respond(.array(found.map(call.entities.account)))
         }
@@ -70,7 +70,7 @@ extension MastodonAPI {
     private func suggestions(
         _ call: Call, _ user: SignedInUser
     ) throws -> [(account: Account, reason: SuggestionReason)] {
-        try microblog.timelines.suggestions(for: user.name, limit: call.parameters.page(usual: 40, maximum: 80).limit)
+        try microblog.timelines.suggestions(for: user.name, limit: call.parameters.page(default: 40, maximum: 80).limit)
     }
 
     // MARK: - Search
@@ -84,7 +84,7 @@ extension MastodonAPI {
             try await search(call) { .string($0.name) }
         }
         on(&routes, .get, "/api/v1/accounts/search", needs: "read:accounts") { call, _ in
-            let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(usual: 40, maximum: 80).limit)
+            let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(default: 40, maximum: 80).limit)
             let found = call.wantsStrangers ? try await find(text, call, "read:accounts") : nil
             return call.respond(.array(accounts(found, like: text, limit, call).map(call.entities.account)))
         }
@@ -110,7 +110,7 @@ extension MastodonAPI {
         } else if call.wantsStrangers, type != "hashtags", let found = try await find(text, call, "read:search") {
             results = found
             if found.isEmpty {
-                results.accounts = accounts(found, like: text, try call.parameters.page(usual: 20).limit, call)
+                results.accounts = accounts(found, like: text, try call.parameters.page(default: 20).limit, call)
             }
         } else {
             results = try await search(text, type, call)
@@ -124,7 +124,7 @@ extension MastodonAPI {
     }
 
     private func search(_ text: String, _ type: String, _ call: Call) async throws -> Results {
-        let (limit, offset, parameters) = (try call.parameters.page(usual: 20).limit, call.offset, call.parameters)
+        let (limit, offset, parameters) = (try call.parameters.page(default: 20).limit, call.offset, call.parameters)
         var results = Results()
         if ["", "accounts"].contains(type) { results.accounts = accounts(like: text, limit, call) }
         if ["", "hashtags"].contains(type) {

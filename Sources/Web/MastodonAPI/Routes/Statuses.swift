@@ -16,7 +16,7 @@ extension MastodonAPI {
             }
             return call.respond(call.entities.status(try await microblog.posts.publish(draft, as: user, key: key)))
         }
-        onKept(&routes, "/api/v1/statuses/:id") { call in
+        onCached(&routes, "/api/v1/statuses/:id") { call in
             call.respond(call.entities.status(try await microblog.timelines.status(try call.id(), for: call.reader)))
         }
         on(&routes, .get, "/api/v1/statuses") { call in
@@ -55,13 +55,13 @@ extension MastodonAPI {
             // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
             // key.
             return call.respond(
-                call.entities.status(status).adding(["text": .string(status.original.post.wordsForApps)]))
+                call.entities.status(status).adding(["text": .string(status.original.post.sourceForApps)]))
         }
         on(&routes, .get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
             let status = try await microblog.timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
-                "id": .string(status.id.description), "text": .string(post.wordsForApps),
+                "id": .string(status.id.description), "text": .string(post.sourceForApps),
                 "spoiler_text": .string(post.details.warning),
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
@@ -111,7 +111,7 @@ extension MastodonAPI {
         for (path, mark) in [("favourited_by", Mark.favourite), ("reblogged_by", .boost)] {
             on(&routes, .get, "/api/v1/statuses/:id/\(path)") { call in
                 let status = try await microblog.timelines.status(try call.id(), for: call.reader)
-                let page = try call.parameters.page(usual: 40, maximum: 80)
+                let page = try call.parameters.page(default: 40, maximum: 80)
                 return accounts(
                     call, microblog.timelines.accounts(who: mark, status.original.id, page, for: call.reader))
             }

@@ -55,7 +55,7 @@ struct ThreadRefresh: Equatable {
 
 extension MastodonAPI {
     func addThreads(to routes: inout Routes) {
-        onKept(&routes, "/api/v1/statuses/:id/context") { call in
+        onCached(&routes, "/api/v1/statuses/:id/context") { call in
             let id = try call.id()
             let isComplete = await completeThread(around: id, call)
             let (above, below) = try await context(of: id, call)

@@ -9,13 +9,13 @@ extension MastodonAPI {
     func addTimelines(to routes: inout Routes) {
         // Apps ask for this list more often than for anything else. It is short, and each token has a rate limit, so the shared threads can make it.
         on(&routes, .get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { call, user in
-            try await keeping(for: user, call) { try await list($0, .homeInApps, of: user) }
+            try await caching(for: user, call) { try await list($0, .homeInApps, of: user) }
         }
-        onKept(&routes, "/api/v1/timelines/public") { call in
+        onCached(&routes, "/api/v1/timelines/public") { call in
 
             try await list(call, .some(try call.conditions))
         }
-        onKept(&routes, "/api/v1/timelines/tag/:tag") { call in
+        onCached(&routes, "/api/v1/timelines/tag/:tag") { call in
             try await list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
         }
         on(&routes, .get, "/api/v1/timelines/link") { call in

@@ -8,7 +8,7 @@ package final class AccountPresence: Sendable {
 
     package init(_ microblog: Microblog) { self.microblog = microblog }
 
-    package func isSo() async -> Bool {
+    package func hasAny() async -> Bool {
         if microblog.accounts.isKnownToHaveAccounts { return true }
         let now = ContinuousClock.now
         guard noneUntil.withLock({ $0.map { now >= $0 } ?? true }) else { return false }

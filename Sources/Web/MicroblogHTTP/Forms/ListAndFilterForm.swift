@@ -33,15 +33,15 @@ extension PostFilter {
             filter.action = action
         }
         for word in form.objects("keywords_attributes") ?? [] {
-            let place = word["id"].flatMap { id in filter.words.firstIndex { String($0.id) == id } }
-            guard place != nil || (word["id"] ?? "").isEmpty else {
+            let position = word["id"].flatMap { id in filter.words.firstIndex { String($0.id) == id } }
+            guard position != nil || (word["id"] ?? "").isEmpty else {
                 throw APIError(.notFound, "not-found", "Record not found")
             }
             let isGone = Parameters.isTrue(word["_destroy"] ?? "")
-            let known = place.map { filter.words[$0] } ?? Word("", isWhole: true)
+            let known = position.map { filter.words[$0] } ?? Word("", isWhole: true)
             let new = known.changed(to: word["keyword"], isWhole: word["whole_word"])
-            if let place {
-                filter.words.replaceSubrange(place...place, with: isGone ? [] : [new])
+            if let position {
+                filter.words.replaceSubrange(position...position, with: isGone ? [] : [new])
             } else if !isGone {
                 filter.words.append(new)
             }

@@ -135,20 +135,21 @@ package struct Parameters: Sendable {
         return text
     }
 
-    package func page(usual: Int = 20, maximum: Int = 40) throws(APIError) -> StatusPage {
+    package func page(default defaultLimit: Int = 20, maximum: Int = 40) throws(APIError) -> StatusPage {
         StatusPage(
-            limit: limit(usual: usual, maximum: maximum), maxID: place("max_id"), sinceID: place("since_id"),
-            minID: place("min_id"))
+            limit: limit(default: defaultLimit, maximum: maximum), maxID: pageBound("max_id"),
+            sinceID: pageBound("since_id"),
+            minID: pageBound("min_id"))
     }
 
     /// The number of entries on a page. An empty text and a word count as no limit.
-    package func limit(usual: Int, maximum: Int) -> Int {
-        guard let limit = hint("limit") else { return usual }
+    package func limit(default defaultLimit: Int, maximum: Int) -> Int {
+        guard let limit = hint("limit") else { return defaultLimit }
         return Int(min(max(limit.magnitude, 1), UInt(maximum)))
     }
 
     /// The id at which a page begins. A word counts as 0, as in Mastodon.
-    private func place(_ name: String) -> UInt64? {
+    private func pageBound(_ name: String) -> UInt64? {
         guard let text = self[name], !text.isEmpty else { return nil }
         let digits = text.utf8.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         return digits.isEmpty ? 0 : UInt64(Substring(digits)) ?? .max

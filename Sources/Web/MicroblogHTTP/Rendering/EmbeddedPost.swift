@@ -19,7 +19,7 @@ package struct EmbeddedPost: Sendable {
         // Without a script on the other page, the frame cannot follow its content. If the text needs more space, the
         // frame scrolls.
         let lineLength = max(10, self.width / 9)
-        let lines = post.words.split(separator: "\n", omittingEmptySubsequences: false).reduce(0) {
+        let lines = post.ownText.split(separator: "\n", omittingEmptySubsequences: false).reduce(0) {
             $0 + 1 + $1.count / lineLength
         }
         let extras = [

@@ -91,7 +91,7 @@ struct IncomingAccountFile {
 /// Separates the content of a form's first file from the rest of the form, while the form arrives.
 struct FileForm {
     private enum ParserState {
-        case before, within, behind
+        case before, within, after
     }
 
     /// The form without the file's content.
@@ -118,7 +118,7 @@ struct FileForm {
         }
         pending += bytes
         if let end = Multipart.find(mark, in: pending[...]) {
-            parserState = .behind
+            parserState = .after
             rest += pending[end.lowerBound...]
             defer { pending = [] }
             return Array(pending[..<end.lowerBound])

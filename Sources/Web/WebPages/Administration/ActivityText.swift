@@ -16,7 +16,7 @@ enum ActivityText {
         return aboutPeople(record, who, String(record.about.prefix(64)), say)
             ?? aboutDecisions(record, who, String(record.about.prefix(64)), say)
             ?? aboutSecondFactors(record, who, say)
-            ?? aboutThePlace(record, who, String(record.about.prefix(64)), say)
+            ?? aboutTheSite(record, who, String(record.about.prefix(64)), say)
             ?? "\(who): \(record.what) \(record.about.prefix(64)) \(record.detail.prefix(200))"
     }
 
@@ -59,7 +59,7 @@ enum ActivityText {
         }
     }
 
-    private static func aboutThePlace(
+    private static func aboutTheSite(
         _ record: AuditRecord, _ who: String, _ about: String, _ say: Language
     ) -> String? {
         switch record.what {
@@ -81,6 +81,7 @@ enum ActivityText {
         case "mail" where record.detail == "test": return say("\(who) sent a test mail")
         case "mail" where record.detail == "clear": return say("\(who) cleared the mails that were given up")
         case "mail": return say("\(who) changed the mail server")
+        case "restore deleted posts": return say("\(who) brought deleted posts back after a restore")
         case "reopen the site": return say("\(who) opened the site after a restore")
         case "replace secrets": return say("\(who) replaced the site’s secrets")
         case "backup plan": return say("\(who) changed when backups are made")

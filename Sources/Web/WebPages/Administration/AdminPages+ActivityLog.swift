@@ -37,7 +37,9 @@ extension AdminPages {
     private func records(
         of person: AccountName?, withSignIns: Bool, before: TupleID?
     ) async throws -> ([AuditRecord], TupleID?) {
-        var (found, last, count) = ([AuditRecord](), before, 0)
+        var found = [AuditRecord]()
+        var last = before
+        var count = 0
         let limit = withSignIns ? Self.recordsPerPage : Self.recordsPerPage * 4
         while found.count < Self.recordsPerPage, count < Self.readRecords {
             let page =

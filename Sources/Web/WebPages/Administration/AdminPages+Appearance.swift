@@ -36,7 +36,7 @@ extension AdminPages {
                 guard !file.isVideoOrSound else { throw BlogError(.videoOrSound) }
                 uploads[kind] = try await microblog.pictures.upload(file, for: kind.use, as: user, pages.limits).id
             } catch let error as BlogError {
-                throw BlogError(error.kind, Phrase(verbatim: "\(kind.words(say).label): \(say(error.phrase))"))
+                throw BlogError(error.kind, Phrase(verbatim: "\(kind.texts(say).label): \(say(error.phrase))"))
             }
         }
         for kind in SitePicture.Kind.allCases {
@@ -58,7 +58,7 @@ extension AdminPages {
             accent: theme.accent.text,
             samples: [.init(say("Light"), theme.light), .init(say("Dark"), theme.dark)],
             pictures: SitePicture.Kind.allCases.map { kind in
-                let (label, hint) = kind.words(say)
+                let (label, hint) = kind.texts(say)
                 return .init(name: kind.rawValue, label: label, hint: hint, url: look.pictures[kind]?.smallPath)
             }, pictureTypes: viewer.pictureTypes)
         return pages.page(view, template: "appearance", status: outcome.status)
@@ -66,7 +66,7 @@ extension AdminPages {
 }
 
 extension SitePicture.Kind {
-    fileprivate func words(_ say: Language) -> (label: String, hint: String) {
+    fileprivate func texts(_ say: Language) -> (label: String, hint: String) {
         switch self {
         case .logo: (say("Logo"), say("Beside the name on every page. It should suit light and dark backgrounds."))
         case .icon: (say("Icon"), say("For browser tabs, home screens and apps. A square PNG of 400 pixels is best."))

@@ -62,6 +62,7 @@ extension AdminPages {
         let actions = try await microblog.restoring.undoneActions()
         view.awaitsAdmin = try await microblog.restoring.stage() == .awaitsAdmin
         view.hasUndone = !actions.isEmpty
+        if view.hasUndone { view.hasWithheld = try await microblog.posts.hasWithheld() }
         view.undone = actions.prefix(Self.shownActions).map { .init($0, say) }
         let rest = actions.count - view.undone.count
         view.moreUndone = rest > 0 ? say("and \(rest) more") : nil
@@ -356,6 +357,8 @@ struct BackupsView: FramedView {
     /// Whether a restored site is closed until an admin opens it.
     var awaitsAdmin = false
     var hasUndone = false
+    /// Whether deleted posts wait for the admin's decision.
+    var hasWithheld = false
     var undone: [Undone] = []
     var moreUndone: String?
 }

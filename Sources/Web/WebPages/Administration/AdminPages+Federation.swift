@@ -51,6 +51,10 @@ extension AdminPages {
             try await pages.answer(context, needs: .admin, showing: federationPage) { user, form in
                 let viewer = try await pages.viewer(context, sending: form)
                 let (host, say) = (form["host"] ?? "", viewer.say)
+                // Only the form that has shown an instance's rule may weaken it.
+                if let shown = form["shown"], shown != host {
+                    try await microblog.federationAdmin.refuseWeakening(host, by: Self.change(form))
+                }
                 if let question = try await question(before: form, viewer, user) {
                     throw ResponseInstead(pages.show(question))
                 }

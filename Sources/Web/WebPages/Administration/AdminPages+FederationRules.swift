@@ -89,7 +89,7 @@ extension AdminPages {
         }
         let isWeakening = sent["weaker"] == "yes"
         let found = try await microblog.federationAdmin.prepareImport(
-            text, usual: sent["usual"].flatMap(HostRule.Kind.init) ?? .block, isWeakening: isWeakening,
+            text, default: sent["usual"].flatMap(HostRule.Kind.init) ?? .block, isWeakening: isWeakening,
             by: .user(user))
         var page = await importForm(viewer)
         let say = viewer.say

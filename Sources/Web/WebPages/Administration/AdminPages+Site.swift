@@ -42,7 +42,9 @@ extension AdminPages {
     }
 
     private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
-        let (site, say, isOn) = (microblog.site.current, viewer.say, microblog.previews.isOn)
+        let site = microblog.site.current
+        let say = viewer.say
+        let isOn = microblog.previews.isOn
         let view = SiteView(
             frame: await pages.frame(say("About this place"), at: "/admin/site", viewer),
             tabs: adminTabs(.site, viewer),

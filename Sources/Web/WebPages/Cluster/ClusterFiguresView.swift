@@ -18,7 +18,7 @@ struct ClusterFiguresView: FramedView {
 
         init(_ member: MemberStatus, _ say: Language) {
             name = member.name
-            role = member.words(say)
+            role = member.roleText(say)
             term = Figures.count(member.term?.rawValue)
             last = Figures.count(member.lastIndex?.rawValue)
             commit = Figures.count(member.commitIndex?.rawValue)

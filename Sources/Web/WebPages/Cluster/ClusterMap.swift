@@ -15,7 +15,7 @@ enum ClusterMap {
         let links = others.enumerated().map { index, member in
             link(to: member, angle: 90 + index * 360 / others.count, say)
         }
-        let label = MessageHTML.escape(words(others, of: status, say))
+        let label = MessageHTML.escape(labelText(others, of: status, say))
         // One or two other servers stand at the sides, so the map needs no space above and below.
         let (top, height) = others.count <= 2 ? (-40, 80) : (-190, 380)
         return """
@@ -52,7 +52,7 @@ enum ClusterMap {
     }
 
     /// Describes the map in a sentence.
-    private static func words(_ others: [MemberStatus], of status: ClusterStatus, _ say: Language) -> String {
+    private static func labelText(_ others: [MemberStatus], of status: ClusterStatus, _ say: Language) -> String {
         guard !others.isEmpty else { return say("\(status.server) is the only server.") }
         let answers = others.map { member in
             guard member.isReachable else { return say("\(member.name) does not answer") }

@@ -102,7 +102,7 @@ struct ClusterPageView: FramedView {
         }
         hasJoiners = !joiners.isEmpty
         events = status.events.compactMap { event in
-            event.meaning.map { Event(event, Self.words($0, say), now: now, say) }
+            event.meaning.map { Event(event, Self.sentence($0, say), now: now, say) }
         }
         hasEvents = !events.isEmpty
     }
@@ -126,11 +126,12 @@ struct ClusterPageView: FramedView {
             }
         return Member(
             name: member.name, isHere: member.name == status.server, isReachable: member.isReachable,
-            role: member.words(say), roleClass: member.role.rawValue, trails: trails, httpAddress: member.httpAddress,
+            role: member.roleText(say), roleClass: member.role.rawValue, trails: trails,
+            httpAddress: member.httpAddress,
             url: status.address(of: member).map { "\($0)/cluster" })
     }
 
-    private static func words(_ event: ClusterStatus.Event.Meaning, _ say: Language) -> String {
+    private static func sentence(_ event: ClusterStatus.Event.Meaning, _ say: Language) -> String {
         switch event {
         case .leads(let name): say("\(name) became the leader")
         case .hasNoLeader: say("The servers had to choose a new leader")
@@ -144,7 +145,7 @@ struct ClusterPageView: FramedView {
 }
 
 extension MemberStatus {
-    func words(_ say: Language) -> String {
+    func roleText(_ say: Language) -> String {
         guard isReachable else { return say("Does not answer") }
         return switch role {
         case .leader: say("Leader")

@@ -17,7 +17,10 @@ extension Language {
     /// The day in UTC, as in `Sep 6, 2026`. The page's script writes dates in the same way, by the reader's own clock.
     func date(_ milliseconds: UInt64) -> String {
         let parts = Timestamp.iso8601(milliseconds: milliseconds).prefix(10).split(separator: "-")
-        let (say, year, month, day) = (self, parts[0], parts[1], parts[2].drop { $0 == "0" })
+        let say = self
+        let year = parts[0]
+        let month = parts[1]
+        let day = parts[2].drop { $0 == "0" }
         return switch month {
         case "01": say("Jan \(day), \(year)")
         case "02": say("Feb \(day), \(year)")

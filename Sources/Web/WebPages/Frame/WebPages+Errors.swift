@@ -21,14 +21,14 @@ extension WebPages {
             return .redirect(Self.page(ofForm: request.uri.path))
         }
         let (status, viewer) = (await cluster.snapshot(), await anyViewer(context))
-        let (heading, paragraphs) = Self.words(error, status, viewer.say)
+        let (heading, paragraphs) = Self.explanation(error, status, viewer.say)
         let view = ErrorView(
             frame: await frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
             paragraphs: paragraphs)
         return page(view, template: "error", status: error.status)
     }
 
-    static func words(_ error: APIError, _ status: ClusterStatus, _ say: Language) -> (String, [String]) {
+    static func explanation(_ error: APIError, _ status: ClusterStatus, _ say: Language) -> (String, [String]) {
         let message = error.phrase.map { say($0.sentence) } ?? error.message.sentence
         switch error.status {
         case .notFound:

@@ -84,7 +84,9 @@ extension ListPages {
     ) async throws -> Response {
         let (reader, say) = (viewer.user?.reader, viewer.say)
         let shown = try collection(context, for: reader)
-        let (collection, owner, people) = (shown.collection, shown.owner, shown.people.map(\.account))
+        let collection = shown.collection
+        let owner = shown.owner
+        let people = shown.people.map(\.account)
         let path = Self.path(ofCollection: collection.id)
         let address = context.origin.baseURL + path
         var frame = await pages.frame(collection.name, at: path, viewer)

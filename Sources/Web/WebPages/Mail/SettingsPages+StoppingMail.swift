@@ -16,7 +16,8 @@ extension SettingsPages {
             do {
                 try await microblog.mail.missed.stop(for: AccountName(query["user"] ?? ""), code: query["code"] ?? "")
             } catch { return try pages.again(page, error) }
-            (page.button, page.paragraphs) = (nil, [say("You get no more mails about mentions and messages.")])
+            page.button = nil
+            page.paragraphs = [say("You get no more mails about mentions and messages.")]
             return pages.show(page)
         }
     }

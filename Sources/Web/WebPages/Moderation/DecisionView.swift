@@ -39,8 +39,12 @@ struct DecisionView: Encodable, Sendable {
 
     fileprivate init(_ decision: Decision, _ clock: ClusterClock, _ viewer: Viewer) {
         func shown(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
-        let (say, time, isOwn) = (viewer.say, clock.time(of: decision.id), viewer.user?.name == decision.name)
-        (id, subject, token) = (decision.id.description, decision.name.text, viewer.formToken)
+        let say = viewer.say
+        let time = clock.time(of: decision.id)
+        let isOwn = viewer.user?.name == decision.name
+        id = decision.id.description
+        subject = decision.name.text
+        token = viewer.formToken
         (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: clock.now))
         heading =
             switch decision.kind {
@@ -51,7 +55,8 @@ struct DecisionView: Encodable, Sendable {
             }
         (isInForce, message) = (decision.isInForce, shown(decision.text))
         citations = decision.rules.map { say("Rule: \($0.text)") }
-        (canAppeal, canAnswer) = (isOwn && decision.canAppeal(clock), !isOwn && decision.hasOpenAppeal)
+        canAppeal = isOwn && decision.canAppeal(clock)
+        canAnswer = !isOwn && decision.hasOpenAppeal
         canWithdraw = !isOwn && decision.kind == .warning && decision.ended == nil && !decision.hasOpenAppeal
         if !isOwn {
             (subjectURL, moderator) = (

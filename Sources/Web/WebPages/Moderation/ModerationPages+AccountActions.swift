@@ -37,7 +37,7 @@ extension ModerationPages {
                 }
             } catch { return try pages.again(await dataPage(of: account, viewer), error) }
             return pages.settingsPages.archive(
-                try await microblog.archive(of: account, SettingsPages.links(context)), of: account.name.text)
+                try await microblog.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text)
         }
     }
 
@@ -72,7 +72,7 @@ extension ModerationPages {
             button: say("Download"), fields: [Self.password(say)])
         page.paragraphs = [
             say(
-                "For people who ask for their data but cannot sign in, and for courts. The file also contains private posts. The activity log will show that you downloaded it."
+                "For people who ask for their data but cannot sign in, and for courts. The file contains posts for followers, but no direct messages. The activity log will show that you downloaded it."
             )
         ]
         page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]

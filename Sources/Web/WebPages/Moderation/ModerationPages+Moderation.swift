@@ -192,7 +192,7 @@ extension ModerationPages {
             reports: reports.map { report in
                 let time = microblog.clock.time(of: report.id)
                 return .init(
-                    id: report.id.description, category: Self.words(forCategory: report.category, say),
+                    id: report.id.description, category: Self.label(forCategory: report.category, say),
                     reporter: report.isByFormerUser
                         ? say("from somebody whose account is deleted")
                         : report.server.map { say("from the moderators of \($0.prefix(64))") }
@@ -228,7 +228,7 @@ extension ModerationPages {
         }
     }
 
-    static func words(forCategory category: String, _ say: Language) -> String {
+    static func label(forCategory category: String, _ say: Language) -> String {
         switch category {
         case "spam": say("Spam")
         case "violation": say("It breaks the rules")

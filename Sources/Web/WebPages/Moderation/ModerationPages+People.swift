@@ -66,7 +66,9 @@ extension ModerationPages {
     private func peoplePage(
         _ query: [String: String], _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async -> Response {
-        let (say, text, isAdmin) = (viewer.say, query["q"] ?? "", user.role == .admin)
+        let say = viewer.say
+        let text = query["q"] ?? ""
+        let isAdmin = user.role == .admin
         let before = query["before"].flatMap(UInt64.init).map(TupleID.init)
         let found = microblog.accounts.people(like: text, limit: Self.peoplePerPage, before: before)
         let next = found.count < Self.peoplePerPage ? nil : found.last?.id

@@ -32,7 +32,9 @@ struct NotificationSummary: Encodable, Sendable {
     var request: FollowRequestView?
 
     init(_ group: ShownNotificationGroup, _ microblog: Microblog, back: String, _ viewer: Viewer) {
-        let (say, kind, post) = (viewer.say, group.latest.kind, group.status?.original.post)
+        let say = viewer.say
+        let kind = group.latest.kind
+        let post = group.status?.original.post
         let time = microblog.clock.time(of: TupleID(group.latest.id))
         iso = Timestamp.iso8601(milliseconds: time)
         relative = say.time(time, now: microblog.clock.now)
@@ -55,7 +57,8 @@ struct NotificationSummary: Encodable, Sendable {
             return
         }
         if let shown = microblog.relationships.collection(of: group.latest, for: viewer.user?.reader) {
-            (postURL, excerpt) = ("/collections/\(shown.collection.id)", shown.collection.name)
+            postURL = "/collections/\(shown.collection.id)"
+            excerpt = shown.collection.name
         }
         sentenceHTML = group.sentenceHTML(say)
         guard group.hasProfiles, let reader = viewer.user?.reader else { return }
@@ -106,7 +109,9 @@ extension ShownNotificationGroup {
     }
 
     fileprivate func sentenceHTML(_ say: Language) -> String {
-        let (link, others, hole) = (PostView.link(to: account), peopleCount - 1, PostView.hole)
+        let link = PostView.link(to: account)
+        let others = peopleCount - 1
+        let hole = PostView.hole
         let name = report?.isByFormerUser == true ? say("Somebody whose account is deleted") : link.name
         var html = PostView.anchor(hasProfiles ? link.url : nil, "", PostView.name(name))
         // A remote user may have the same display name as a local user.

@@ -53,7 +53,8 @@ struct EnteredPost: Sendable {
             .filter { !$0.allSatisfy(\.isWhitespace) }
         answers = UInt64(value("answers")).map(TupleID.init)
         let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
-        (visibility, isMembersOnly) = (audience.visibility, audience.isMembersOnly)
+        visibility = audience.visibility
+        isMembersOnly = audience.isMembersOnly
         language = value("language").isEmpty ? nil : value("language")
         quotes = UInt64(value("quote")).map(TupleID.init)
         quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy

@@ -49,7 +49,8 @@ extension WebPages {
             }
             let quotes = query["quote"].flatMap(UInt64.init).map(TupleID.init)
             if let user = viewer.user, let quoted = try await quoted(quotes, by: user) {
-                (form.quoted, heading) = (quotedView(quoted, viewer), viewer.say("Quote this post"))
+                form.quoted = quotedView(quoted, viewer)
+                heading = viewer.say("Quote this post")
                 if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
                 staysHere = staysHere || quoted.original.post.details.isMembersOnly
             }

@@ -49,11 +49,13 @@ extension WebPages {
     private func emoji(_ begin: String) -> [JSON] {
         let custom = microblog.pictures.emoji.filter { begin.isEmpty || $0.code.lowercased().contains(begin) }
             .prefix(begin.isEmpty ? Self.shownCustomEmoji : Self.shownNames - 1)
-        let usual =
+        let standardEmoji =
             begin.isEmpty
             ? UnicodeEmoji.popular[...] : UnicodeEmoji.matching(begin).prefix(Self.shownNames - custom.count)
         return custom.map { JSON.object([.init("name", .string(":\($0.code):")), .init("picture", .string($0.url))]) }
-            + usual.map { JSON.object([.init("name", .string(":\($0.name):")), .init("emoji", .string($0.emoji))]) }
+            + standardEmoji.map {
+                JSON.object([.init("name", .string(":\($0.name):")), .init("emoji", .string($0.emoji))])
+            }
     }
 
     private static func json(_ account: Account) -> JSON {

@@ -38,7 +38,7 @@ extension WebPages {
     func pictures(
         _ form: Parameters, of user: SignedInUser, isConfirmed: Bool = true
     ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
-        var (pictures, problems) = try await kept(form, of: user, isConfirmed: isConfirmed)
+        var (pictures, problems) = try await uploadedEarlier(form, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form)
         for index in 1...BlogLimits.picturesPerPost {
             guard let sent = form.uploads["picture\(index)"], !sent.fileName.isEmpty else { continue }
@@ -69,7 +69,7 @@ extension WebPages {
     }
 
     /// Files that were uploaded before, with the descriptions that the form gives them.
-    private func kept(_ form: Parameters, of user: SignedInUser, isConfirmed: Bool) async throws -> (
+    private func uploadedEarlier(_ form: Parameters, of user: SignedInUser, isConfirmed: Bool) async throws -> (
         [Picture], [Phrase]
     ) {
         var (pictures, problems): ([Picture], [Phrase]) = ([], [])

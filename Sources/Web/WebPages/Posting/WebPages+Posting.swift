@@ -222,12 +222,12 @@ extension WebPages {
     private func posted(
         _ id: TupleID, _ entered: EnteredPost, _ context: RequestContext, _ viewer: Viewer
     ) async throws -> Response {
-        let usual =
+        let fallback =
             entered.answers.map { "/posts/\($0)#post-\(id)" } ?? (entered.visibility == .public ? "/" : "/posts/\(id)")
         let back = Self.own(entered.back)
         // The front page has only public posts. Without the new post, people would not know whether it was posted.
         let isShown = !entered.back.isEmpty && (entered.visibility == .public || back != "/")
-        var response = Response.redirect(isShown ? "\(back)#post-\(id)" : usual)
+        var response = Response.redirect(isShown ? "\(back)#post-\(id)" : fallback)
         if entered.to != nil, let user = viewer.user {
             // A message is in its conversation.
             response = .redirect(path(ofMessage: id, for: user))

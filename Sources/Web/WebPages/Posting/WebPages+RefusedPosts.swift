@@ -105,11 +105,13 @@ extension WebPages {
         form.quoted =
             entered.quoted.map { quotedView($0, viewer) }
             ?? entered.quotes.map { QuotedView(id: $0.description, html: "") }
-        (form.replyPolicies, form.isMarkdown) = (entered.replyPolicy.replyChoices(viewer.say), entered.isMarkdown)
+        form.replyPolicies = entered.replyPolicy.replyChoices(viewer.say)
+        form.isMarkdown = entered.isMarkdown
         form.quotePolicies = QuotePolicy.choices(chosen: entered.quotePolicy, viewer.say)
         form.poll = PollFormView(entered.poll, viewer.say)
         form.pictures = entered.pictures.map(\.view)
-        (form.parts, form.hasParts) = (PostFormView.Part.all(entered.parts), !entered.parts.isEmpty)
+        form.parts = PostFormView.Part.all(entered.parts)
+        form.hasParts = !entered.parts.isEmpty
         (form.time, form.zones, form.hasTime) = (
             entered.schedule.time, entered.schedule.zoneOptions, entered.schedule.isSet
         )

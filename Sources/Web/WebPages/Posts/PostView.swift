@@ -188,7 +188,7 @@ struct PostView: Sendable {
         in filters: PostFilter.Place? = .public, as place: Place = .list
     ) {
         let (id, account, post) = status.original
-        let (words, say) = (post.words, viewer.say)
+        let (words, say) = (post.ownText, viewer.say)
         let whole = post.details.body(of: words)
         let body = whole.shortened(toBytes: place.folds ? GatewayLimits.listedBytes : GatewayLimits.shownBytes)
         let shown = body.text
@@ -241,9 +241,9 @@ struct PostView: Sendable {
         language = post.details.language
         let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
         // On a closed site, every post is for members.
-        let usual = PostAudience(.public, isMembersOnly: viewer.access == .closed)
+        let defaultAudience = PostAudience(.public, isMembersOnly: viewer.access == .closed)
         isPublic = readers == PostAudience(.public)
-        audience = isPublic || readers == usual ? nil : readers.label(say)
+        audience = isPublic || readers == defaultAudience ? nil : readers.label(say)
         audienceIcon = post.visibility.isClosed || readers.isMembersOnly ? "lock" : "everyone"
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
@@ -334,7 +334,7 @@ extension PostContent {
     /// Describes a post in a line of text. It contains nothing that a content warning hides, because the reader could not open it there.
     func excerpt(_ say: Language) -> String {
         guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
-        let text = words.prefix(200)
+        let text = ownText.prefix(200)
         if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }

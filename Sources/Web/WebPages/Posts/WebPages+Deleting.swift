@@ -34,8 +34,8 @@ extension WebPages {
                 }
             }
             // Moderators may restore posts that they cannot read.
-            let usual = try await isPresent(id, for: user) ? "/posts/\(id)" : "/moderation"
-            return .redirect(Self.wayBack(form, at: id) ?? usual)
+            let fallback = try await isPresent(id, for: user) ? "/posts/\(id)" : "/moderation"
+            return .redirect(Self.wayBack(form, at: id) ?? fallback)
         }
         // Servers of earlier versions lead here.
         onPage(&routes, "/posts/:id/deleted", needs: .user) { context, viewer, user in

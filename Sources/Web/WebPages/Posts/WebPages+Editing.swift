@@ -72,7 +72,8 @@ extension WebPages {
             return images
         }
         let found = try await pictures(sent, of: user)
-        (form.pictures, form.problems) = (found.pictures.map(\.view), found.problems.map { say($0.sentence) })
+        form.pictures = found.pictures.map(\.view)
+        form.problems = found.problems.map { say($0.sentence) }
         form.pictureFields = PictureField.all(describedBy: found.descriptions)
         form.hasPictures = !found.problems.isEmpty
         return found.pictures.map(\.image)
@@ -82,16 +83,18 @@ extension WebPages {
     private func editForm(_ status: Status, _ viewer: Viewer, back: String?, sent: Parameters = Parameters([]))
         -> PostFormView
     {
-        let (say, post, details) = (viewer.say, status.original.post, Self.details(sent, of: status))
+        let say = viewer.say
+        let post = status.original.post
+        let details = Self.details(sent, of: status)
         var form = PostFormView(back: back ?? "", viewer: viewer)
         form.edited = status.id.description
         form.isOpen = true
         form.sendsDirectPosts = false
         form.question = say("Message")
         form.notice = say("Everybody who can read the post can also see its earlier versions.")
-        form.message = sent["message"].map(PostRules.plain(message:)) ?? post.words
+        form.message = sent["message"].map(PostRules.plain(message:)) ?? post.ownText
         // The post may be from a time with a higher limit.
-        form.messageLimit = max(form.messageLimit, PostRules.length(of: post.words))
+        form.messageLimit = max(form.messageLimit, PostRules.length(of: post.ownText))
         form.warning = details.warning
         form.hasWarning = !details.warning.isEmpty
         form.isMarkdown = details.isMarkdown
@@ -125,7 +128,9 @@ extension WebPages {
     // MARK: - Earlier versions
 
     private func history(of id: TupleID, _ viewer: Viewer) async throws -> Response {
-        let (reader, say, clock) = (viewer.user?.reader, viewer.say, microblog.clock)
+        let reader = viewer.user?.reader
+        let say = viewer.say
+        let clock = microblog.clock
         let status = try await microblog.timelines.status(id, for: reader)
         let (author, path) = (status.original.account, Self.path(of: status))
         let versions = try await microblog.timelines.history(of: status.original.id, for: reader)
@@ -134,7 +139,7 @@ extension WebPages {
         let view = HistoryView(
             frame: frame, postURL: path,
             versions: versions.enumerated().reversed().map { index, version in
-                let (details, words) = (version.details, version.details.words(of: version.message))
+                let (details, words) = (version.details, version.details.ownText(of: version.message))
                 let since = clock.time(of: version.since)
                 return HistoryView.Version(
                     label: index == versions.count - 1

@@ -19,7 +19,7 @@ extension WebPages {
             }
         }
         routes.on(.post, "/posts/:id/pin") { context in
-            try await pressed(context, at: Self.place(context)) { user, form, say in
+            try await pressed(context, at: Self.anchor(context)) { user, form, say in
                 try await microblog.accounts.pin(try Self.postID(context), form.flag("set"), as: user)
                 return FlashMessage(
                     form.flag("set")
@@ -27,7 +27,7 @@ extension WebPages {
             }
         }
         routes.on(.post, "/posts/:id/mute") { context in
-            try await pressed(context, at: Self.place(context)) { user, form, say in
+            try await pressed(context, at: Self.anchor(context)) { user, form, say in
                 let id = try Self.postID(context)
                 try await microblog.relationships.muteConversation(of: id, form.flag("set"), as: user)
                 return FlashMessage(
@@ -55,7 +55,7 @@ extension WebPages {
     }
 
     /// The id of the post on its page, for buttons in its menu.
-    static func place(_ context: RequestContext) -> String { "post-\(context.parameter("id"))" }
+    static func anchor(_ context: RequestContext) -> String { "post-\(context.parameter("id"))" }
 
     /// Does what a button asks for, and leads back to its page, which says what happened. Without script, browsers focus the element to which the
     /// address leads.

@@ -23,7 +23,7 @@ extension WebPages {
         }
         // The page's script copies the address itself.
         routes.on(.post, "/posts/:id/link") { context in
-            try await pressed(context, at: Self.place(context)) { user, _, say in
+            try await pressed(context, at: Self.anchor(context)) { user, _, say in
                 let status = try await microblog.timelines.status(try Self.postID(context), for: user.reader)
                 return FlashMessage(
                     say("Link to the post by \("@\(status.account.handle)")"),

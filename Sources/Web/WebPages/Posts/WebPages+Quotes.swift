@@ -19,7 +19,7 @@ extension WebPages {
             return page(view, template: "timeline")
         }
         routes.on(.post, "/posts/:id/withdraw") { context in
-            try await pressed(context, at: Self.place(context)) { user, form, say in
+            try await pressed(context, at: Self.anchor(context)) { user, form, say in
                 let isWithdrawn = form.flag("set")
                 try await microblog.posts.withdraw(from: try Self.postID(context), isWithdrawn, as: user)
                 return FlashMessage(

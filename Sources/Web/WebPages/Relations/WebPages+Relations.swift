@@ -47,7 +47,7 @@ extension WebPages {
                 }
             }
         }
-        onFollowOption(&routes, "notify") { $0.wantsNews = $1 }
+        onFollowOption(&routes, "notify") { $0.wantsNotifications = $1 }
         onFollowOption(&routes, "hide-boosts") { $0.hidesBoosts = $1 }
         routes.on(.post, "/users/:user/block") { context in
             try await hidden(context) { try await block(context, $0, $1, $2, $3) }

@@ -79,7 +79,9 @@ extension SignInPages {
     private func secondStepForm(_ pending: PendingSignIn, _ viewer: Viewer, _ context: RequestContext, back: String)
         async -> FormPage
     {
-        let (say, factors, party) = (viewer.say, pending.factors, RelyingParty(context))
+        let say = viewer.say
+        let factors = pending.factors
+        let party = RelyingParty(context)
         let code = FormPage.Field(
             name: "code", label: factors.hasApp ? say("Code from your authenticator app") : say("Recovery code"),
             autocomplete: "one-time-code",

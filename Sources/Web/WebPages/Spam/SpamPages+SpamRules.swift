@@ -26,7 +26,8 @@ extension SpamPages {
                 }
                 try await microblog.spam.changeRules(from: form["version"].flatMap { Int($0) }, by: .user(user)) {
                     rules in
-                    (rules.words, rules.links) = (list.words, form.all("links"))
+                    rules.words = list.words
+                    rules.links = form.all("links")
                     let mentions = (form["mentions"] ?? "").trimmed
                     rules.mentions = mentions.isEmpty ? 0 : Int(mentions) ?? -1
                     rules.hold = form["hold"].flatMap(SpamRules.Hold.init) ?? rules.hold
@@ -63,8 +64,10 @@ extension SpamPages {
                     reason: say(post.reason.phrase), excerpt: post.excerpt.isEmpty ? nil : post.excerpt)
             })
         if let (form, list, trial) = question {
-            (view.version, view.mentions) = (form["version"] ?? view.version, form["mentions"] ?? "")
-            (view.words, view.links) = (form["words"] ?? "", form["links"] ?? "")
+            view.version = form["version"] ?? view.version
+            view.mentions = form["mentions"] ?? ""
+            view.words = form["words"] ?? ""
+            view.links = form["links"] ?? ""
             view.holds = holds.map { Choice(value: $0.rawValue, label: $1, isChosen: $0.rawValue == form["hold"]) }
             view.question = .init(
                 warnings: (list.warnings.prefix(20) + [trial.summary].compactMap { $0 }).map { say($0) },

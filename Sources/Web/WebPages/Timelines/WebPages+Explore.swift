@@ -35,7 +35,9 @@ extension WebPages {
             throw APIError.malformed("'order' is active or new")
         }
         let (viewer, back, limit) = (try await viewer(context), Self.address(context), GatewayLimits.postsPerPage)
-        let (reader, say, timelines) = (viewer.user?.reader, viewer.say, microblog.timelines)
+        let reader = viewer.user?.reader
+        let say = viewer.say
+        let timelines = microblog.timelines
         var view = ExploreView(
             frame: await frame("\(tab.label(say)) · \(say("Explore"))", at: back, viewer, place: .explore),
             tabs: ExploreTab.allCases.map { PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == tab) })

@@ -167,7 +167,7 @@ extension WebPages {
                 choices = [
                     .init(
                         "\(path)/notify", (say("Notify me of their posts"), say("Stop notifying me of their posts")),
-                        isSet: options.wantsNews, back: back, viewer),
+                        isSet: options.wantsNotifications, back: back, viewer),
                     .init(
                         "\(path)/hide-boosts", (say("Hide their boosts"), say("Show their boosts")),
                         isSet: options.hidesBoosts, back: back, viewer),

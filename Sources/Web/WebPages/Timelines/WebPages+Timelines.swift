@@ -46,10 +46,12 @@ extension WebPages {
         // Every request needs the steps above. The rest is the same for all viewers who are not signed in, so it is cached.
         let address = AnswerAddress(context, language: say.code)
         let revision = viewer.user == nil && !isStale ? microblog.index.revision : nil
-        if let revision, let page = kept.answer(at: address, revision: revision) { return page.response(to: context) }
+        if let revision, let page = pageCache.answer(at: address, revision: revision) {
+            return page.response(to: context)
+        }
         return try await context.amongReaders { context in
             // After a change, many requests arrive at once. The first one makes the page for all.
-            if let revision, let page = kept.answer(at: address, revision: revision) {
+            if let revision, let page = pageCache.answer(at: address, revision: revision) {
                 return page.response(to: context)
             }
             let banner = isStale ? Frame.staleBanner(say) : nil
@@ -60,7 +62,7 @@ extension WebPages {
             let made = CachedPage(
                 piece(shared, template: "timeline", in: say),
                 of: Self.page([], in: say, status: status, colours: shared.frame.colours))
-            kept.keep(made, at: address, revision: revision)
+            pageCache.keep(made, at: address, revision: revision)
             return made.response(to: context)
         }
     }

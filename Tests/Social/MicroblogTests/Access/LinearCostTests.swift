@@ -2,12 +2,20 @@ import Glibc
 @testable import Microblog
 import RichText
 import Testing
+import TupleSpace
 
 /// Fuzzers find crashes, but not work that grows with the square of a text's length. Add each new reader of foreign text to `consumers`.
 @Suite("The cost of foreign text")
 struct LinearCostTests {
     private static let words = SoughtWords(
         ["a", "ai", "a a a", "x.y"].map { SoughtWords.Entry(word: SoughtWord($0), isWhole: true) })
+
+    private static let markdown = PostDetails([.init(key: "format", value: .string("markdown"))])
+    private static let spam: SpamFilter = {
+        var rules = SpamRules()
+        (rules.words, rules.links, rules.mentions) = (["ai", "a a b"], ["a.a.b/a/a"], BlogLimits.mentionLimit)
+        return SpamFilter(rules)
+    }()
 
     private static let consumers: [String: @Sendable (String) -> Int] = [
         "filters": { words.found(in: FilterText([$0])).count },
@@ -22,6 +30,12 @@ struct LinearCostTests {
         "search words": { SearchWords.indexed($0).utf8.count },
         "spam links": { SpamLink.all(in: $0).count + SpamFilter.singleSpaced($0).utf8.count },
         "language": { PostDetails.language(of: $0)?.count ?? 0 },
+        "a post's Markdown": { markdown.parts(of: $0).count + markdown.furtherWords(of: $0).count },
+        "rules against spam": {
+            spam.reason(toRefuse: Post(id: .init(0), user: "a", topic: "a", message: $0), markdown) == nil ? 0 : 1
+        },
+        "topics and names": { Spelling.withoutAccents(Spelling.key(PostRules.plain(topic: $0))).utf8.count },
+        "a post's problems": { PostRules.problems(user: $0, topic: $0, message: $0).count },
         "emoji codes": { CustomEmoji.codes(in: $0).count },
     ]
 

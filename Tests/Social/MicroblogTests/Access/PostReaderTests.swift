@@ -60,10 +60,10 @@ struct PostReaderTests {
             try await site.change("board", .reader("carol", true), by: "a test")
             for message in ["#board #budget", "#budget #Board"] {
                 let (readers, post) = try await publish(Draft(message: message), test)
-                #expect(readers == ["carol"] && post.visibilityForApps == .private && post.wordsForApps == message)
+                #expect(readers == ["carol"] && post.visibilityForApps == .private && post.sourceForApps == message)
             }
             let chosen = try await publish(Draft(message: "#budget", topic: "board"), test).post
-            #expect(try await publish(Draft(message: chosen.wordsForApps), test).readers == ["carol"])
+            #expect(try await publish(Draft(message: chosen.sourceForApps), test).readers == ["carol"])
             await #expect(throws: BlogError.self) { try await publish(Draft(message: "#staff #board"), test) }
             try await site.change("board", .restricted(true), by: "a test")
             #expect(try await publish(Draft(message: "a new #board for #surf"), test).post.topic == "surf")
@@ -77,7 +77,7 @@ struct PostReaderTests {
             var draft = Draft(message: "the door code")
             draft.details.isMembersOnly = true
             let post = try await site.blog.posts.publish(draft, as: site.bob).original.post
-            var copy = Draft(message: post.wordsForApps)
+            var copy = Draft(message: post.sourceForApps)
             copy.visibility = post.visibilityForApps
             #expect(try await !site.blog.posts.mayBeRedraft(copy, by: site.bob))
             try await site.blog.posts.expectRedraft(of: post, by: site.bob)

@@ -1,6 +1,7 @@
 import ByteCoding
 import Localization
 @testable import Microblog
+import Synchronization
 import Testing
 @testable import TupleSpace
 
@@ -22,7 +23,7 @@ struct RestoredAccessTests {
     private func act(_ blog: Microblog, _ history: inout History, _ random: inout SeededGenerator) async throws {
         let name = Self.names[.random(in: 1..<4, using: &random)]
         let other = Self.names[.random(in: 0..<4, using: &random)]
-        let (isSet, choice) = (Bool.random(using: &random), Int.random(in: 0..<24, using: &random))
+        let (isSet, choice) = (Bool.random(using: &random), Int.random(in: 0..<28, using: &random))
         let admin = try await blog.sessions.signIn(name: "alice", password: TestMicroblog.password, application: "a")
         switch choice {
         case 0: return try await blog.site.change("board", .isPrivate(isSet), by: "a test")
@@ -55,6 +56,23 @@ struct RestoredAccessTests {
                 Policy(read: isSet ? .signedIn : Rule([[.user("bob")]])), of: "jobs")
             return
         case 13: return try await blog.access.set(isSet ? .members : .open, by: .user(admin.user))
+        case 24:
+            let named: [Condition.Part] = [.value(.string("may")), .caller]
+            let banned: [Condition.Part] = [.value(.string("banned")), .caller]
+            let rule = Rule([[.exists(space: "rights", named)], [.absent(space: "rights", banned)]])
+            _ = try await blog.database.admin.setPolicy(isSet ? Policy() : nil, of: "notes")
+            _ = try await blog.database.admin.setPolicy(Policy(read: rule), of: "files")
+            return
+        case 25, 26:
+            let right: [Value] = [.string(choice == 25 ? "may" : "banned"), .name(name)]
+            let store = blog.database.server
+            _ = try await store.takeAll(Template(exactly: right), from: "rights", page: Page(limit: 9))
+            if isSet { _ = try await store.write(Tuple(right), to: "rights", key: nil) }
+            return
+        case 27:
+            guard let post = history.posts.randomElement(using: &random) else { return }
+            try await blog.posts.delete(post, as: admin.user)
+            return
         default: break
         }
         guard let account = try await blog.database.currentAccount(name), account.standing == .active else { return }
@@ -88,15 +106,15 @@ struct RestoredAccessTests {
         let active = (Self.names + history.newcomers).filter { blog.accounts.account(named: $0)?.standing == .active }
         for reader in [nil] + active.map(Optional.some) {
             for post in history.posts {
-                // The posts of a deleted account wait for the admin, and moderators read them until then.
-                guard let author = blog.timelines.author(of: post), active.contains(author) else { continue }
                 await check("\(reader ?? "a visitor") reads \(post)") {
                     try await !blog.timelines.statuses([post], for: reader.map(Reader.member)).isEmpty
                 }
             }
-            await check("\(reader ?? "a visitor") reads the space jobs") {
-                let store = blog.database.store.acting(as: reader.map { .user($0.text) } ?? .anonymous)
-                return try await store.count(Template([.any]), in: "jobs").count >= 0
+            for space in ["jobs", "notes", "files"] {
+                await check("\(reader ?? "a visitor") reads the space \(space)") {
+                    let store = blog.database.store.acting(as: reader.map { .user($0.text) } ?? .anonymous)
+                    return try await store.count(Template([.any]), in: space).count >= 0
+                }
             }
         }
         for name in active {
@@ -140,13 +158,14 @@ struct RestoredAccessTests {
         return machine
     }
 
-    private func restore(_ backup: StateMachine, later: [UInt8], _ body: (Microblog) async throws -> Void) async throws
-    {
+    private func restore(
+        _ backup: StateMachine, later: [UInt8], server: CountedBackups? = nil, _ body: (Microblog) async throws -> Void
+    ) async throws {
         // The restore is later than everything in the latest state.
         try await Task.sleep(for: .milliseconds(5))
         let store = InMemoryTupleStore(holding: backup)
         var settings = Microblog.Settings()
-        settings.passwordRounds = 4
+        (settings.passwordRounds, settings.backups) = (4, server)
         settings.restored = RestoredData(cluster: "c1", time: store.clock.now, later: later)
         let blog = Microblog(store: ActionCheckingStore(store, CommittedActions()), settings: settings)
         #expect(try await blog.restoring.stage() == .running)
@@ -204,16 +223,96 @@ struct RestoredAccessTests {
         }
     }
 
+    @Test("Nobody reads a deleted post again until an admin brings it back, with its likes", arguments: [true, false])
+    func deletedPosts(bringsBack: Bool) async throws {
+        try await TestMicroblog.use { test in
+            let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
+            let post = try await blog.posts.post(Draft(message: "call 555"), as: bob)
+            let twin = try await blog.posts.post(Draft(message: "call 555"), as: bob)
+            try await blog.posts.mark(twin, .favourite, true, as: alice)
+            let copy = try await backup(of: test.store)
+            try await blog.posts.delete(twin, as: bob)
+            try await restore(copy, later: try await latestState(of: blog)) { blog in
+                let tuples = try await blog.database.readAll(Timeline.everyone.template, from: BlogSpaces.posts)
+                let hidden = try await blog.timelines.statuses([twin], for: nil)
+                #expect(tuples.map(\.id) == [post] && hidden.isEmpty)
+                if bringsBack {
+                    try await blog.restoring.dismissActions(by: alice)
+                } else {
+                    try await blog.restoring.doAllAgain(by: alice)
+                }
+                let likes = try await blog.timelines.statuses([twin], for: nil).map(\.original.post.favourites)
+                let isKept = try await blog.posts.hasWithheld()
+                #expect(likes == (bringsBack ? [1] : []) && !isKept)
+            }
+        }
+    }
+
+    @Test("The only admin of the backup, who has handed the site over since, is no admin again")
+    func formerAdmin() async throws {
+        try await TestMicroblog.use { test in
+            let copy = try await backup(of: test.store)
+            _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .admin)
+            _ = try await test.microblog.accounts.change("alice", byOperator: "a test", role: .user)
+            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+                #expect(blog.accounts.admins.map(\.name) == ["bob"])
+            }
+        }
+    }
+
+    @Test("A removed policy, a program's withdrawn grant and its new ban are carried over")
+    func programRights() async throws {
+        try await TestMicroblog.use { test in
+            let (admin, any) = (test.microblog.database.admin, Template([.any]))
+            let rule = Rule([[.exists(space: "may", [.caller])], [.absent(space: "banned", [.caller])]])
+            _ = try await admin.setPolicy(Policy(read: rule), of: "files")
+            _ = try await admin.setPolicy(Policy(), of: "notes")
+            for name in ["bob", "carol", "mallory"] {
+                _ = try await test.raw("alice").write(Tuple([.string(name)]), to: "may", key: nil)
+            }
+            let copy = try await backup(of: test.store)
+            _ = try await admin.setPolicy(nil, of: "notes")
+            _ = try await test.raw("alice").takeAll(
+                Template(exactly: [.string("bob")]), from: "may", page: Page(limit: 1))
+            _ = try await test.raw("alice").write(Tuple([.string("mallory")]), to: "banned", key: nil)
+            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+                for (name, mayRead) in [("bob", false), ("carol", true), ("mallory", false)] {
+                    let count = try? await blog.database.store.acting(as: .user(name)).count(any, in: "files")
+                    #expect((count != nil) == mayRead, "\(name)")
+                }
+                await #expect(throws: Failure.self) { try await blog.database.store.count(any, in: "notes") }
+            }
+        }
+    }
+
+    @Test("A state that is much older than the backup counts as missing")
+    func staleState() async throws {
+        try await TestMicroblog.use { test in
+            var state = try await test.microblog.restoring.latestState()
+            state.time -= 2 * BlogLimits.latestStateMilliseconds
+            _ = try await test.signIn("bob")
+            let later = state.encoded(try await test.microblog.database.clusterSecret())
+            try await restore(try await backup(of: test.store), later: later) { blog in
+                let stage = try await blog.restoring.stage()
+                #expect(stage == .awaitsAdmin)
+            }
+        }
+    }
+
     @Test("Without the latest state, the site stays closed until an admin opens it")
     func awaitsAdmin() async throws {
         try await TestMicroblog.use { test in
             let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
-            try await restore(try await backup(of: test.store), later: []) { blog in
+            let server = CountedBackups(isNamed: false)
+            try await restore(try await backup(of: test.store), later: [], server: server) { blog in
+                try await eventually("the server is told") { server.refusesClients.withLock { $0 != nil } }
+                #expect(server.refusesClients.withLock { $0 == true })
                 await #expect(throws: BlogError.needs(.admin)) { try await blog.restoring.reopen(by: .user(bob)) }
                 let closed = try await blog.restoring.stage()
                 let wasClosed = try await blog.restoring.reopen(by: .user(alice))
                 let open = try await blog.restoring.stage()
                 #expect(closed == .awaitsAdmin && wasClosed && open == nil)
+                try await eventually("native clients are served") { server.refusesClients.withLock { $0 == false } }
             }
         }
     }

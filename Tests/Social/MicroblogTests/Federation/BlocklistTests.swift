@@ -6,9 +6,9 @@ import Testing
 @Suite("Lists of rules for other instances")
 struct BlocklistTests {
     /// The rows of a list, as `host kind comment`.
-    private func read(_ text: String, usual kind: HostRule.Kind = .block) throws -> [String] {
+    private func read(_ text: String, default kind: HostRule.Kind = .block) throws -> [String] {
         let text = try InputText.text(Array(text.utf8), of: "a list")
-        return try Blocklist(text, usual: kind).rows.map { row in
+        return try Blocklist(text, default: kind).rows.map { row in
             let rule = row.change.applied(to: nil, for: row.host)
             let words = [
                 rule.host, rule.kind.rawValue, rule.refusesPictures ? "no-pictures" : "",
@@ -70,7 +70,7 @@ struct BlocklistTests {
 
             """
         #expect(
-            try read(text, usual: .allow) == [
+            try read(text, default: .allow) == [
                 "a.example allow", "b.example allow nice, and quiet", "xn--bcher-kva.example allow books",
             ])
         #expect(try read("#domain\na.example\nb.example\n") == ["a.example block", "b.example block"])
@@ -98,7 +98,7 @@ struct BlocklistTests {
     func json() throws {
         let text = #" [{"domain":"a.example","public_comment":"","comment":"rude","severity":"silence"},{"x":1}] "#
         #expect(try read(text) == ["a.example limit rude"])
-        #expect(try Blocklist(text, usual: .block).leftOut.reasons.map(\.count) == [1])
+        #expect(try Blocklist(text, default: .block).leftOut.reasons.map(\.count) == [1])
     }
 
     @Test("that name an instance twice mean the stricter rule")
@@ -109,14 +109,14 @@ struct BlocklistTests {
     @Test("say what cannot be applied")
     func unreadable() throws {
         let text = "ex***le.com\n127.0.0.1\nlocalhost\ngood.example\nthis is no list of servers\nb.example,unsure"
-        let lines = try Blocklist(text, usual: .block)
+        let lines = try Blocklist(text, default: .block)
         #expect(lines.rows.map(\.host) == ["good.example", "b.example"])
         #expect(lines.leftOut.reasons.map(\.count) == [1, 3])
         #expect(lines.leftOut.reasons.first?.examples == ["ex***le.com"])
-        let table = try Blocklist("domain,severity\na.example,whatever\n", usual: .block)
+        let table = try Blocklist("domain,severity\na.example,whatever\n", default: .block)
         #expect(table.rows.isEmpty && table.leftOut.reasons.first?.examples == ["whatever (a.example)"])
         for wrong in ["", "\n# nothing\n", "domain,comment\na.example,\"open"] {
-            #expect(throws: BlogError.self, "\(wrong)") { try Blocklist(wrong, usual: .block) }
+            #expect(throws: BlogError.self, "\(wrong)") { try Blocklist(wrong, default: .block) }
         }
     }
 

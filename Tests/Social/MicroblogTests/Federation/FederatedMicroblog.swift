@@ -7,7 +7,7 @@ import TupleSpace
 /// A microblog at https://blog.example that other instances know.
 struct FederatedMicroblog {
     static let address = "https://blog.example"
-    static let place = FederationEndpoint(address: address, cluster: "c1")
+    static let endpoint = FederationEndpoint(address: address, cluster: "c1")
 
     let test: TestMicroblog
     let alice: SignedInUser
@@ -20,8 +20,11 @@ struct FederatedMicroblog {
     var federationMaintenance: FederationMaintenance { blog.federationMaintenance }
 
     /// Gives the body the people of `TestMicroblog`, with federation turned on.
-    static func use(memoryLimit: UInt64 = 0, _ body: (FederatedMicroblog) async throws -> Void) async throws {
-        try await TestMicroblog.use(memoryLimit: memoryLimit, { $0.place = { Self.place } }) { test in
+    static func use(memoryLimit: UInt64 = 0, level: UInt32 = 0, _ body: (FederatedMicroblog) async throws -> Void)
+        async throws
+    {
+        try await TestMicroblog.use(memoryLimit: memoryLimit, level: level, { $0.endpoint = { Self.endpoint } }) {
+            test in
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()

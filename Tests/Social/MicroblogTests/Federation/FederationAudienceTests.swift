@@ -168,7 +168,7 @@ struct FederationAudienceTests {
 
     @Test("an edit does not send a direct post to people whom it named before there was federation")
     func namedBefore() async throws {
-        try await TestMicroblog.use({ $0.place = { Site.place } }) { test in
+        try await TestMicroblog.use({ $0.endpoint = { Site.endpoint } }) { test in
             let site = Site(test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             let secret = try await site.post("@carol, do you trust @bea@b.example?", .direct)
             try await site.prepare()

@@ -107,7 +107,7 @@ struct FederationSendingTests {
             #expect(try await site.outbox.hasWork(at: now) == false)
             _ = try await site.post("hello")
             #expect(try await site.outbox.hasWork(at: now))
-            await site.outbox.waitForWork()
+            await site.outbox.waitForWork(lookingEvery: .seconds(60))
             let claim = site.outbox.claimToSend
             #expect(try await claim.take(for: .seconds(10)))
             let entry = try #require(try await site.outbox.outgoing().entries.last)

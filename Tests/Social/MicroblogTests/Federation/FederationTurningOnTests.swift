@@ -54,15 +54,15 @@ struct FederationTurningOnTests {
     }
 
     private final class Place: Sendable {
-        let current = Mutex(FederatedMicroblog.place)
+        let current = Mutex(FederatedMicroblog.endpoint)
     }
 
     @Test("the cluster gets a key, and a restored copy sends nothing")
     func copy() async throws {
-        let place = Place()
-        try await TestMicroblog.use({ $0.place = { place.current.withLock { $0 } } }) { test in
+        let endpoint = Place()
+        try await TestMicroblog.use({ $0.endpoint = { endpoint.current.withLock { $0 } } }) { test in
             let (federation, alice) = (test.microblog.federation, try await test.signIn("alice"))
-            #expect(federation.state(in: FederatedMicroblog.place) == .off)
+            #expect(federation.state(in: FederatedMicroblog.endpoint) == .off)
             #expect(try await test.microblog.site.remember(address: FederatedMicroblog.address, of: "a"))
             try await test.microblog.federationAdmin.turnOn(by: alice)
             try await test.microblog.federationMaintenance.runMaintenance()
@@ -70,18 +70,18 @@ struct FederationTurningOnTests {
             let key = try #require(try await federation.signingKey())
             #expect(try await federation.signingKey()?.publicKey == key.publicKey)
             let site = try #require(SiteAddress(FederatedMicroblog.address))
-            #expect(federation.state(in: FederatedMicroblog.place) == .on(site))
+            #expect(federation.state(in: FederatedMicroblog.endpoint) == .on(site))
             let copy = FederationEndpoint(address: FederatedMicroblog.address, cluster: "c2")
             #expect(federation.state(in: copy) == .paused(.copy))
             #expect(await federation.interruption() == nil, "asking about another place changes nothing")
-            place.current.withLock { $0 = copy }
+            endpoint.current.withLock { $0 = copy }
             #expect(await federation.interruption() == .copy)
             #expect(try await test.microblog.federationAdmin.overview().problems == [.copy])
             // An admin says that the copy is now the real site.
             try await test.microblog.federationAdmin.turnOn(by: alice)
             try await test.microblog.federationMaintenance.runMaintenance()
             #expect(federation.state(in: copy) == .on(site))
-            #expect(federation.state(in: FederatedMicroblog.place) == .paused(.copy))
+            #expect(federation.state(in: FederatedMicroblog.endpoint) == .paused(.copy))
         }
     }
 
@@ -92,7 +92,7 @@ struct FederationTurningOnTests {
             _ = try await site.takeEntries()
             try await site.federationAdmin.turnOff(by: site.alice)
             let address = try #require(SiteAddress(FederatedMicroblog.address))
-            #expect(site.federation.state(in: FederatedMicroblog.place) == .ending(address))
+            #expect(site.federation.state(in: FederatedMicroblog.endpoint) == .ending(address))
             let copy = FederationEndpoint(address: FederatedMicroblog.address, cluster: "c2")
             #expect(site.federation.state(in: copy) == .off)
             _ = try await site.post("for us alone")

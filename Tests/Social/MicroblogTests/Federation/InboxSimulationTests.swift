@@ -25,7 +25,7 @@ struct InboxSimulationTests {
         let store = site.test.store
         var settings = Microblog.Settings()
         settings.passwordRounds = 4
-        settings.place = { FederatedMicroblog.place }
+        settings.endpoint = { FederatedMicroblog.endpoint }
         let servers = (0..<3).map { _ in Microblog(store: store, settings: settings) }
         let tasks = servers.map { server in Task { await server.index.follow(store) } }
         defer { for task in tasks { task.cancel() } }

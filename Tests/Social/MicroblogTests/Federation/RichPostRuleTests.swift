@@ -124,7 +124,8 @@ struct RichPostRuleTests {
 
     @Test("feature level 8 writes no outbox entry that older servers would drop")
     func olderSenders() async throws {
-        try await TestMicroblog.use({ ($0.featureLevel, $0.place) = ({ 8 }, { FederatedMicroblog.place }) }) { test in
+        try await TestMicroblog.use({ ($0.featureLevel, $0.endpoint) = ({ 8 }, { FederatedMicroblog.endpoint }) }) {
+            test in
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()

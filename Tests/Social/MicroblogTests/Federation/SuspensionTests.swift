@@ -11,6 +11,17 @@ struct SuspensionTests {
         try await site.blog.timelines.context(of: post, for: nil).descendants.count
     }
 
+    @Test("by a remote instance are not undone by an activity that was checked a moment before")
+    func concurrentActivity() async throws {
+        try await Site.use { site in
+            var suspended = Site.person("bea")
+            (suspended.isSuspended, suspended.fetched) = (true, site.blog.clock.now)
+            await site.receive(.changeProfile, by: suspended)
+            await site.receive(.like(try site.known(try await site.post("hello"))), by: Site.person("bea"))
+            #expect(site.federation.person("bea@b.example")?.isSuspended == true)
+        }
+    }
+
     @Test(
         "hide everything at once, are told to local users, and can be lifted for 30 days",
         arguments: ["b.example", "bea@b.example"])

@@ -20,13 +20,13 @@ struct ArchiveTests {
         post = {'type': 'Create', 'actor': 'https://old.example/users/ann', 'object': {
             'id': 'https://old.example/1', 'published': '2020-01-02T03:04:05Z', 'content': '<p>a garden</p>',
             'to': ['https://www.w3.org/ns/activitystreams#Public'], 'attachment': [
-                {'type': 'Document', 'url': '/media_attachments/files/1/original/a.png', 'name': 'roses'},
+                {'type': 'Document', 'url': '/media_attachments/files/1/original/a.png', 'name': 'roses', 'focalPoint': [0.5, -0.5]},
                 {'type': 'Document', 'url': '/media_attachments/files/1/original/b.mp4', 'name': None}]}}
         wordless = json.loads(json.dumps(post).replace('example/1', 'example/2').replace('a garden', '').replace('04:05', '05:06'))
         files = {
             'outbox.json': json.dumps({'@context': 'x', 'id': 'outbox.json', 'orderedItems': [post, wordless]}).encode(),
             'actor.json': json.dumps({'@context': 'x', 'id': 'actor.json', 'type': 'Person', 'name': 'Ann',
-                'icon': {'type': 'Image', 'url': 'avatar.png'}}).encode(),
+                'icon': {'type': 'Image', 'url': 'avatar.png', 'summary': 'a face'}}).encode(),
             'likes.json': json.dumps({'@context': 'x', 'id': 'likes.json', 'orderedItems': ['https://old.example/9']}).encode(),
             'avatar.png': picture, 'media_attachments/files/1/original/a.png': picture,
             'media_attachments/files/1/original/b.mp4': b'film', '../../outside.png': picture}
@@ -107,6 +107,7 @@ struct ArchiveTests {
             #expect(posts.posts.map(\.message) == ["a garden", PostRules.wordlessMessage])
             #expect(posts.posts.map(\.imageDescriptions) == [["roses"], ["roses"]])
             #expect(posts.profile.displayName == "Ann" && posts.profile.avatar != nil)
+            #expect(posts.avatarDescription == "a face" && posts.posts[0].pictures.first?.focus?.text == "0.5,-0.5")
             let again = try await bring(bytes, to: blog, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 2, "\(again)")
             #expect(try await blog.export(of: carol).posts.flatMap(\.pictures) == posts.posts.flatMap(\.pictures))
@@ -290,6 +291,17 @@ struct ArchiveTests {
             var leftOut = SkippedItems()
             let posts = items.compactMap { MastodonFile.post($0, &leftOut) }
             #expect(posts.map(\.message) == ["look #tea", "@carol@here.example for you"] && leftOut.isEmpty)
+            var (admins, packed) = (try await blog.archiveForAdmin(of: account, Self.links), [UInt8]())
+            while let piece = try await admins.next() { packed += piece }
+            let reduced = try Archive(TemporaryFile(packed, in: NSTemporaryDirectory())) { (file) throws(BlogError) in
+                file
+            }
+            var all: [UInt8] = []
+            for entry in reduced.entries.values {
+                try reduced.read(entry) { (piece) throws(BlogError) in all += piece }
+            }
+            let text = String(decoding: all, as: UTF8.self)
+            #expect(text.contains("look #tea") && !text.contains("for you"), "admins get no direct messages")
             #expect(posts.map(\.visibility) == [.unlisted, .direct] && posts[0].details.warning == "bright")
             #expect(posts[0].answers?.id == "https://here.example/posts/\(liked)" && posts[0].details.language == "en")
             let path = try #require(posts[0].pictures.first?.path)

@@ -160,7 +160,7 @@ struct ImportTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             try await blog.relationships.relate("alice", .follow, true, as: bob)
             var options = FollowOptions()
-            (options.wantsNews, options.hidesBoosts, options.hearsMuted) = (true, true, true)
+            (options.wantsNotifications, options.hidesBoosts, options.hearsMuted) = (true, true, true)
             var file = export([])
             (file.following, file.muted) = (["alice", "carol", "mallory"], ["carol"])
             file.blocked = ["mallory"]

@@ -24,7 +24,9 @@ struct FollowOptionsTests {
             }
             #expect(try await home() == Set(posts + [boost]))
             var followOptions = FollowOptions()
-            (followOptions.hidesBoosts, followOptions.languages, followOptions.wantsNews) = (true, ["de"], true)
+            (followOptions.hidesBoosts, followOptions.languages, followOptions.wantsNotifications) = (
+                true, ["de"], true
+            )
             try await blog.relationships.setFollowOptions(followOptions, about: "carol", as: bob)
             #expect(try await home() == [posts[1], posts[2]])
             #expect(blog.relationships.relationship(of: "bob", to: "carol").followOptions == followOptions)

@@ -16,7 +16,8 @@ extension BlogIndex.State {
             "announcements": announcements.all,
             "read": announcements.readers, "reactions": announcements.reactions.mapValues { $0.mapValues(\.members) },
             "approvals": federation.approvals, "settings": settings, "access": members.access,
-            "limited topics": topicRights.keys.sorted(),
+            "topic rights": topicRights, "accounts": accounts, "moderation": moderation, "reports": openReports,
+            "quotes": quotes, "shared posts": sharedPosts,
         ]
         return tables.mapValues(Self.text)
     }

@@ -8,18 +8,18 @@ enum FactKind: String, OwnedKind {
     var layout: OwnedLayout {
         let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
         return switch self {
-        case .boost, .favourite: OwnedLayout(shared, ["post", "author"], .withOwner(or: "author"), .fromBackup)
-        case .follow: OwnedLayout(shared, ["user"], .withOwner(or: "user"), .ifInLatestState)
-        case .reply: OwnedLayout(shared, ["post", "parent", "parentAuthor"], .withOwner, .fromBackup)
-        case .details: OwnedLayout(shared, ["post", "map"], .withOwner, .fromBackup)
-        case .edit: OwnedLayout(shared, ["post", "formerMessage", "map"], .withOwner, .fromBackup)
-        case .quote: OwnedLayout(shared, ["post", "quoted"], .withOwner, .fromBackup)
-        case .withdrawnQuote: OwnedLayout(shared, ["post", "quoted"], .withOwner, .addedFromLatestState)
-        case .quotePolicy: OwnedLayout(shared, ["post", "policy"], .withOwner, .replacedFromLatestState)
-        case .bookmark: OwnedLayout(own, ["post"], Self.withBookmarkedPost, .fromBackup)
-        case .mute, .block: OwnedLayout(own, ["user"], .withOwner(or: "user"), .fromLatestState)
-        case .topic: OwnedLayout(own, ["topic"], .withOwner, .fromBackup)
-        case .cleared, .dismissed: OwnedLayout(own, ["notification"], .withOwner, .fromBackup)
+        case .boost, .favourite: OwnedLayout(shared, [.post, .author], .withOwner(or: .author), .fromBackup)
+        case .follow: OwnedLayout(shared, [.user], .withOwner(or: .user), .ifInLatestState)
+        case .reply: OwnedLayout(shared, [.post, .parent, .parentAuthor], .withOwner, .fromBackup)
+        case .details: OwnedLayout(shared, [.post, .map], .withOwner, .fromBackup)
+        case .edit: OwnedLayout(shared, [.post, .formerMessage, .map], .withOwner, .fromBackup)
+        case .quote: OwnedLayout(shared, [.post, .quoted], .withOwner, .fromBackup)
+        case .withdrawnQuote: OwnedLayout(shared, [.post, .quoted], .withOwner, .addedFromLatestState)
+        case .quotePolicy: OwnedLayout(shared, [.post, .policy], .withOwner, .replacedFromLatestState)
+        case .bookmark: OwnedLayout(own, [.post], Self.withBookmarkedPost, .fromBackup)
+        case .mute, .block: OwnedLayout(own, [.user], .withOwner(or: .user), .fromLatestState)
+        case .topic: OwnedLayout(own, [.topic], .withOwner, .fromBackup)
+        case .cleared, .dismissed: OwnedLayout(own, [.notification], .withOwner, .fromBackup)
         }
     }
 

@@ -8,11 +8,14 @@ protocol OwnedKind: RawRepresentable<String>, CaseIterable, Sendable {
 struct OwnedLayout: Sendable {
     let space: String
     /// The fields after the owner.
-    let columns: [String]
+    let columns: [OwnedColumn]
     let onAccountDeletion: DeletionRule<String>
     let afterRestore: RestoreRule
 
-    init(_ space: String, _ columns: [String], _ onAccountDeletion: DeletionRule<String>, _ afterRestore: RestoreRule) {
+    init(
+        _ space: String, _ columns: [OwnedColumn], _ onAccountDeletion: DeletionRule<String>,
+        _ afterRestore: RestoreRule
+    ) {
         self.space = space
         self.columns = columns
         self.onAccountDeletion = onAccountDeletion
@@ -29,6 +32,17 @@ struct OwnedLayout: Sendable {
         }
     }
 
+    /// Finds all tuples about a post: its likes, replies, edits, votes, bookmarks and pins, also of kinds that this release does not know.
+    static func templates(about post: TupleID) -> [(template: Template, space: String)] {
+        let id = Value.id(post.rawValue)
+        return [
+            (Template([.any, .any, .literal(id), .any]), BlogSpaces.relations),
+            (Template([.any, .any, .literal(id), .any, .any]), BlogSpaces.relations),
+            (FactKind.bookmark.template(about: id), BlogSpaces.own),
+            (PersonalRecord.Kind.pin.template(about: id), BlogSpaces.relations),
+        ]
+    }
+
     /// Finds an owner's likes, boosts and other relations with four fields.
     static func reactions(by name: AccountName) -> Template { Template([.any, .literal(.name(name)), .any, .any]) }
 }
@@ -38,14 +52,14 @@ extension DeletionRule<String> {
     static var withOwner: Self { .remove(whereNamedIn: ["owner"]) }
 
     /// The tuple also goes with the account that a column names.
-    static func withOwner(or column: String) -> Self { .remove(whereNamedIn: ["owner", column]) }
+    static func withOwner(or column: OwnedColumn) -> Self { .remove(whereNamedIn: ["owner", column.rawValue]) }
 }
 
 extension OwnedKind {
     var shape: RecordShape {
         let layout = layout
         return RecordShape(
-            [.tag(rawValue), .column("owner")] + layout.columns.map { .column($0) }, in: layout.space,
+            [.tag(rawValue), .column("owner")] + layout.columns.map { .column($0.rawValue) }, in: layout.space,
             onAccountDeletion: layout.onAccountDeletion, afterRestore: layout.afterRestore)
     }
 

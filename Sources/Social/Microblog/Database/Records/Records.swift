@@ -59,6 +59,7 @@ package enum Records {
         SharedCertificate.layout.shape,
         PostponedPush.layout.shape,
         PushProblem.layout.shape,
+        PushTokenKey.layout.shape,
         PreviewChoice.layout.shape,
         Site.layout.shape,
         Site.privacyLayout.shape,

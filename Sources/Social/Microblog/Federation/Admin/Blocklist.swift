@@ -22,13 +22,13 @@ package struct Blocklist: Sendable {
     /// - Parameters:
     ///   - text: with plain line ends.
     ///   - kind: the rule for instances about which the list does not say more.
-    init(_ text: String, usual kind: HostRule.Kind) throws(BlogError) {
+    init(_ text: String, default kind: HostRule.Kind) throws(BlogError) {
         if let entries = try Self.entries(inJSON: text) {
-            for entry in entries { add(entry, usual: kind) }
+            for entry in entries { add(entry, default: kind) }
         } else if let table = try Table(text) {
-            for row in table.rows { add(row, by: table.columns, usual: kind) }
+            for row in table.rows { add(row, by: table.columns, default: kind) }
         } else {
-            for line in text.split(separator: "\n") { add(line: line, usual: kind) }
+            for line in text.split(separator: "\n") { add(line: line, default: kind) }
         }
         combine()
         if rows.isEmpty, leftOut.isEmpty { throw BlogError(.invalid, "There are no instances in this file.") }
@@ -93,7 +93,7 @@ package struct Blocklist: Sendable {
         }
     }
 
-    private mutating func add(_ row: SeparatedText.Row, by columns: [Column: Int], usual kind: HostRule.Kind) {
+    private mutating func add(_ row: SeparatedText.Row, by columns: [Column: Int], default kind: HostRule.Kind) {
         func text(_ column: Column) -> String? {
             guard let index = columns[column], row.fields.indices.contains(index), !row.fields[index].isEmpty else {
                 return nil
@@ -105,7 +105,7 @@ package struct Blocklist: Sendable {
         var change = RuleChange(comment: text(.comment))
         change.refusesPictures = text(.pictures).flatMap { SeparatedText.flag($0) }
         change.refusesReports = text(.reports).flatMap { SeparatedText.flag($0) }
-        add(host, text(.severity), change, usual: kind)
+        add(host, text(.severity), change, default: kind)
     }
 
     // MARK: - JSON
@@ -131,12 +131,12 @@ package struct Blocklist: Sendable {
         }
     }
 
-    private mutating func add(_ entry: JSON, usual kind: HostRule.Kind) {
+    private mutating func add(_ entry: JSON, default kind: HostRule.Kind) {
         guard let host = (entry["domain"] ?? entry).string else {
             return leftOut.add("Not the name of an instance", String(decoding: entry.bytes.prefix(40), as: UTF8.self))
         }
         let comment = ["public_comment", "comment"].lazy.compactMap { entry[$0]?.string }.first { !$0.isEmpty }
-        add(host, entry["severity"]?.string, RuleChange(comment: comment), usual: kind)
+        add(host, entry["severity"]?.string, RuleChange(comment: comment), default: kind)
     }
 
     // MARK: - Lines without a header
@@ -149,7 +149,7 @@ package struct Blocklist: Sendable {
         return String(line.dropFirst()).trimmed
     }
 
-    private mutating func add(line: Substring, usual kind: HostRule.Kind) {
+    private mutating func add(line: Substring, default kind: HostRule.Kind) {
         let line = Self.withoutBullet(String(line).trimmed)
         guard !line.isEmpty, !line.hasPrefix("#"), !line.lowercased().hasPrefix("sep=") else { return }
         // A comment after the instance may have any punctuation.
@@ -168,7 +168,7 @@ package struct Blocklist: Sendable {
         let hasReason = names.dropFirst().contains { $0.contains("/") || $0.contains("@") }
         // Parsing only tests whether each field is a host name.
         if names.count > 1, !hasReason, names.allSatisfy({ (try? InstanceName.read($0)) != nil }) {
-            for name in names { add(name, nil, RuleChange(), usual: kind) }
+            for name in names { add(name, nil, RuleChange(), default: kind) }
             return
         }
         // There may be a number before the instance.
@@ -182,14 +182,14 @@ package struct Blocklist: Sendable {
                 "#-– ".contains($0)
             }
             let change = RuleChange(comment: comment.isEmpty ? nil : String(comment))
-            return add(fields[index ?? 0], nil, change, usual: kind)
+            return add(fields[index ?? 0], nil, change, default: kind)
         }
         // These are the rows of Mastodon's file without its first line.
         func text(_ number: Int) -> String? { rest.dropFirst(number).first.flatMap { $0.isEmpty ? nil : $0 } }
         var change = RuleChange(comment: text(3))
         change.refusesPictures = text(1).flatMap { SeparatedText.flag($0) }
         change.refusesReports = text(2).flatMap { SeparatedText.flag($0) }
-        add(fields[index ?? 0], word, change, usual: kind)
+        add(fields[index ?? 0], word, change, default: kind)
     }
 
     // MARK: - Rules
@@ -203,9 +203,11 @@ package struct Blocklist: Sendable {
         }
     }
 
-    private mutating func add(_ name: String, _ severity: String?, _ change: RuleChange, usual: HostRule.Kind) {
+    private mutating func add(
+        _ name: String, _ severity: String?, _ change: RuleChange, default defaultKind: HostRule.Kind
+    ) {
         var change = change
-        change.kind = severity.map(Self.kind) ?? usual
+        change.kind = severity.map(Self.kind) ?? defaultKind
         guard change.kind != nil else {
             return leftOut.add("Unknown severity", "\(severity?.prefix(40) ?? "") (\(name.prefix(60)))")
         }

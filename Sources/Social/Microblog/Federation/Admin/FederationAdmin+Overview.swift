@@ -16,12 +16,12 @@ extension FederationAdmin {
         overview.setting = try await database.federationSetting(.linearizable)?.setting
         (overview.address, overview.problems) = try await problems(overview.setting, among: servers)
         if let setting = overview.setting, setting.state == .on {
-            let place = await federation.place()
+            let endpoint = await federation.endpoint()
             // The stored addresses may be those of the servers before a restore.
-            if let place, place.address == nil, overview.problems.isEmpty {
+            if let endpoint, endpoint.address == nil, overview.problems.isEmpty {
                 overview.problems.append(.noAddress)
             }
-            if let own = cluster ?? place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
+            if let own = cluster ?? endpoint?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
             if overview.problems.isEmpty, let domain = setting.accountDomain, try await lacksRedirect() {
                 overview.problems.append(.noRedirect(from: domain, to: setting.address))
             }

@@ -15,8 +15,8 @@ extension FederationAdmin {
         }
         let address = address.trimmed
         var actor: RemotePerson?
-        if !address.hasSuffix("/inbox"), let place = RemoteAddress(address, at: site),
-            case .person(let name) = await finder.find(place)
+        if !address.hasSuffix("/inbox"), let relayAddress = RemoteAddress(address, at: site),
+            case .person(let name) = await finder.find(relayAddress)
         {
             actor = federation.person(name)
         }

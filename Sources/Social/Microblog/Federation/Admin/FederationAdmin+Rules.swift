@@ -28,6 +28,16 @@ extension FederationAdmin {
         return try await currentRules().all.values.first { $0.rule.holds(for: host) && !new.covers($0.rule) }
     }
 
+    /// For an admin who adds a rule, and may not know that the instance has one.
+    /// - Throws: `conflict` if the change would weaken that rule.
+    package func refuseWeakening(_ host: String, by change: RuleChange) async throws {
+        let host = try await checked(host)
+        guard let former = try await rule(for: host)?.rule, !change.applied(to: former, for: host).covers(former),
+            [.block, .limit].contains(former.kind)
+        else { return }
+        throw BlogError(.conflict, "Weaker than now, so these rules stay as they are: \(host)")
+    }
+
     /// Changes the given parts of an instance's rule, and keeps the rest.
     /// - Parameter host: as people type or paste it.
     /// - Returns: the new rule. It keeps its id.

@@ -54,7 +54,9 @@ package struct RuleImport: Sendable {
 
     /// The rules in tuples that are small enough for transactions.
     static func parts(_ rules: [(new: HostRule, former: HostRule?)], of id: String) -> [[Value]] {
-        var (parts, part, bytes) = ([[Value]](), [Value](), 0)
+        var parts = [[Value]]()
+        var part = [Value]()
+        var bytes = 0
         for (rule, former) in rules {
             // A transaction also finds the former rules.
             let size = [rule, former].reduce(0) {
@@ -94,13 +96,13 @@ extension FederationAdmin {
     ///   - kind: the rule for instances about which the list does not say more.
     ///   - isWeakening: whether to apply rules that refuse less than now, too.
     package func prepareImport(
-        _ text: String, usual kind: HostRule.Kind = .block, isWeakening: Bool = false, by administrator: Administrator
+        _ text: String, default kind: HostRule.Kind = .block, isWeakening: Bool = false, by administrator: Administrator
     ) async throws -> RuleImport {
         try administrator.require(.admin)
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {
             throw BlogError(.invalid, "Turn federation on first.")
         }
-        let list = try await blocking { () throws(BlogError) in try Blocklist(text, usual: kind) }
+        let list = try await blocking { () throws(BlogError) in try Blocklist(text, default: kind) }
         var known: [String: HostRule] = [:]
         for stored in try await storedRules() { known[stored.rule.host] = stored.rule }
         var (result, changes) = (RuleImport(), [(new: HostRule, former: HostRule?)]())
@@ -166,8 +168,9 @@ extension FederationAdmin {
             }
             // An instance's people may have another host in their names. A program without an index knows only the
             // names.
-            let places = [other.text.lowercased(), federation.person(other)?.host].compactMap { $0 }
-            if places.contains(where: after.blocks), !places.contains(where: before.blocks) {
+            let host = index.readIfPresent { $0.federation.account(named: other)?.remote?.host }
+            let targets = [other.text.lowercased(), host].compactMap { $0 }
+            if targets.contains(where: after.blocks), !targets.contains(where: before.blocks) {
                 counts[own, default: 0] += 1
             }
         }

@@ -93,7 +93,7 @@ extension BlocklistService {
         let text = String(decoding: plain, as: UTF8.self)
         guard !plain.contains(0), first != UInt8(ascii: "<"),
             first != UInt8(ascii: "[") || (try? JSONParser.parse(Array(text.utf8))) != nil,
-            let list = try? Blocklist(text, usual: .block)
+            let list = try? Blocklist(text, default: .block)
         else { throw .unreadable }
         let own = [site?.host, site?.accountDomain].compactMap { $0 }
         let rules = list.rows.compactMap { row -> HostRule? in

@@ -28,7 +28,7 @@ package struct BlocklistService: BlogService {
         guard lists.all.count <= BlogLimits.blocklists else {
             throw BlogError(.invalid, "A site can subscribe to \(BlogLimits.blocklists) blocklists. Remove one first.")
         }
-        lists.all[try lists.place(of: address)].checked = 0
+        lists.all[try lists.position(of: address)].checked = 0
         try await save(lists, BlogTransaction(by: administrator, atLeast: .admin))
     }
 
@@ -37,7 +37,7 @@ package struct BlocklistService: BlogService {
         let end = ContinuousClock.now + timeout
         while true {
             let lists = try await read()
-            let list = lists.all[try lists.place(of: address)]
+            let list = lists.all[try lists.position(of: address)]
             if list.checked > 0 && lists.isSettled || ContinuousClock.now > end { return list }
             try await Task.sleep(for: .milliseconds(200))
         }
@@ -53,13 +53,13 @@ package struct BlocklistService: BlogService {
     package func accept(_ address: String, version: String, by administrator: Administrator) async throws {
         try administrator.require(.admin)
         var lists = try await read()
-        let place = try lists.place(of: address)
-        let list = lists.all[place]
+        let position = try lists.position(of: address)
+        let list = lists.all[position]
         guard list.pending?.id == version, let plan = try await preview(list) else { throw BlogError.justChanged }
         try await federationAdmin.checkRoom(
             for: plan.changes.count { $0.old == nil } - plan.changes.count { $0.new == nil })
-        lists.all[place].applied = list.pending
-        lists.all[place].pending = nil
+        lists.all[position].applied = list.pending
+        lists.all[position].pending = nil
         lists.isSettled = false
         try await save(
             lists,
@@ -72,7 +72,7 @@ package struct BlocklistService: BlogService {
     package func unsubscribe(_ address: String, by administrator: Administrator) async throws {
         try administrator.require(.admin)
         var lists = try await read()
-        let list = lists.all.remove(at: try lists.place(of: address))
+        let list = lists.all.remove(at: try lists.position(of: address))
         // After a restore, even a list without an applied version may have rules.
         lists.isSettled = false
         try await save(

@@ -65,8 +65,10 @@ package struct BlocklistSubscription: Equatable, Sendable {
         }
         self.address = address
         (applied, pending) = (version("applied"), version("pending"))
-        (checked, skipped) = (map["checked"]?.id ?? 0, map["skipped"]?.int ?? 0)
-        (problem, detail) = (map["problem"]?.text.flatMap(Problem.init), map["detail"]?.text ?? "")
+        checked = map["checked"]?.id ?? 0
+        skipped = map["skipped"]?.int ?? 0
+        problem = map["problem"]?.text.flatMap(Problem.init)
+        detail = map["detail"]?.text ?? ""
     }
 
     fileprivate var value: Value {
@@ -109,10 +111,10 @@ struct BlocklistSubscriptions: Sendable {
         ]
     }
 
-    func place(of address: String) throws(BlogError) -> Int {
-        guard let place = all.firstIndex(where: { $0.address == address.trimmed }) else {
+    func position(of address: String) throws(BlogError) -> Int {
+        guard let position = all.firstIndex(where: { $0.address == address.trimmed }) else {
             throw BlogError(.notFound, "This site does not subscribe to that list.")
         }
-        return place
+        return position
     }
 }

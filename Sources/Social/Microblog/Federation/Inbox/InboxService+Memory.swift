@@ -18,7 +18,7 @@ extension InboxService {
             return true
         }
         let approved = try await database.readAll(template, from: BlogSpaces.relations).compactMap {
-            $0.tuple.fields.last?.text
+            GrantedApproval.layout.row($0)?[.activity].text
         }
         // Admins free the quota by blocking the instance that has filled it.
         let held = Dictionary(approved.map { (RemotePerson.host(of: $0), 1) }, uniquingKeysWith: +).filter {

@@ -109,6 +109,7 @@ package struct InboxService: BlogService {
         // A move has stored the actor already. Deletions often come from unknown actors, and a report comes
         // from an instance.
         case .move, .delete, .report: break
+        case .changeProfile: try await federation.steps(toRemember: activity.person, isChange: true, in: &transaction)
         default:
             try await federation.steps(toRemember: activity.person, in: &transaction)
         }

@@ -9,7 +9,7 @@ extension FederationMaintenance {
     /// Sends an `Accept` to waiting remote followers, because the local user now accepts everybody.
     func acceptWaitingFollowers() async throws {
         for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
-            guard record.values.count == 1, let start = record.values[0].id else { continue }
+            guard record.isWellFormed, let start = record[.after].id else { continue }
             let known = Transaction.TemplateExpression(record.template)
             let template = FactKind.follow.template(about: .name(record.by))
             // Later follows were accepted at once.

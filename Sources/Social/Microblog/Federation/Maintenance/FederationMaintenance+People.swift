@@ -46,8 +46,10 @@ extension FederationMaintenance {
         for user in index.read({ $0.accounts.values.map(\.name) }) {
             guard let person = index.read({ $0.person(user) }) else { continue }
             names.formUnion([person.muted.keys, person.blocked.keys].joined())
-            for kind in [PersonalRecord.Kind.note, .alias, .successor] {
-                names.formUnion((person.records[kind] ?? [:]).values.compactMap { $0.values[0].name })
+            for (kind, column) in [
+                (PersonalRecord.Kind.note, OwnedColumn.user), (.alias, .handle), (.successor, .handle),
+            ] {
+                names.formUnion((person.records[kind] ?? [:]).values.compactMap { $0[column].name })
             }
             await Task.yield()
         }

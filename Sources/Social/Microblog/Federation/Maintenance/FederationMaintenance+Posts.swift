@@ -18,7 +18,7 @@ extension FederationMaintenance {
     func limitPosts() async throws {
         let (count, bytes) = index.read { ($0.federation.posts.count, $0.federation.posts.memory) }
         guard count > 0 else { return }
-        let (limits, kept) = (try await retentionLimits(), federation.memory.keptPosts.withLock { $0 })
+        let (limits, kept) = (try await retentionLimits(), federation.memory.retainedPosts.withLock { $0 })
         if count - kept.count > limits.count || bytes - kept.bytes > limits.bytes {
             try await sweepPosts(limits, at: clock.now)
         }
@@ -38,7 +38,7 @@ extension FederationMaintenance {
         let (space, record) = (FederationSpaces.hosts, LastSweep.layout.template())
         let swept = LastSweep.layout.row(try await database.readAll(record, from: space).last)?[.time].id ?? 0
         let plan = RetentionPlan(posts, limits, swept: swept, now: now)
-        federation.memory.keptPosts.withLock { $0 = plan.kept }
+        federation.memory.retainedPosts.withLock { $0 = plan.kept }
         let largest = plan.held.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(10)
         federation.memory.quotaHolders.withLock { $0 = largest.map { ($0.key, $0.value) } }
         try await report(plan.overQuota, at: now)

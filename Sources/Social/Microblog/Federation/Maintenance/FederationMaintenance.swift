@@ -88,10 +88,10 @@ struct FederationMaintenance: BlogService {
     /// Adds this cluster to the setting, so that copies of the site know that they are copies.
     private func nameCluster() async throws {
         guard let setting = federation.setting, setting.state == .on, setting.cluster == nil,
-            let place = await federation.place(), place.address == setting.address
+            let endpoint = await federation.endpoint(), endpoint.address == setting.address
         else { return }
         var named = setting
-        named.cluster = place.cluster
+        named.cluster = endpoint.cluster
         let known = Template(exactly: setting.fields)
         try await database.commitIfMatched(
             BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.guard, with: named.fields)])

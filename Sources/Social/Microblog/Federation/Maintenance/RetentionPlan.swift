@@ -114,7 +114,9 @@ struct RetentionPlan: Sendable {
     /// - Returns: the posts that are within no quota.
     private mutating func keep(_ posts: [Post], within bytes: Int) -> [Post] {
         // Strangers have a half of their own, so that a flood from many domains leaves room for followed accounts.
-        var (followed, strangers, chosen) = (Quota(free: bytes / 2), Quota(free: bytes / 2), Quota(free: bytes))
+        var followed = Quota(free: bytes / 2)
+        var strangers = Quota(free: bytes / 2)
+        var chosen = Quota(free: bytes)
         return posts.filter { post in
             let isKept =
                 post.isAddressed
@@ -148,7 +150,8 @@ struct RetentionPlan: Sendable {
             // One more percent is deleted, so that the next posts fit without another plan.
             guard count > limits.count - limits.count / 100 || bytes > limits.bytes - limits.bytes / 100 else { return }
             doomed.append(post.id)
-            (count, bytes) = (count - 1, bytes - post.bytes)
+            count = count - 1
+            bytes = bytes - post.bytes
         }
     }
 }

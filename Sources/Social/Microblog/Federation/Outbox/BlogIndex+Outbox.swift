@@ -33,7 +33,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a followers-only post goes to remote followers. That is decided when it is written.
-    func reachesRemoteFollowers(_ post: UInt64) -> Bool { sharedPosts.contains(post) }
+    func reachesRemoteFollowers(_ post: UInt64) -> Bool { sharedPosts[post] != nil }
 
     /// Whether a reply goes only to the remote author of its parent, who has not approved it.
     func isHeld(_ post: UInt64) -> Bool {
@@ -55,7 +55,7 @@ extension BlogIndex.State {
         if limited?.details.isMembersOnly == true { return false }
         switch limited?.visibility ?? .public {
         case .public, .unlisted: break
-        case .private where sharedPosts.contains(post): break
+        case .private where reachesRemoteFollowers(post): break
         case .private, .direct: guard limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
         let topic = limited?.topic ?? topics.key(of: header.topic)
@@ -88,9 +88,10 @@ extension BlogIndex.State {
             var entry = makeEntry(canUndo ? .deleting : .delete, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
-                // Somebody who reacted to the post has a copy, even after unfollowing.
-                entry.to = Set(remoteUsers(whoHave: id.rawValue) + reactors(to: id.rawValue)).sorted().map(\.text)
-                entry.isForFollowers = sharedPosts.contains(id.rawValue)
+                // Former followers still have their copies.
+                let holders = reactors(to: id.rawValue) + (sharedPosts[id.rawValue] ?? [])
+                entry.to = Set(remoteUsers(whoHave: id.rawValue) + holders).sorted().map(\.text)
+                entry.isForFollowers = reachesRemoteFollowers(id.rawValue)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
             return [entry.step()]
@@ -110,7 +111,8 @@ extension BlogIndex.State {
                 return entry.step()
             }
         case .pin(let post, let isSet):
-            return isPublic(post.rawValue) ? [makeEntry(isSet ? .pin : .unpin, on: post).step()] : []
+            let isKnown = isPublic(post.rawValue) || reachesRemoteFollowers(post.rawValue) && isSent(post.rawValue)
+            return isKnown ? [makeEntry(isSet ? .pin : .unpin, on: post).step()] : []
         case .edit(let id, let newVersion):
             // An edit may be the first to mention a remote user.
             return isSent(id.rawValue) || mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
@@ -198,6 +200,7 @@ extension BlogDatabase {
         // Older servers cannot send pins. Other instances still find them in the user's collection.
         if case .pin = action, !hasFeatureLevel9 { return [] }
         let isByServer = transaction.credential == .user(BlogSpaces.server)
+        if isByServer, let step = action.serverEntryAboutAccount { return [step] }
         return index.read { $0.outboxSteps(for: action, by: transaction.user, isByServer: isByServer) }
     }
 

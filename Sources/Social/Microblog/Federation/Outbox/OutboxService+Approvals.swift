@@ -25,7 +25,8 @@ extension OutboxService {
             )
         }
         guard let quote, let uri = try await uri(of: TupleID(quote.post), at: site) else { return }
-        (note.quote, note.quoteApproval) = (uri, quote.approval)
+        note.quote = uri
+        note.quoteApproval = quote.approval
     }
 
     /// The document by which the author of a local post approves of a quote or reply; nil if the author does not, or no longer does.
@@ -52,7 +53,7 @@ extension OutboxService {
             let found = try await server.read(
                 GrantedApproval.template(token, about: post, by: author), from: BlogSpaces.relations, timeout: .none,
                 consistency: .linearizable)
-            guard let granted = found.tuple?.tuple.fields.last?.text else { return nil }
+            guard let granted = GrantedApproval.layout.row(found.tuple)?[.activity].text else { return nil }
             uri = granted
         }
         let interaction = Interaction.allCases.first { $0.token(for: uri) == token } ?? .quote

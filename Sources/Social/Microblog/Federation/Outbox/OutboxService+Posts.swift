@@ -55,6 +55,21 @@ extension OutboxService {
         return status
     }
 
+    /// The pinned followers-only posts of a local user that an instance may fetch, because the user has a follower there.
+    package func closedPins(of name: AccountName, for host: String) -> [TupleID] {
+        let pins = index.read { state in
+            state.newestFirst(state.personal[name]?.pins).filter {
+                state.reachesRemoteFollowers($0) && state.isSent($0) && state.author(ofPost: $0) == name
+            }
+        }
+        return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins.map(TupleID.init)
+    }
+
+    /// Whether `closedPins(of:for:)` has this post.
+    package func isClosedPin(_ post: TupleID, for host: String) -> Bool {
+        index.read { $0.author(ofPost: post.rawValue) }.map { closedPins(of: $0, for: host).contains(post) } ?? false
+    }
+
     /// Asks the tuplespace and not the index, which may learn a moment later that a topic is private.
     private func isPrivate(topic: String) async throws(Failure) -> Bool {
         for spelling in Spelling.all(ofTopic: topic) {

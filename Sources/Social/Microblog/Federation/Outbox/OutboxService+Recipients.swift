@@ -17,11 +17,19 @@ extension OutboxService: Recipients {
         index.read { !$0.recipients(of: entry, $0.resolvedAudience(of: entry), at: host, limit: 1).isEmpty }
     }
 
-    package func prerequisites(of entry: OutboxEntry) -> [UInt64] {
+    package func prerequisites(of entry: OutboxEntry) -> [Matter] {
         switch entry.action {
-        case .post: index.read { $0.parent(of: entry.object).map { [$0.post] } } ?? []
-        case .edit, .refresh, .delete, .pin, .unpin: [entry.object]
-        default: []
+        case .post:
+            let claims = index.read { $0.claims(of: entry.object) }
+            return [claims?.parent?.post, claims?.quoted].compactMap { $0.map(Matter.object) }
+        case .boost, .forward: return [entry.matter, .object(entry.post)]
+        case .edit, .refresh, .delete, .pin, .unpin, .profile, .move, .deleteAccount, .follow, .undoFollow, .block,
+            .undoBlock, .like, .undoLike, .undoBoost:
+            return [entry.matter]
+        // The other instance has asked for these responses, or they have the same effect in any order.
+        case .deleting, .accept, .reject, .report, .vote, .requestQuote, .acceptQuote, .rejectQuote, .revokeQuote,
+            .acceptReply, .rejectReply:
+            return []
         }
     }
 
@@ -78,7 +86,8 @@ extension BlogIndex.State {
             }
             if let limited = limited[post], limited.visibility.isClosed {
                 guard isSent(post) else { return Audience() }
-                return Audience(hasFollowers: reachesRemoteFollowers(post), names: Array(limited.audience))
+                let holders = entry.action == .post ? [] : sharedPosts[post] ?? []
+                return Audience(hasFollowers: reachesRemoteFollowers(post), names: limited.audience + holders)
             }
             let claims = claims(of: post)
             let others = [claims?.parent?.author, claims?.quoted.flatMap(author(ofPost:))].compactMap { $0 }
@@ -146,6 +155,14 @@ extension BlogIndex.State {
         return names.sorted()
     }
 
+    /// One follower for each inbox that gets a new followers-only post of this user.
+    func remoteAddressees(ofPostBy author: AccountName) -> [AccountName] {
+        guard let inboxes = federation.followerInboxes[author] else { return [] }
+        let groups = inboxes.hosts.lazy.filter { !federation.isBlocked($0) }.flatMap { inboxes.groups(at: $0) }
+        let names = groups.compactMap { group in group.first { followers[author]?[$0] != nil } }
+        return names.prefix(FederationLimits.rememberedInboxes).sorted()
+    }
+
     /// The only people who get an activity; nil if its audience decides. Users can write any names into their outbox
     /// entries, so these count only where they must: for the person who is blocked.
     private func named(by entry: OutboxEntry) -> [AccountName]? {
@@ -193,14 +210,14 @@ extension BlogIndex.State {
         if isPublic(post) { return true }
         guard limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)
-            || sharedPosts.contains(post) && followers[author]?[name] != nil
+            || reachesRemoteFollowers(post) && followers[author]?[name] != nil
     }
 
     /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
     private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
         // The edit of a followers-only post goes to those who got the post.
         let time =
-            [.edit, .refresh].contains(entry.action) && sharedPosts.contains(entry.object) ? entry.object : entry.id
+            [.edit, .refresh].contains(entry.action) && reachesRemoteFollowers(entry.object) ? entry.object : entry.id
         return beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < time } ?? false
     }
 
@@ -244,15 +261,21 @@ extension BlogIndex.State {
     private func isReached(_ other: RemotePerson, by entry: OutboxEntry) -> Bool {
         // The instance of a suspended actor must learn that a follow has ended.
         if [.reject, .undoFollow].contains(entry.action) { return true }
-        // The other instance must learn of the block itself, and of everything that is taken back.
-        let isDespiteBlock =
-            [.block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply].contains(
-                entry.action)
-            || entry.action == .delete && !entry.isForFollowers || entry.action == .move && !entry.to.isEmpty
-            // Those who were spammed have often blocked the spammer before the suspension.
-            || entry.action == .profile && isSuspended(AccountName(entry.person))
-        return !federation.isBlocked(other)
-            && (isDespiteBlock || !blocks(AccountName(entry.person), AccountName(other.name)))
+        guard !federation.isBlocked(other) else { return false }
+        let (user, name) = (AccountName(entry.person), AccountName(other.name))
+        guard blocks(user, name) else { return true }
+        // The instance may have a copy of a post from before the block.
+        let start = [person(user)?.blocked[name], person(name)?.blocked[user]].compactMap { $0 }.min()
+        let isBeforeBlock = entry.object < start ?? 0
+        // Despite a block, the other instance must learn of the block itself, and of everything that is taken back.
+        switch entry.action {
+        case .block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply: return true
+        // Those who were spammed have often blocked the spammer before the suspension, and its end must follow it.
+        case .profile, .move: return true
+        case .delete: return !entry.isForFollowers || isBeforeBlock && entry.to.contains(other.name)
+        case .edit: return isBeforeBlock && isPublic(entry.object)
+        default: return false
+        }
     }
 
     /// Whether one of two people blocks the other. This has no exception for moderators.

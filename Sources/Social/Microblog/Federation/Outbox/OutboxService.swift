@@ -21,7 +21,7 @@ package struct OutboxService: BlogService {
     package var claimToSend: Claim { Claim(.sender, of: database) }
 
     /// The changes that a scheduler may leave unread. A user who posts a lot writes a few hundred activities an hour.
-    private static let unreadNews = 10_000
+    private static let unreadChangeLimit = 10_000
 
     /// The state from which a `DeliveryScheduler` begins, and a stream of all later changes. The stream ends if this
     /// server is too busy to read it. Then begin again with a new scheduler.
@@ -38,7 +38,7 @@ package struct OutboxService: BlogService {
         }
         guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
         let (news, continuation) = AsyncStream.makeStream(
-            of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadNews))
+            of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadChangeLimit))
         let newest = stored.last?.id ?? TupleID(0)
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
@@ -133,12 +133,10 @@ package struct OutboxService: BlogService {
         return false
     }
 
-    /// The longest time for which a server waits without looking. The clock of the cluster may be corrected meanwhile.
-    private static let longestWait: UInt64 = 60_000
-
     /// Returns when there may be work: an outbox entry was written anywhere in the cluster, or a time has come. All
     /// servers wait here, which costs no write.
-    package func waitForWork() async {
+    /// - Parameter longest: the longest time without a look at the clock.
+    package func waitForWork(lookingEvery longest: Duration) async {
         while !Task.isCancelled {
             do {
                 guard index.isCurrent else {
@@ -149,7 +147,7 @@ package struct OutboxService: BlogService {
                 let start = try await index.position(of: server, .local)
                 if try await hasWork(at: clock.now) { return }
                 let (next, now) = (try await settledRecord()?.nextTry ?? 0, clock.now)
-                let wait = next > now ? min(next - now, Self.longestWait) : Self.longestWait
+                let wait = next > now ? min(.milliseconds(next - now), longest) : longest
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     let signs = [
                         (FederationSpaces.out, OutboxEntry.template), (FederationSpaces.hosts, HeardRecord.template),
@@ -162,7 +160,7 @@ package struct OutboxService: BlogService {
                             }
                         }
                     }
-                    group.addTask { try await Task.sleep(for: .milliseconds(wait)) }
+                    group.addTask { try await Task.sleep(for: wait) }
                     defer { group.cancelAll() }
                     try await group.next()
                 }

@@ -207,8 +207,10 @@ package struct DecisionService: BlogService {
     /// The account with this name, if this member of the staff may act against it.
     func subject(_ name: AccountName, of staff: Administrator) async throws -> Account {
         if case .user(let user) = staff, user.role < .moderator { throw BlogError.needs(.moderator) }
+        // Commands have no index, and find no remote account. They act against one through its federation rule.
         let found =
-            name.isRemote ? index.read { $0.federation.account(named: name) } : try await database.currentAccount(name)
+            name.isRemote
+            ? index.readIfPresent { $0.federation.account(named: name) } : try await database.currentAccount(name)
         guard let account = found else { throw BlogError.noAccount }
         if case .user(let user) = staff {
             try user.checkIsNot(account.name)

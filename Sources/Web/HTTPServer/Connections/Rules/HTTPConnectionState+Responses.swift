@@ -85,7 +85,8 @@ extension HTTPConnectionState {
         guard let exchange else { return }
         if let reply = exchange.expectedReply { if isAwaitingAnswer { writtenReply = reply } else { track(reply) } }
         self.exchange?.expectedReply = nil
-        (isReaderWaiting, isWriterWaiting) = (false, false)
+        isReaderWaiting = false
+        isWriterWaiting = false
         if exchange.isLast {
             let isSending = exchange.isReceiving && exchange.bodyFailure == nil
             end(droppingInputFor: isSending ? Deadlines.dropping : Deadlines.lastResponse)

@@ -202,7 +202,7 @@ extension MastodonAPI.Call {
 
     /// The part of a complete list for which a moderator asks.
     func page<Item>(of all: [Item], _ id: (Item) -> TupleID) throws -> [Item] {
-        let (bounds, limit) = (try parameters.page(), parameters.limit(usual: 100, maximum: 200))
+        let (bounds, limit) = (try parameters.page(), parameters.limit(default: 100, maximum: 200))
         let within = all.filter { bounds.contains(id($0)) }
         return Array(bounds.minID == nil ? within.prefix(limit) : within.suffix(limit))
     }

@@ -1,0 +1,96 @@
+import TupleSpace
+
+/// Posts that were deleted after the backup from which the site was restored. Nobody may read them again by accident, but a mistaken deletion is a
+/// common reason for a restore. So they are kept like posts whose deletion can be undone, until an admin decides.
+extension PostService {
+    /// Stands for the user who deleted such a post. No account can have this name.
+    private static let restore: AccountName = ":restore:"
+
+    private static func withheld(_ id: TupleID? = nil) -> Template {
+        LimitedPost.deletedLayout.template([.id: id.map { .id($0.rawValue) }, .deleter: .name(restore)])
+    }
+
+    /// Safe to repeat after a failure.
+    func withhold(_ ids: [TupleID]) async throws {
+        guard !ids.isEmpty else { return }
+        try await database.openLimited()
+        try await Self.concurrently(ids) { try await withhold($0) }
+        try await database.catchUp(.local)
+    }
+
+    private func withhold(_ id: TupleID) async throws {
+        let (tuple, details) = index.read { ($0.limited[id.rawValue]?.tuple, $0.details(of: id.rawValue)) }
+        let (space, template) =
+            tuple == nil ? (BlogSpaces.posts, Timeline.everyone.template) : (BlogSpaces.limited, LimitedPost.template)
+        let page = Page(only: tuple.map { TupleID($0) } ?? id)
+        guard
+            let stored = try await server.readAll(template, from: space, page: page, consistency: .local).tuples.first,
+            let post = Post(stored, in: space)
+        else { return }
+        let steps: [Transaction.Step] = [
+            .absent(space: BlogSpaces.limited, .init(Self.withheld(id))),
+            .write(post.deleted(with: details ?? PostDetails(), by: Self.restore), to: BlogSpaces.limited),
+        ]
+        try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+        // Another post may have the same text, so a transaction could take the wrong one.
+        _ = try await server.take(stored.id, from: space)
+    }
+
+    /// Publishes all withheld posts again, under their old ids. Other instances have deleted their copies, and are not told.
+    func bringBackWithheld() async throws {
+        try await Self.concurrently(try await kept(Self.withheld())) { kept in
+            let steps: [Transaction.Step] = [
+                .take(space: BlogSpaces.limited, .init(exactly: kept.tuple.fields)),
+                .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
+            ]
+            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+        }
+    }
+
+    /// Deletes a withheld post for good.
+    func dropWithheld(_ id: TupleID) async throws {
+        for stored in try await kept(Self.withheld(id)) { try await drop(stored) }
+    }
+
+    /// Deletes all posts for good that were withheld before this time.
+    func dropWithheld(before time: UInt64 = .max) async throws {
+        let older = try await kept(Self.withheld()).filter { clock.time(of: $0.id) < time }
+        try await Self.concurrently(older) { try await drop($0) }
+    }
+
+    /// Whether any post waits for an admin's decision.
+    package func hasWithheld() async throws -> Bool {
+        try await server.count(Self.withheld(), in: BlogSpaces.limited).count > 0
+    }
+
+    private func kept(_ template: Template) async throws -> [StoredTuple] {
+        // Before the space was closed, anybody could have written such a tuple.
+        guard try await database.isSetUp(.local) else { return [] }
+        return try await server.readAllPages(template, from: BlogSpaces.limited)
+    }
+
+    /// The kept tuple goes last, so that another attempt finds it.
+    private func drop(_ kept: StoredTuple) async throws {
+        let stored = StoredTuple(id: kept.id, tuple: Tuple(Array(kept.tuple.fields.dropLast())))
+        if let post = Post(stored, in: BlogSpaces.limited) {
+            let images = pictures.onlyShown(by: post.id, post.limited?.details.images.map(\.id) ?? [], of: post.user)
+            try await pictures.show([], insteadOf: images, by: post.user)
+            for (template, space) in OwnedLayout.templates(about: post.id) {
+                try await database.takeAll(template, space)
+            }
+        }
+        _ = try await server.take(kept.id, from: BlogSpaces.limited)
+    }
+
+    /// A vandal may have deleted thousands of posts, and the cluster handles concurrent requests in one batch.
+    private static func concurrently<Item: Sendable>(
+        _ items: [Item], _ body: @escaping @Sendable (Item) async throws -> Void
+    ) async throws {
+        for batch in items.batches(of: 32) {
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for item in batch { group.addTask { try await body(item) } }
+                try await group.waitForAll()
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+import Pictures
+import Timeouts
+import TupleSpace
+
+/// Gives up uploads that no server can convert any more, so that their authors are told. The server that accepted one may have left the cluster,
+/// and the others may lack ffmpeg, HDR or memory.
+///
+/// No server knows what the others can convert. But one that could would begin at once, unless it is busy with another upload.
+struct StrandedUploads {
+    let pictures: PictureService
+    /// For each pending upload, the successive checks in which no server converted anything.
+    private var idleChecks: [UInt64: Int] = [:]
+
+    init(pictures: PictureService) { self.pictures = pictures }
+
+    /// Runs until the task is cancelled.
+    static func watch(_ pictures: PictureService) async {
+        var uploads = StrandedUploads(pictures: pictures)
+        while await Task.pause(for: .seconds(60)) { await uploads.check() }
+    }
+
+    /// Call this once a minute.
+    mutating func check() async {
+        let pending = pictures.index.read { Array($0.media.pending.keys) }
+        let log = pictures.database.log
+        // An outage says nothing about the servers' abilities.
+        let isIdle = await log.attempt(to: "look for conversions") { [self] in try await self.isIdle(pending) } == true
+        idleChecks =
+            isIdle ? Dictionary(uniqueKeysWithValues: pending.map { ($0, idleChecks[$0, default: 0] + 1) }) : [:]
+        for (id, checks) in idleChecks where checks >= VideoLimits.strandedMinutes {
+            await log.attempt(to: "give up a conversion") { [pictures] in
+                try await pictures.changePending(TupleID(id)) { $0.files?.recording?.state = .failed(.noServer) }
+            }
+        }
+    }
+
+    private func isIdle(_ pending: [UInt64]) async throws -> Bool {
+        for id in pending {
+            // The linearizable read brings this server up to date, and fails without a leader.
+            _ = try await pictures.stored(TupleID(id), .linearizable)
+            if try await Claim(.conversion, .id(id), of: pictures.database).state() != .free { return false }
+        }
+        return true
+    }
+}
