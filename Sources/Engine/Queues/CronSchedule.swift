@@ -77,8 +77,8 @@ public struct CronSchedule: Sendable {
 
     /// The first moment at which clocks show this local time. If they skip it, the end of the gap.
     private func instant(_ wall: TimeInterval) -> TimeInterval {
-        let (before, behind) = (offset(at: wall - Self.day), offset(at: wall + Self.day))
-        let times = [wall - max(before, behind), wall - min(before, behind)]
+        let (before, after) = (offset(at: wall - Self.day), offset(at: wall + Self.day))
+        let times = [wall - max(before, after), wall - min(before, after)]
         if let shown = times.first(where: { $0 + offset(at: $0) == wall }) { return shown }
         var (low, high) = (times[0], times[1])
         while high - low > 1 {

@@ -4,6 +4,11 @@ import TupleSpace
 import ZeroMQ
 
 /// The work of the client's only background thread. It owns the connection, the sessions and all unanswered requests.
+///
+/// Callers put submissions into `inbox`. Each turn of `run` takes them, reads the server's responses, handles the timers, and sends frames.
+/// A request stays in `pending` until it is answered or given up. Its id waits in `sendQueue` until the connection takes it, or in
+/// `backingOff` if the cluster could not do it yet. After a change of servers, unanswered requests are sent again. A command keeps its
+/// session and sequence number, so the cluster executes it only once.
 final class ClientLoop {
     let inbox: Inbox
     let settings: ClientSettings

@@ -314,8 +314,8 @@ struct DecisionTableTests {
         let page = Repository.url("docs/formats/write-ahead-log.md")
         let text = try String(contentsOf: page, encoding: .utf8)
         for row in Row.allCases {
-            let words = row.words
-            let cells = [words.followedBy, words.behind, words.decision].map { $0.isEmpty ? "" : $0 + " " }
+            let shown = row.cells
+            let cells = [shown.followedBy, shown.afterLastBatch, shown.decision].map { $0.isEmpty ? "" : $0 + " " }
             #expect(text.contains("| \(cells[0])| \(cells[1])| \(cells[2])|"), "\(row)")
         }
     }

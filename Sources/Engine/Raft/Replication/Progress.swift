@@ -1,6 +1,12 @@
 import StarlingCollections
 
 /// The leader's knowledge about one other member.
+///
+/// `match` is what the member certainly has, and `next` is what the leader sends next. A member begins in `probe`, where each rejection moves
+/// `next` back. Once the member accepts a request, the logs agree, and it enters `replicate`: `next` then runs ahead, and `inflight` records
+/// the unanswered requests, so that their number and bytes can be limited. A valid rejection leads back to `probe`. If the member needs
+/// compacted entries, it stays in `snapshot` during the transfer. The other fields record when the member last answered, which reads, leases
+/// and the check for a quorum use.
 struct Progress: Sendable {
     enum State: Sendable {
         /// The leader does not know where the logs agree, and sends one request with entries at a time.

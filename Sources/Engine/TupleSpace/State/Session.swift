@@ -29,6 +29,10 @@ enum Outcome: Sendable {
 }
 
 /// A client's session. It knows which of the client's commands are pending, replied or acknowledged.
+///
+/// The client numbers its commands. `commands` keeps the outcome of each until the client acknowledges it, so that a repeated command gets
+/// the same reply and is not executed again. Of an acknowledged command, only the number remains: below `floor`, or in `ranges` if a lower
+/// number is still open, such as that of a waiting take. A range that reaches the floor is merged into it.
 struct Session: Sendable {
     struct Command: Sendable {
         var sequence: UInt64

@@ -103,10 +103,10 @@ extension TupleStore {
     ) async throws(Failure) -> (tuples: [StoredTuple], next: TupleID?, position: Position) {
         var result = try await readAll(template, from: space, page: page, consistency: consistency)
         while result.tuples.isEmpty, let next = result.next {
-            let (tuples, behind, _) = try await readAll(
+            let (tuples, following, _) = try await readAll(
                 template, from: space, page: page.behind(next), consistency: consistency)
             result.tuples = tuples
-            result.next = behind
+            result.next = following
         }
         return result
     }

@@ -3,6 +3,10 @@ import Raft
 
 /// Reads a data directory's segments from the oldest to the newest, judges them, and repairs what can be repaired.
 ///
+/// `readSegments` scans each segment into `replay`, and `OpeningDecision` judges its end: it is complete, the log continues there, a crash
+/// has torn its tail, or it is damaged. The segments after damage are set aside, and the server must not vote until it is repaired. Then
+/// `chooseSnapshot` finds the snapshot that the entries follow, and `LogCore` takes over the segments and the offset at which to continue.
+///
 /// It changes nothing on the disk before it has read the headers of all segments. So it leaves directories of newer versions and other servers alone.
 struct LogOpening<Files: FileSystem> {
     let files: Files

@@ -28,7 +28,7 @@ enum OpeningDecision: Equatable {
         case successorAgrees, successorDisagrees, successorIsMissing, successorIsDamaged
 
         /// The row's text in the documentation: the segment that follows, the bytes after the last good batch, and the decision.
-        var words: (followedBy: String, behind: String, decision: String) {
+        var cells: (followedBy: String, afterLastBatch: String, decision: String) {
             switch self {
             case .headerIsDamaged:
                 (
