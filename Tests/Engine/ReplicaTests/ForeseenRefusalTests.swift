@@ -91,6 +91,21 @@ struct ForeseenRefusalTests {
         #expect(world.written(follower, passed) != nil)
     }
 
+    @Test("The repetition of an applied command gets its outcome, although the screen would refuse it now")
+    func screenedRepetition() {
+        var (world, leader) = world()
+        let keyed = TupleSpace.Operation.keyed(key: "k", digest: [], write(2))
+        let first = [world.command(leader, write(1), 2, caller: "ann"), world.command(leader, keyed, 3, caller: "ann")]
+        world.run(milliseconds: 100)
+        world.servers[leader].replica.screen = { _, _, _, _ in Failure(.invalidTuple, "refused") }
+        let again = [world.command(leader, write(1), 2, caller: "ann"), world.command(leader, keyed, 4, caller: "ann")]
+        let new = world.command(leader, write(3), 5, caller: "ann")
+        world.run(milliseconds: 500)
+        #expect(first.allSatisfy { world.written(leader, $0) != nil })
+        #expect(again.allSatisfy { world.failure(leader, $0) == nil && world.written(leader, $0) != nil })
+        #expect(world.failure(leader, new) == .invalidTuple)
+    }
+
     @Test("An anonymous client's oversized templates and keys are refused, and stay out of the log")
     func size() {
         var (world, leader) = world()

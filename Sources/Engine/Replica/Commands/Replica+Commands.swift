@@ -27,7 +27,10 @@ extension Replica {
     private func refusal(_ token: RequestToken, _ header: CommandHeader, _ operation: UnsafeRawBufferPointer)
         -> Failure?
     {
-        machine.foreseenRefusal(of: operation, under: header) ?? screen?(token, operation, header, machine)
+        if let failure = machine.foreseenRefusal(of: operation, under: header) { return failure }
+        guard let failure = screen?(token, operation, header, machine) else { return nil }
+        // A refusal says that nothing was done, so the client might send the command again as a new one.
+        return machine.isRepetition(operation, under: header) ? nil : failure
     }
 
     /// Holds back a command that seems forbidden, because it should not be written to every disk. But this server may be behind, so it first asks the

@@ -14,6 +14,14 @@ extension StateMachine {
         }
     }
 
+    /// Whether the command has an outcome already, by its sequence number or its idempotency key.
+    public func isRepetition(_ operation: UnsafeRawBufferPointer, under header: CommandHeader) -> Bool {
+        guard let view = OperationView(operation) else { return false }
+        return Array(header.caller.utf8).withUnsafeBytes { credential in
+            identify(credential) { isKnown(view, under: header, from: $0.name) } ?? false
+        }
+    }
+
     /// Why a large tuple would not fit into memory. Refusing it early spares disks and network.
     private func shortage(
         of operation: UnsafeRawBufferPointer, under header: CommandHeader, for caller: Caller
