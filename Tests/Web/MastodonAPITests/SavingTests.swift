@@ -8,6 +8,9 @@ import TupleSpace
 
 @Suite("Saving what was read changes nothing")
 struct SavingTests {
+    /// The marks that servers write or let expire by themselves, some seconds after the first account was created.
+    private static let marks: [Value?] = ["limited", "setting-up", "followers-only change"].map { .string($0) }
+
     /// The tuples of all spaces with settings, without their ids.
     private func settings(_ crew: Crew) async throws -> Set<String> {
         var found: Set<String> = []
@@ -17,7 +20,7 @@ struct SavingTests {
             for count in 1...8 {
                 let tuples = try await crew.store.acting(as: .user(BlogSpaces.server)).readAll(
                     Template(Array(repeating: .any, count: count)), from: space, page: Page(limit: 500)
-                ).tuples
+                ).tuples.filter { space != BlogSpaces.settings || !Self.marks.contains($0.tuple.fields.first) }
                 found.formUnion(tuples.map { "\(space) \($0.tuple)" })
             }
         }
