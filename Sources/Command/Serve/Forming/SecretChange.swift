@@ -57,7 +57,7 @@ struct SecretChange: Sendable {
             if obstacle == nil, member.map(isDone) == true { return true }
             if let obstacle, obstacle != told { log.warn("the change of the secret waits: \(obstacle)") }
             told = obstacle
-            // Another server's change of the configuration may be under way, and nothing tells when it ends.
+            // Another server's change of the configuration may be in flight, and nothing tells when it ends.
         } while (try? await Task.sleep(for: .milliseconds(300))) != nil
         return false
     }

@@ -88,6 +88,7 @@ final class DeliveryRound: Sendable {
                 events.add(.newsEnded)
             }
             group.addTask { [events, times] in
+                // No event tells that a pause or a back-off has ended. The sleep fails only if the task is cancelled.
                 while (try? await Task.sleep(for: times.tick)) != nil { events.tick() }
             }
             defer { group.cancelAll() }

@@ -160,6 +160,7 @@ package struct OutboxService: BlogService {
                             }
                         }
                     }
+                    // This task is the timeout of the wait.
                     group.addTask { try await Task.sleep(for: wait) }
                     defer { group.cancelAll() }
                     try await group.next()
