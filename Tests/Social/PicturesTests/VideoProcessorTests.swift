@@ -112,6 +112,24 @@ struct VideoProcessorTests {
         await #expect(throws: VideoError.unreadable) { _ = try await process(damaged) }
     }
 
+    @Test(
+        "only long conversions wait for idle time",
+        arguments: [("-f lavfi -i sine=d=1:r=8000", false), ("-f lavfi -i sine=d=61:r=8000", true)])
+    func priority(source: String, waits: Bool) async throws {
+        // This launcher notes its arguments, and enters no sandbox.
+        let launcher = "/tmp/launcher-\(UUID())"
+        let script = "#!/bin/sh\necho \"$@\" >> $0.log\nuntil [ $1 = -- ]; do shift; done\nshift\nexec \"$@\"\n"
+        try #require(
+            FileManager.default.createFile(
+                atPath: launcher, contents: Data(script.utf8), attributes: [.posixPermissions: 0o755]))
+        defer { for path in [launcher, launcher + ".log"] { unlink(path) } }
+        let noting = try #require(VideoProcessor(launcher: launcher))
+        let file = try TemporaryFile(SampleVideo.bytes(source, as: "wav"), in: "/tmp")
+        let made = try await noting.process(file, noting.probe(file, in: "/tmp"), converts: true, in: "/tmp")
+        #expect(made.probe.isPlayable)
+        #expect(try String(contentsOfFile: launcher + ".log", encoding: .utf8).contains("--conversion") == waits)
+    }
+
     @Test("incomplete files and playlists are refused by the probe")
     func unreadable() async throws {
         let whole = try [("", "mp4"), (" -movflags +faststart", "mp4"), ("", "mkv")].map {

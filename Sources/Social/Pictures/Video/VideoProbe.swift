@@ -58,6 +58,12 @@ public struct VideoProbe: Sendable {
         return abs(video.number("rotation")) % 180 == 90 ? (height, width) : (width, height)
     }
 
+    /// Whether a conversion takes only a moment: at most a minute, with the pixels of 30 frames in Full HD.
+    var isBrief: Bool {
+        milliseconds <= 60_000
+            && frames * (video.map { $0.number("width") * $0.number("height") } ?? 0) <= 30 * 1_920 * 1_080
+    }
+
     /// Whether all browsers play the streams as they are.
     public var isPlayable: Bool {
         guard canBeCopied else { return false }

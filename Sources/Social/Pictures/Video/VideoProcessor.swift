@@ -16,6 +16,15 @@ public struct ProcessedVideo: Sendable {
 ///
 /// The functions throw a `VideoError` if the file is at fault. After other errors, a second attempt may succeed.
 public struct VideoProcessor: Sendable {
+    private enum Work {
+        /// Reading packets, or decoding one frame.
+        case copying
+        /// Runs at normal priority. On a busy machine, even a tenth of a second of idle time can take minutes to come.
+        case briefConversion
+        /// Runs in idle time, for up to hours.
+        case longConversion
+    }
+
     /// Half of the processors stay free for the server. More than four threads would take too much memory.
     private var threads: String {
         String(min(budget.isSmall ? 1 : 4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)) / 2)))
@@ -90,15 +99,13 @@ public struct VideoProcessor: Sendable {
     public func process(_ file: TemporaryFile, _ known: VideoProbe, converts: Bool, in directory: String) async throws
         -> ProcessedVideo
     {
-        func ffmpeg(_ options: [String], _ file: TemporaryFile, isConversion: Bool = false) async throws
-            -> TemporaryFile
-        {
-            try await run("ffmpeg", ffmpegArguments(options), file, in: directory, isConversion: isConversion).output
+        func ffmpeg(_ options: [String], _ file: TemporaryFile, _ work: Work = .copying) async throws -> TemporaryFile {
+            try await run("ffmpeg", ffmpegArguments(options), file, in: directory, work).output
         }
         guard !converts || known.frames <= VideoLimits.frames else { throw VideoError.tooMuchWork }
+        let options = converts ? known.converting + (known.hasVideo ? encoder : []) : known.remuxing
         let result = try await ffmpeg(
-            converts ? known.converting + (known.hasVideo ? encoder : []) : known.remuxing, file, isConversion: converts
-        )
+            options, file, !converts ? .copying : known.isBrief ? .briefConversion : .longConversion)
         var made = ProcessedVideo(file: result, probe: try await streams(of: result, in: directory))
         // ffmpeg skips what it cannot read.
         if known.statesDuration, made.probe.milliseconds < known.milliseconds * 9 / 10 - 100 {
@@ -122,23 +129,25 @@ public struct VideoProcessor: Sendable {
 
     /// - Returns: the program's standard output, and the end of its standard error.
     private func run(
-        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
+        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, _ work: Work = .copying
     ) async throws -> (output: TemporaryFile, errors: String) {
         let (output, status, errors) = try await launch(
-            name, arguments, file, in: directory, isConversion: isConversion)
+            name, arguments, file, in: directory, isLong: work == .longConversion)
         // The probe accepted this file, so the fault may be ours.
-        if isConversion, status >> 8 != 0 { log("a conversion failed: \(String(errors.suffix(400)).debugDescription)") }
+        if work != .copying, status >> 8 != 0 {
+            log("a conversion failed: \(String(errors.suffix(400)).debugDescription)")
+        }
         try check(status, errors, of: name)
         return (output, errors)
     }
 
     /// Runs a program in the sandbox, and does not judge its status.
     func launch(
-        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
+        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isLong: Bool = false
     ) async throws -> (output: TemporaryFile, status: Int32, errors: String) {
         let sandbox =
             launcher.map {
-                [$0, "video", "--mebibytes", "\(budget.videoMebibytes)"] + (isConversion ? ["--conversion"] : []) + [
+                [$0, "video", "--mebibytes", "\(budget.videoMebibytes)"] + (isLong ? ["--conversion"] : []) + [
                     "--"
                 ]
             } ?? []
@@ -151,13 +160,13 @@ public struct VideoProcessor: Sendable {
                     try PictureProcess(
                         words[0], Array(words.dropFirst()), input: file.descriptor, result: result.descriptor
                     )
-                    .wait(.seconds(isConversion ? 6 * 3_600 : 120), keeping: 4 << 20) { isCancelled.withLock { $0 } }
+                    .wait(.seconds(isLong ? 6 * 3_600 : 120), keeping: 4 << 20) { isCancelled.withLock { $0 } }
                 }
             } onCancel: {
                 isCancelled.withLock { $0 = true }
             }
         }
-        let ending = isConversion ? try await work() : try await budget.inTurn(work)
+        let ending = isLong ? try await work() : try await budget.inTurn(work)
         try Task.checkCancellation()
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
