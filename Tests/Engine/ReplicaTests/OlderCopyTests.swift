@@ -63,6 +63,24 @@ struct OlderCopyTests {
         #expect(world.servers.allSatisfy { $0.replica.mayVote })
     }
 
+    @Test(
+        "A member that installs a snapshot is not called damaged", arguments: [5, Configuration.supportedFeatureLevel])
+    func installing(level: UInt32) throws {
+        var world = World(3, featureLevel: level) { $0.raft.supportedFeatureLevel = level }
+        let leader = world.elect()
+        world.open(leader)
+        world.run(milliseconds: 600)
+        let (follower, commit) = (world.servers[world.followers[0]].replica, world.servers[leader].replica.raft.commit)
+        world.milliseconds += 1
+        // Until the snapshot is durable, only the entries that the member knew to be committed count as its log.
+        let status = PeerStatus(
+            role: .follower, term: follower.raft.term, commit: commit, applied: .zero, last: commit.previous,
+            checkpoint: .zero, digest: 0, sentAt: world.now.nanoseconds, echo: world.now.nanoseconds, echoHeld: 0,
+            version: "")
+        world.pass(leader) { $0.receive(status, from: follower.id) }
+        #expect(!world.servers[leader].notices.contains { if case .peerForgot = $0 { true } else { false } })
+    }
+
     @Test("A server that returns too late with the lost entries reports the loss, and follows the others")
     func tooLate() {
         var (world, leader, forgetful, away) = begin()

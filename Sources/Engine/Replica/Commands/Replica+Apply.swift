@@ -169,10 +169,12 @@ extension Replica {
     mutating func receive(_ status: PeerStatus, from sender: NodeID) {
         peers.received(status, from: sender, at: now)
         if sender == raft.leader, status.role == .leader { overload.lag.leaderHas(status.last, at: now) }
+        // Older releases may report entries that are not on their disk yet, so nobody remembers how much they had.
+        let isDurable = understandsReminders(sender)
         step(
             .peerLog(
-                sender, last: status.last, commit: understandsReminders(sender) ? status.commit : .zero,
-                madeAfter: MonotonicTime(nanoseconds: status.echo)))
+                sender, last: isDurable ? status.last : max(status.last, status.commit),
+                commit: isDurable ? status.commit : .zero, madeAfter: MonotonicTime(nanoseconds: status.echo)))
         guard status.checkpoint > .zero, raft.configuration[sender] != nil else { return }
         let verdict = digests.compare(
             sender, at: status.checkpoint, digest: status.digest, leads: isLeader)
