@@ -2,6 +2,7 @@ import Federation
 import Foundation
 import HTTPServer
 import Microblog
+import Sodium
 import Synchronization
 import TestReceiver
 import Testing
@@ -42,6 +43,35 @@ struct MediaProxyTests {
             try await eventually("nothing comes from a blocked server") {
                 try await site.client.get(path).status == 404
             }
+        }
+    }
+
+    @Test("keep the addresses of release 0.1c, as long as an account or a post shows them")
+    func formerAddresses() async throws {
+        let store = InMemoryTupleStore()
+        let peer = try await TestPeer.start { request, _ in
+            request.target.hasSuffix(".png") ? .init(200, body: Array(smallGIF().utf8)) : nil
+        }
+        try await FederatedSite.use(peer, store: store) { site in
+            let secret = try await Microblog(store: store, settings: Microblog.Settings()).database.clusterSecret()
+            func text(_ bytes: some Sequence<UInt8>) -> String {
+                Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing(
+                    "=", with: "")
+            }
+            func status(_ name: String, key: [UInt8]? = nil) async throws -> Int {
+                let url = "https://b.example/\(name).png"
+                let code = SHA256.authenticationCode(of: Array("proxy:\(url)".utf8), key: key ?? secret)
+                return try await site.client.get("/proxy/\(text(url.utf8))/\(text(code.prefix(12)))").status
+            }
+            let both = Exchange(peer: peer, site: site)
+            _ = try await both.create(1, #""attachment":{"mediaType":"image/png","url":"https://b.example/moss.png"}"#)
+            #expect(try await [status("bea"), status("moss"), status("unshown")] == [200, 200, 404])
+            #expect(try await status("moss", key: Array(secret.reversed())) == 404)
+            try await both.send("Delete", "https://b.example/notes/1")
+            try await eventually("the picture of a deleted post is gone") { try await status("moss") == 404 }
+            try await site.administer("block", [("host", "b.example")])
+            try await eventually("nothing comes from a blocked server") { try await status("bea") == 404 }
+            #expect(!peer.requests.contains { $0.target == "/unshown.png" })
         }
     }
 

@@ -29,6 +29,11 @@ package struct ProxiedPicture: Equatable, Sendable {
         self.init(String(parts[1]), of: subject)
     }
 
+    /// The URL in an address of release 0.1c, which had no subject. Nil if the signature is wrong, or the address has today's form.
+    package static func formerURL(_ encoded: String, signature: String, secret: [UInt8]) -> String? {
+        content(encoded, signature: signature, secret: secret).flatMap { $0.hasPrefix("https://") ? $0 : nil }
+    }
+
     private static func content(_ encoded: String, signature: String, secret: [UInt8]) -> String? {
         let plain = encoded.replacing("-", with: "+").replacing("_", with: "/")
         let padding = String(repeating: "=", count: (4 - plain.utf8.count % 4) % 4)

@@ -91,6 +91,10 @@ final class FederationMemory: Sendable {
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.
     let refreshes = Mutex(RecentRequests())
+    /// See `FederationService.picture(formerlyAt:)`.
+    let pictureSubjects = Mutex<
+        (listing: Task<FederationService.PictureSubjects, any Error>, end: ContinuousClock.Instant)?
+    >(nil)
 
     var finder: (any RemoteFinder)? {
         get { currentFinder.withLock { $0.finder } }

@@ -11,10 +11,7 @@ struct MediaProxy: Sendable {
     let media: RemoteMedia
 
     func respond(to context: RequestContext) async throws -> Response {
-        let secret = try await microblog.database.clusterSecret()
-        guard
-            let wanted = ProxiedPicture(
-                context.parameter("url"), signature: context.parameter("signature"), secret: secret),
+        guard let wanted = try await picture(namedBy: context),
             let visibility = try await microblog.federation.visibility(of: wanted)
         else { throw APIError(.notFound, "not-found", "there is no such picture") }
         guard let file = await media.file(at: wanted.url) else { return Self.unavailable }
@@ -34,6 +31,14 @@ struct MediaProxy: Sendable {
             }
             return bytes
         }
+    }
+
+    private func picture(namedBy context: RequestContext) async throws -> ProxiedPicture? {
+        let secret = try await microblog.database.clusterSecret()
+        let (encoded, signature) = (context.parameter("url"), context.parameter("signature"))
+        if let picture = ProxiedPicture(encoded, signature: signature, secret: secret) { return picture }
+        guard let url = ProxiedPicture.formerURL(encoded, signature: signature, secret: secret) else { return nil }
+        return try await microblog.federation.picture(formerlyAt: url)
     }
 
     private static var unavailable: Response {

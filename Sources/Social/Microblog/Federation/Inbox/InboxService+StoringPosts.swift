@@ -268,7 +268,7 @@ extension BlogDatabase {
         try await limitedPosts(in: [tuple]).first
     }
 
-    private func limitedPosts(in tuples: [UInt64]) async throws(Failure) -> [(post: Post, fields: [Value])] {
+    func limitedPosts(in tuples: [UInt64]) async throws(Failure) -> [(post: Post, fields: [Value])] {
         let found = try await store.find(
             tuples.map { TupleID($0) }, matching: LimitedPost.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server))
