@@ -59,10 +59,36 @@ struct SavingTests {
                 try await app.json("PUT", path, app.json("GET", path))
                 #expect(try await settings(crew).symmetricDifference(before) == [], "\(path)")
             }
-            let source = try await app.json("GET", "v1/accounts/verify_credentials")["source"] ?? .null
-            try await app.json("PATCH", "v1/accounts/update_credentials", ["source": source])
+            let own = try await app.json("GET", "v1/accounts/verify_credentials")
+            let members = ["source", "display_name", "locked", "bot", "discoverable", "indexable", "hide_collections"]
+            try await app.json(
+                "PATCH", "v1/accounts/update_credentials", .object(members.map { .init($0, own[$0] ?? .null) }))
             #expect(try await settings(crew).symmetricDifference(before) == [])
             #expect(try await app.json("GET", "v1/profile") == profile)
+        }
+    }
+
+    @Test("in a post, which is then not marked as edited")
+    func posts() async throws {
+        try await Crew.use { crew in
+            _ = try await crew.browser.send(
+                "/posts", [("token", try await crew.browser.token()), ("message", "Without a language")])
+            try await crew.ada.say("Behind a warning", ["spoiler_text": "Food"])
+            try await crew.ada.say("*Markdown*", ["content_type": "text/markdown", "language": "de"])
+            try await crew.ada.say(
+                "Lunch?", ["poll": ["options": ["a", "b"], "expires_in": 300, "hide_totals": true]])
+            let posts = try await crew.ada.json("GET", "v1/timelines/home").elements
+            #expect(posts.count == 4)
+            for post in posts {
+                let path = "v1/statuses/\(post["id"]?.string ?? "")"
+                var saved = JSON.object(["spoiler_text", "sensitive", "language"].map { .init($0, post[$0] ?? .null) })
+                    .adding(["status": try await crew.ada.json("GET", path + "/source")["text"] ?? .null])
+                if let end = post["poll"]?["expires_at"]?.string.flatMap(WrittenTime.milliseconds) {
+                    let left = Double(end - crew.store.clock.now) / 1_000
+                    saved = saved.adding(["poll": ["options": ["a", "b"], "expires_in": .double(left - 1)]])
+                }
+                #expect(try await crew.ada.json("PUT", path, saved) == post)
+            }
         }
     }
 

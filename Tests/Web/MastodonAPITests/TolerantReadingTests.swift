@@ -1,4 +1,5 @@
 import Federation
+import Microblog
 import Testing
 import TupleJSON
 import TupleSpace
@@ -14,6 +15,11 @@ struct TolerantReadingTests {
             for text in [
                 "2090-01-02T03:04:00Z", "2090-01-02T03:04Z", "2090-01-02 03:04:00 UTC", "2090-01-02t05:34:00.000+02:30",
                 "Mon, 02 Jan 2090 03:04:00 GMT", "2 Jan 2090 04:04:00 +0100", " 2090-01-02T02:04-01 ",
+                "20900102T030400Z", "2090-01-02T04:04+01:00[Europe/Paris]", "2090-01-02T03:04Z[UTC]",
+                "2090-01-02 03:04:00 +0000 UTC", "2090-01-02T03:04:00,0Z", "2090/1/2 3:04",
+                "2090-01-02T03:04:00+00:00Z",
+                "Mon Jan  2 03:04:00 2090", "Mon Jan 02 2090 04:04:00 GMT+0100 (Central European Standard Time)",
+                "Sun, 01 Jan 2090 22:04:00 EST", "January 2, 2090, 03:04", "02-Jan-2090 03:04:00 GMT",
             ] {
                 let post = try await crew.ada.json(
                     "POST", "v1/statuses", ["status": "x", "scheduled_at": .string(text)])
@@ -22,6 +28,64 @@ struct TolerantReadingTests {
             try await crew.ada.say(
                 "soon", ["scheduled_at": .string(Timestamp.precise(milliseconds: crew.store.clock.now + 120_000))])
             #expect(try await crew.ada.list("v1/timelines/home").isEmpty)
+        }
+    }
+
+    @Test("a time that does not exist, or whose zone is unknown, is not taken for another one")
+    func impossibleTimes() async throws {
+        try await Crew.use { crew in
+            for text in [
+                "2090-02-29T03:04:00Z", "2090-04-31", "2090-13-01", "2090-01-02T25:04:00Z", "2090-01-02T03:61:00Z",
+                "2090-01-02T03:04:00+99:99", "2090-01-02T03:04[Europe/Paris]", "2090-01-02 3:04 PM",
+                "2090-01-02 03:04 IST",
+                "01/02/2090",
+            ] {
+                try await crew.ada.json(
+                    "POST", "v1/statuses", ["status": "x", "scheduled_at": .string(text)], status: 422)
+            }
+            try await crew.ada.say("leap day", ["scheduled_at": "2092-02-29T24:00:00Z"])
+            #expect(try await crew.ada.list("v1/scheduled_statuses", "scheduled_at") == ["2092-03-01T00:00:00.000Z"])
+            // Go sends this for a time that is not set.
+            try await crew.ada.say("now", ["scheduled_at": "0001-01-01T00:00:00Z"])
+            #expect(try await crew.ada.list("v1/timelines/home") == ["now"])
+        }
+    }
+
+    @Test("a value that cannot be stored never gets 200")
+    func unstorable() async throws {
+        try await Crew.use { crew in
+            let report: JSON = ["account_id": .string(try await crew.bob.accountID()), "category": ""]
+            try await crew.ada.json("POST", "v1/reports", report.adding(["status_ids": ["x"]]), status: 422)
+            #expect(try await crew.ada.json("POST", "v1/reports", report)["category"] == "other")
+            try await crew.ada.json("PUT", "v2/notifications/policy", ["for_bots": "drop"], status: 422)
+            try await crew.ada.json("PUT", "v1/notifications/policy", ["filter_bots": true], status: 422)
+            try await crew.ada.json("PUT", "v2/notifications/policy", ["for_bots": "accept"])
+            #expect(throws: BlogError.self) { try PictureFocus("0.5,x,0.5") }
+        }
+    }
+
+    @Test("every route cleans its texts")
+    func textsOfAllRoutes() async throws {
+        try await Crew.use { crew in
+            let (text, line): (JSON, JSON) = (" a\u{7}b c\r\n", " a\u{7}b\tc\r\n")
+            let bob = try await crew.bob.accountID()
+            let requests: [(method: String, path: String, body: JSON)] = [
+                ("PUT", "v1/profile", ["display_name": line]),
+                ("PUT", "v1/profile", ["display_name": "", "note": line]),
+                ("PUT", "v1/profile", ["note": "", "fields_attributes": [["name": line, "value": "v"]]]),
+                ("PUT", "v1/profile", ["fields_attributes": [["name": "n", "value": line]]]),
+                ("POST", "v1/lists", ["title": line]), ("POST", "v2/filters", ["title": line, "context": ["home"]]),
+                ("POST", "v1/accounts/\(bob)/note", ["comment": text]),
+                ("POST", "v1/reports", ["account_id": .string(bob), "comment": text]),
+                ("POST", "v1/apps", ["client_name": line, "redirect_uris": "app://back"]),
+            ]
+            for (method, path, body) in requests {
+                let response = String(decoding: try await crew.ada.json(method, path, body).bytes, as: UTF8.self)
+                #expect(response.contains(#":"ab c""#), "\(path): \(response)")
+            }
+            let post = try await crew.bob.json(
+                "POST", "v1/statuses", ["status": "?", "poll": ["options": [line, "d"], "expires_in": 600]])
+            #expect(post["poll"]?["options"]?.elements.first?["title"] == "ab c")
         }
     }
 
@@ -48,7 +112,7 @@ struct TolerantReadingTests {
             try await crew.ada.json("PATCH", "v1/accounts/update_credentials", ["source": ["language": "fa_IR"]])
             for (text, sent, stored) in [
                 ("a", "pt-BR", "pt"), ("a", "EN", "en"), ("a", "en_US", "en"), ("a", "zh-tw", "zh-TW"),
-                ("a", "tok", "tok"),
+                ("a", "tok", "tok"), ("a", "deu", "de"), ("a", "iw_IL", "he"), ("a", "und", "fa"),
                 ("a", "xx", "fa"), ("The value of π", "", "fa"), ("Καλημέρα @bob", "", "el"), ("سلام دوستان", "", "fa"),
                 ("東京に行く", "", "ja"), ("¯\\_(ツ)_/¯", "", "fa"),
             ] {
@@ -56,6 +120,11 @@ struct TolerantReadingTests {
                     "POST", "v1/statuses", ["status": .string(text), "language": .string(sent)])
                 #expect(post["language"]?.string == stored, "\(text) \(sent)")
             }
+            let follow = try await crew.ada.json(
+                "POST", "v1/accounts/\(crew.bob.accountID())/follow", ["languages": ["EN", "pt_BR", " de", "en"]])
+            #expect(follow["languages"] == ["en", "pt", "de"])
+            try await crew.bob.json("PATCH", "v1/accounts/update_credentials", ["source": ["language": "xx"]])
+            #expect(try await crew.bob.json("POST", "v1/statuses", ["status": "a"])["language"] == "en")
         }
     }
 

@@ -8,7 +8,7 @@ package struct PictureFocus: Equatable, Sendable {
 
     /// Reads a focus in the form that applications send: `0.25,-0.5`.
     package init(_ text: String) throws(BlogError) {
-        let numbers = text.split(separator: ",").compactMap { Double(String($0).trimmed) }
+        let numbers = text.split(separator: ",").map { Double(String($0).trimmed) ?? .nan }
         guard numbers.count == 2, numbers.allSatisfy((-1...1).contains) else {
             throw BlogError(.invalid, "A focus is two numbers from -1 to 1, such as 0.25,-0.5.")
         }

@@ -60,11 +60,11 @@ extension MastodonAPI {
             guard let account = try call.parameters.id("account_id").flatMap(microblog.accounts.account) else {
                 throw APIError.noRecord
             }
-            let posts = call.parameters.all("status_ids").compactMap { UInt64($0).map(TupleID.init) }
+            let posts = try call.parameters.ids("status_ids").map(TupleID.init)
             let rules = try CitedRule.numbers(call.parameters.all("rule_ids"))
-            let (category, comment) = (
-                rules.isEmpty ? call.parameters["category"] ?? "other" : "violation", call.parameters["comment"] ?? ""
-            )
+            let named = call.parameters["category"] ?? ""
+            let category = !rules.isEmpty ? "violation" : named.isEmpty ? "other" : named
+            let comment = call.parameters.text("comment") ?? ""
             // If the reporter names instances, the report goes to no other.
             let chosen = call.parameters.all("forward_to_domains").map { $0.lowercased() }
             let names = [

@@ -93,7 +93,7 @@ extension MastodonAPI {
 
     private static func changed(_ collection: PeopleCollection, _ parameters: Parameters) -> PeopleCollection {
         var new = collection
-        if let name = parameters.text("name") { new.name = name }
+        if let name = parameters.line("name") { new.name = name }
         if let description = parameters.text("description") { new.description = description }
         if parameters["language"] != nil { new.language = parameters.language("language") }
         if let topic = parameters["tag_name"] { new.topic = topic.isEmpty ? nil : PostRules.plain(topic: topic) }

@@ -13,7 +13,7 @@ extension MastodonAPI {
             let signedIn = try await passwords.check(.stranger(name: name), call.context) {
                 try await microblog.sessions.makeKey(
                     name: name, password: password, code: call.parameters["code"],
-                    application: call.parameters["application"] ?? "A program")
+                    application: call.parameters.line("application") ?? "A program")
             }
             return call.respond([
                 "token": .string(signedIn.secret), "name": .name(signedIn.user.name),

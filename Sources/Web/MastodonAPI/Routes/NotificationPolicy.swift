@@ -15,6 +15,9 @@ extension MastodonAPI {
             try await policy(call, user, isOld: true)
         }
         on(&routes, .put, "/api/v2/notifications/policy", needs: "write:notifications") { call, user in
+            guard ["", "accept"].contains(call.parameters["for_bots"] ?? "") else {
+                throw APIError.invalid("there is no policy for bots here, so 'for_bots' can only be accept")
+            }
             var policy = microblog.notifications.notificationPolicy(of: user)
             for people in NotificationPolicy.People.allCases {
                 guard let word = call.parameters["for_\(people.rawValue)"] else { continue }
@@ -29,6 +32,9 @@ extension MastodonAPI {
             return try await self.policy(call, user, isOld: false)
         }
         on(&routes, .put, "/api/v1/notifications/policy", needs: "write:notifications") { call, user in
+            guard !call.parameters.flag("filter_bots") else {
+                throw APIError.invalid("there is no policy for bots here, so 'filter_bots' can only be false")
+            }
             var policy = microblog.notifications.notificationPolicy(of: user)
             for people in Self.oldNames where call.parameters["filter_\(people.rawValue)"] != nil {
                 // This version shows `drop` as true, too.

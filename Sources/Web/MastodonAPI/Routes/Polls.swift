@@ -29,17 +29,28 @@ extension MastodonAPI {
         return call.respond(call.entities.poll(results, of: id, by: author))
     }
 
+    /// An app that edits a post sends the remaining time of its poll. An end that differs by fewer seconds than this is the same end.
+    private static let sameEndSeconds = 30.0
+
     /// Reads the poll from the parameters of a post, or returns nil if there is none.
-    func poll(_ parameters: Parameters) throws -> Poll? {
-        let options = parameters.all("poll[options]")
+    /// - Parameter former: the poll of the post that is edited.
+    func poll(_ parameters: Parameters, replacing former: Poll?) throws -> Poll? {
+        let options = parameters.all("poll[options]").map(Parameters.line)
         guard options.contains(where: { !$0.isEmpty }) else { return nil }
         guard let seconds = try parameters.number("poll[expires_in]") else {
             throw APIError(
                 .unprocessableContent, "invalid", "'poll[expires_in]' is missing: for how many seconds the poll is open"
             )
         }
-        return try Poll(
-            options: options, isMultiple: parameters.flag("poll[multiple]"),
-            hidesTotals: parameters.flag("poll[hide_totals]"), lasting: seconds, from: microblog.clock.now)
+        let (isMultiple, now) = (parameters.flag("poll[multiple]"), microblog.clock.now)
+        // No response says whether the totals are hidden, so an app cannot send that again.
+        let hidesTotals = parameters["poll[hide_totals]"].map(Parameters.isTrue) ?? former?.hidesTotals ?? false
+        if var poll = former, poll.options == options.filter({ !$0.isEmpty }), poll.isMultiple == isMultiple,
+            abs((Double(poll.end) - Double(now)) / 1_000 - Double(seconds)) < Self.sameEndSeconds
+        {
+            poll.hidesTotals = hidesTotals
+            return poll
+        }
+        return try Poll(options: options, isMultiple: isMultiple, hidesTotals: hidesTotals, lasting: seconds, from: now)
     }
 }

@@ -51,7 +51,12 @@ extension MastodonAPI {
         if former.language == nil, preferences.language == call.entities.preferences(of: user.name).language {
             preferences.language = nil
         }
-        var profile = try user.account.profile.changed(by: parameters).checked()
+        var profile = user.account.profile.changed(by: parameters)
+        // The same holds for the user name, which stands in for an empty display name.
+        if user.account.profile.displayName.isEmpty, profile.displayName == user.account.handle.text {
+            profile.displayName = ""
+        }
+        profile = try profile.checked()
         try await microblog.pictures.addPictures(parameters, to: &profile, as: user, limits)
         try await microblog.accounts.set(preferences, as: user)
         guard profile != user.account.profile else {

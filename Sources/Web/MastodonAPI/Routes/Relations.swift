@@ -55,7 +55,7 @@ extension MastodonAPI {
             try await microblog.relationships.removeFollower(account.name, as: user)
         }
         change(&routes, "note", "write:accounts") { call, account, user in
-            try await microblog.relationships.note(call.parameters["comment"] ?? "", on: account.name, as: user)
+            try await microblog.relationships.note(call.parameters.text("comment") ?? "", on: account.name, as: user)
         }
         addRelationLists(to: &routes)
     }
@@ -77,7 +77,7 @@ extension MastodonAPI {
         var followOptions = followOptions
         if parameters["notify"] != nil { followOptions.wantsNotifications = parameters.flag("notify") }
         if parameters["reblogs"] != nil { followOptions.hidesBoosts = !parameters.flag("reblogs") }
-        if parameters.has("languages") { followOptions.languages = parameters.all("languages").filter { !$0.isEmpty } }
+        if parameters.has("languages") { followOptions.languages = parameters.languages("languages") }
         return followOptions
     }
 

@@ -22,7 +22,7 @@ extension MastodonAPI {
             do {
                 let invitation = call.parameters["invite_code"] ?? ""
                 if try await microblog.accounts.needsApproval(invitation: invitation) {
-                    let applicant = Applicant(name: name, reason: call.parameters["reason"] ?? "")
+                    let applicant = Applicant(name: name, reason: call.parameters.text("reason") ?? "")
                     guard applicant.reason.count <= BlogLimits.signUpReasonLength else {
                         let text = "a reason has at most \(BlogLimits.signUpReasonLength) characters"
                         throw Self.refusal([Problem("reason", "ERR_TOO_LONG", text)])

@@ -25,20 +25,7 @@ extension MastodonAPI {
                 .array(try await microblog.timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
         }
         on(&routes, .put, "/api/v1/statuses/:id", needs: "write:statuses") { call, user in
-            let id = try call.id()
-            let message = call.context.origin.withLocalNames(call.parameters.text("status") ?? "")
-            var details = try await details(call, user)
-            // Many clients send neither a language nor a format, so keep the old ones.
-            let old = try await microblog.timelines.status(id, for: user.reader).original.post.details
-            guard old.isMembersOnly || Self.isLocalOnly(call.parameters) != true else {
-                throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
-            }
-            details.language = details.language ?? old.language
-            if call.parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
-            let policy = try Self.quotePolicy(call.parameters)
-            try await microblog.posts.edit(id, message, details, as: user)
-            if let policy { try await microblog.posts.setQuotePolicy(policy, of: id, as: user) }
-            return call.respond(call.entities.status(try await microblog.timelines.status(id, for: user.reader)))
+            call.respond(call.entities.status(try await edit(try call.id(), call, user)))
         }
         on(&routes, .delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { call, user in
             let id = try call.id()
@@ -118,6 +105,27 @@ extension MastodonAPI {
         }
     }
 
+    /// Apps send again what they have read, and that must not count as a change.
+    private func edit(_ id: TupleID, _ call: Call, _ user: SignedInUser) async throws -> Status {
+        let parameters = call.parameters
+        let message = call.context.origin.withLocalNames(parameters.text("status") ?? "")
+        let old = try await microblog.timelines.status(id, for: user.reader).original.post.details
+        guard old.isMembersOnly || Self.isLocalOnly(parameters) != true else {
+            throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
+        }
+        var details = try await details(call, user, replacing: old)
+        let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
+        // Many clients send neither a language nor a format, so keep the old ones.
+        if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
+        if parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
+        // Every post with a warning is shown as sensitive.
+        if details.isSensitive, !details.warning.isEmpty, !old.warning.isEmpty { details.isSensitive = old.isSensitive }
+        let policy = try Self.quotePolicy(parameters)
+        try await microblog.posts.edit(id, message, details, as: user)
+        if let policy { try await microblog.posts.setQuotePolicy(policy, of: id, as: user) }
+        return try await microblog.timelines.status(id, for: user.reader)
+    }
+
     /// Refuses a boost that only some people may see, because boosts are public here.
     private func checkBoost(_ call: Call, by user: SignedInUser) throws(APIError) {
         if let readers = call.parameters["visibility"], !readers.isEmpty {
@@ -169,7 +177,7 @@ extension MastodonAPI {
         }
         if parameters["sensitive"] == nil { draft.details.isSensitive = preferences.isSensitive }
         // Many clients do not send a language. Without a preference, that of the device counts.
-        let usual = preferences.language ?? PostLanguages.first(of: call.entities.languages)
+        let usual = preferences.language.flatMap(LanguageCodes.code) ?? PostLanguages.first(of: call.entities.languages)
         draft.details.language = draft.details.language ?? PostDetails.language(of: draft.message, usual: usual)
         return draft
     }
@@ -188,12 +196,14 @@ extension MastodonAPI {
         throw ResponseInstead(.json(refusal, status: .unprocessableContent))
     }
 
-    private func details(_ call: Call, _ user: SignedInUser) async throws -> PostDetails {
+    private func details(_ call: Call, _ user: SignedInUser, replacing old: PostDetails? = nil) async throws
+        -> PostDetails
+    {
         var details = PostDetails()
         details.warning = call.parameters.text("spoiler_text") ?? ""
         details.isSensitive = call.parameters.flag("sensitive")
         details.language = call.parameters.language("language")
-        details.poll = try poll(call.parameters)
+        details.poll = try poll(call.parameters, replacing: old?.poll)
         details.isMarkdown = try Self.isMarkdown(call.parameters)
         details.replyPolicy = try Self.replyPolicy(call.parameters)
         details.application = user.session.kind == .application ? user.session.application : nil
@@ -203,7 +213,7 @@ extension MastodonAPI {
         let ids = (named.isEmpty ? pictures.compactMap { $0["id"].flatMap(UInt64.init) } : named).map(TupleID.init)
         for picture in pictures {
             guard let id = picture["id"].flatMap(UInt64.init).map(TupleID.init), ids.contains(id) else { continue }
-            if let description = picture["description"] {
+            if let description = picture["description"].map(Parameters.text) {
                 _ = try await microblog.pictures.describe(id, description, as: user)
             }
             if let focus = picture["focus"], !focus.isEmpty {

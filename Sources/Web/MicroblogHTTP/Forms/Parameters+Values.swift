@@ -1,7 +1,6 @@
 import HTTPServer
 import HTTPMessages
 import Microblog
-import TupleJSON
 
 /// The one reader each for numbers, times, languages and texts. They take every form that apps and bots send.
 ///
@@ -30,43 +29,41 @@ extension Parameters {
 
     /// A time in milliseconds since 1970. Without a zone it is in UTC, and without hours at midnight.
     package func time(_ name: String) throws(APIError) -> UInt64? {
-        try value(name, "a time such as 2027-01-31T08:00:00Z", Self.time)
+        try value(name, "a time such as 2027-01-31T08:00:00Z", SentTime.milliseconds)
     }
-
-    private static func time(_ text: String) -> UInt64? {
-        var text = String(text.prefix(64)).uppercased()
-        if let date = text.wholeMatch(of: #/(?:\w+, *)?(\d\d?) (\w{3}) (\d{4})(.*)/#),
-            let month = months.firstIndex(of: date.2)
-        {
-            text = "\(date.3)-\("0\(month + 1)".suffix(2))-\("0\(date.1)".suffix(2))\(date.4)"
-        }
-        let form = #/(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?)? ?(?:Z|UTC|GMT|([+-]\d\d):?(\d\d)?)?/#
-        guard let time = text.wholeMatch(of: form) else { return nil }
-        let zone = time.4.map { "\($0)\(time.5 ?? "00")" } ?? "Z"
-        return WrittenTime.milliseconds("\(time.1)T\(time.2 ?? "00:00")\(time.3 ?? ":00")\(zone)")
-    }
-
-    private static let months = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(separator: " ")
 
     /// The code of a language. As in Mastodon, an unknown one counts as missing, so that the author's usual language applies.
     package func language(_ name: String) -> String? { self[name].flatMap(LanguageCodes.code) }
 
+    /// The codes of languages, each once. Unknown ones stay, because leaving out all would mean every language.
+    package func languages(_ name: String) -> [String] {
+        var seen: Set<String> = []
+        return all(name).map { LanguageCodes.code($0) ?? $0.trimmed }.filter { !$0.isEmpty && seen.insert($0).inserted }
+    }
+
     /// A text for people to read, without white space around it and without control characters, which nobody could see.
-    package func text(_ name: String) -> String? {
-        self[name].map { text in
-            var scalars = String.UnicodeScalarView()
-            for scalar in PostRules.plain(message: text).unicodeScalars {
-                switch scalar.value {
-                case 0x9, 0xA, 0x20..<0x7F, 0xA0...: scalars.append(scalar)
-                case 0xB, 0xC, 0x85: scalars.append("\n")
-                default: continue
-                }
+    package func text(_ name: String) -> String? { self[name].map(Self.text) }
+
+    package static func text(_ text: String) -> String {
+        var scalars = String.UnicodeScalarView()
+        for scalar in PostRules.plain(message: text).unicodeScalars {
+            switch scalar.value {
+            case 0x9, 0xA, 0x20..<0x7F, 0xA0...: scalars.append(scalar)
+            case 0xB, 0xC, 0x85: scalars.append("\n")
+            default: continue
             }
-            // A no-break space at an end was put there on purpose.
-            let blanks: Set<Unicode.Scalar> = [" ", "\t", "\n"]
-            while scalars.last.map(blanks.contains) == true { scalars.removeLast() }
-            return String(scalars.drop(while: blanks.contains))
         }
+        // A no-break space at an end was put there on purpose.
+        let blanks: Set<Unicode.Scalar> = [" ", "\t", "\n"]
+        while scalars.last.map(blanks.contains) == true { scalars.removeLast() }
+        return String(scalars.drop(while: blanks.contains))
+    }
+
+    /// A text that is shown on one line, such as a title. Tabs and line breaks become spaces.
+    package func line(_ name: String) -> String? { self[name].map(Self.line) }
+
+    package static func line(_ text: String) -> String {
+        String(String.UnicodeScalarView(Self.text(text).unicodeScalars.map { $0.value < 0x20 ? " " : $0 }))
     }
 
     private func value<Value>(_ name: String, _ kind: String, _ read: (String) -> Value?) throws(APIError) -> Value? {

@@ -123,7 +123,7 @@ package struct Parameters: Sendable {
     }
 
     package func id(_ name: String) throws(APIError) -> UInt64? {
-        guard let text = self[name], !text.isEmpty else { return nil }
+        guard let text = self[name]?.trimmed, !text.isEmpty else { return nil }
         guard let id = UInt64(text) else { throw .malformed("'\(name)' is an id, and not '\(text.prefix(64))'") }
         return id
     }

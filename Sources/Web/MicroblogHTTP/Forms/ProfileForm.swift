@@ -9,13 +9,14 @@ extension Profile {
     /// Parameters that are missing leave the profile as it is.
     package func changed(by form: Parameters) -> Profile {
         var profile = self
-        if let name = form["display_name"] { profile.displayName = name }
-        if let note = form.text("note") { profile.note = note }
+        if let name = form.line("display_name") { profile.displayName = name }
+        if let note = form.text("note") { profile.note = note.replacing("\t", with: " ") }
         if form["bot"] != nil { profile.isBot = form.flag("bot") }
         // The form contains all fields. A field that is missing, or has no name, is removed.
         if let fields = form.objects("fields_attributes") {
             profile.fields = fields.compactMap { field in
-                field["name"].flatMap { $0.isEmpty ? nil : Field(name: $0, value: field["value"] ?? "") }
+                let name = Parameters.line(field["name"] ?? "")
+                return name.isEmpty ? nil : Field(name: name, value: Parameters.line(field["value"] ?? ""))
             }
         }
         return profile
@@ -47,7 +48,7 @@ extension Preferences {
         }
         if let name = form["pages[scheme]"] { new.scheme = ColourScheme(rawValue: name) }
         if form.has("read_languages") {
-            new.readLanguages = Set(form.all("read_languages").filter { (2...8).contains($0.utf8.count) }.prefix(100))
+            new.readLanguages = form.languages("read_languages").filter { (2...8).contains($0.utf8.count) }.prefix(100)
                 .sorted()
         }
         for flag in Self.flags where form[flag.parameter] != nil { new[flag] = form.flag(flag.parameter) }
@@ -62,7 +63,7 @@ extension PictureService {
         _ form: Parameters, to profile: inout Profile, as user: SignedInUser, _ limits: RequestLimits
     ) async throws {
         for (use, path) in [(PictureRequest.Use.avatar, \Profile.avatar), (.header, \Profile.header)] {
-            let description = form["\(use.rawValue)_description"]
+            let description = form.text("\(use.rawValue)_description")
             if let file = form.uploads[use.rawValue], !file.isEmpty {
                 let picture = try await upload(file, for: use, description: description ?? "", as: user, limits)
                 profile[keyPath: path] = picture.id

@@ -130,7 +130,7 @@ extension MastodonAPI {
         guard let kind = kinds[type] else {
             throw APIError.invalid("'type' is none, silence, disable or suspend, and not '\(type.prefix(32))'")
         }
-        var measure = try Measure(kind, text: parameters["text"] ?? "", parameters)
+        var measure = try Measure(kind, text: parameters.text("text") ?? "", parameters)
         // Without a message, `none` only resolves the report.
         let isDismissal = kind == .warning && measure.text.trimmed.isEmpty && measure.rules.isEmpty
         let id = try parameters.id("report_id").map(TupleID.init)
