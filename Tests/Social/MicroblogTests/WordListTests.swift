@@ -11,6 +11,9 @@ struct WordListTests {
             "\u{FEFF}#\r\n# From May\r\n#\r\ncasino  # since May\r\n\r\n\"free coins\"\r\n#crypto\r\n",
             "word,reason\ncasino,May\n\"free coins\",\"a, b\"\n#crypto,", "casino;1\nfree coins;2\n#crypto;3",
             "casino\tMay\nfree coins\n#crypto", ##"["casino", "free coins", {"keyword": "#crypto"}]"##,
+            "sep=;\nword;why\ncasino;May\nfree coins\n#crypto;coins", "why,Keyword\nMay,casino\n,free coins\n,#crypto",
+            "word,why\ncasino,\"two\nlines, at least\"\nfree coins,\n#crypto,", "```\ncasino\nfree coins\n#crypto\n```",
+            "// ours\n[\"casino\",\n\"free coins\", \"#crypto\"]",
         ])
     func forms(_ text: String) throws {
         #expect(try WordList(text).words == ["casino", "free coins", "#crypto"])
@@ -20,7 +23,17 @@ struct WordListTests {
     func warnings() throws {
         let list = try WordList("***\n奶\n🎰\nbuy now, pay later\nカジノゲーム")
         #expect(list.words == ["奶", "🎰", "buy now, pay later", "カジノゲーム"] && list.warnings.count == 2)
-        #expect(throws: BlogError.self) { try WordList(#"{"words": 1}"#) }
+    }
+
+    @Test("are refused if their JSON is damaged or has another form", arguments: [#"{"words": 1}"#, #"["a", "b",]"#])
+    func damaged(_ text: String) {
+        #expect(throws: BlogError.self) { try WordList(text) }
+    }
+
+    @Test("take no phrase for a header or for JSON")
+    func phrases() throws {
+        let phrases = ["[ad]", "text, call or write", "casino", "win, win"]
+        #expect(try WordList(phrases.joined(separator: "\n")).words == phrases)
     }
 
     @Test("keep the entries that are refused already")
@@ -28,5 +41,8 @@ struct WordListTests {
         let known = ["\"a\"", "b # c", "奶", "d,e", "f,g"]
         let list = try WordList(known.joined(separator: "\n"), known: known)
         #expect(list.words == known && list.warnings.isEmpty)
+        for pasted in [#"["casino"]"#, "why,word\nMay,casino"] {
+            #expect(try WordList((known + [pasted]).joined(separator: "\n"), known: known).words == known + ["casino"])
+        }
     }
 }
