@@ -67,21 +67,23 @@ struct TolerantReadingTests {
     @Test("every route cleans its texts")
     func textsOfAllRoutes() async throws {
         try await Crew.use { crew in
-            let (text, line): (JSON, JSON) = (" a\u{7}b c\r\n", " a\u{7}b\tc\r\n")
+            let line: JSON = " a\u{7}b\tc\r\n"
             let bob = try await crew.bob.accountID()
-            let requests: [(method: String, path: String, body: JSON)] = [
-                ("PUT", "v1/profile", ["display_name": line]),
-                ("PUT", "v1/profile", ["display_name": "", "note": line]),
-                ("PUT", "v1/profile", ["note": "", "fields_attributes": [["name": line, "value": "v"]]]),
-                ("PUT", "v1/profile", ["fields_attributes": [["name": "n", "value": line]]]),
-                ("POST", "v1/lists", ["title": line]), ("POST", "v2/filters", ["title": line, "context": ["home"]]),
-                ("POST", "v1/accounts/\(bob)/note", ["comment": text]),
-                ("POST", "v1/reports", ["account_id": .string(bob), "comment": text]),
-                ("POST", "v1/apps", ["client_name": line, "redirect_uris": "app://back"]),
+            let (trimmed, untrimmed) = (#":"ab c""#, #":" ab\tc\n""#)
+            let requests: [(method: String, path: String, body: JSON, shows: String)] = [
+                ("PUT", "v1/profile", ["display_name": line], trimmed),
+                ("PUT", "v1/profile", ["display_name": "", "note": line], trimmed),
+                ("PUT", "v1/profile", ["note": "", "fields_attributes": [["name": line, "value": "v"]]], trimmed),
+                ("PUT", "v1/profile", ["fields_attributes": [["name": "n", "value": line]]], trimmed),
+                ("POST", "v1/lists", ["title": line], untrimmed),
+                ("POST", "v2/filters", ["title": line, "context": ["home"]], untrimmed),
+                ("POST", "v1/accounts/\(bob)/note", ["comment": line], untrimmed),
+                ("POST", "v1/reports", ["account_id": .string(bob), "comment": line], untrimmed),
+                ("POST", "v1/apps", ["client_name": line, "redirect_uris": "app://back"], untrimmed),
             ]
-            for (method, path, body) in requests {
+            for (method, path, body, shows) in requests {
                 let response = String(decoding: try await crew.ada.json(method, path, body).bytes, as: UTF8.self)
-                #expect(response.contains(#":"ab c""#), "\(path): \(response)")
+                #expect(response.contains(shows), "\(path): \(response)")
             }
             let post = try await crew.bob.json(
                 "POST", "v1/statuses", ["status": "?", "poll": ["options": [line, "d"], "expires_in": 600]])

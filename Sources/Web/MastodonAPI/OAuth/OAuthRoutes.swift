@@ -25,7 +25,7 @@ extension MastodonAPI {
             }
             let scopes = Scopes(call.parameters["scopes"] ?? "")
             let application = ClientApplication(
-                name: Parameters.line(try call.parameters.required("client_name")), redirects: redirects,
+                name: Parameters.untrimmedText(try call.parameters.required("client_name")), redirects: redirects,
                 scopes: scopes.names.isEmpty ? .usual : scopes, website: call.parameters["website"] ?? "")
             try application.check()
             let id = application.id(key)

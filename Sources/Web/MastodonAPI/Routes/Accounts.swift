@@ -64,7 +64,7 @@ extension MastodonAPI {
             let rules = try CitedRule.numbers(call.parameters.all("rule_ids"))
             let named = call.parameters["category"] ?? ""
             let category = !rules.isEmpty ? "violation" : named.isEmpty ? "other" : named
-            let comment = call.parameters.text("comment") ?? ""
+            let comment = call.parameters.untrimmedText("comment") ?? ""
             // If the reporter names instances, the report goes to no other.
             let chosen = call.parameters.all("forward_to_domains").map { $0.lowercased() }
             let names = [

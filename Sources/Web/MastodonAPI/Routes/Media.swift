@@ -14,7 +14,7 @@ extension MastodonAPI {
                     throw APIError(.unprocessableContent, "invalid", "Validation failed: a file is missing")
                 }
                 let focus = try Self.focus(call)
-                let description = call.parameters.text("description") ?? ""
+                let description = call.parameters.untrimmedText("description") ?? ""
                 let image = try await microblog.pictures.upload(file, description: description, as: user, limits)
                 if let focus { try await microblog.pictures.focus(image.id, on: focus, as: user) }
                 // The first version of the route has no way to report that a file is not ready.
@@ -29,7 +29,7 @@ extension MastodonAPI {
             let id = try call.id()
             // Values that the request does not contain stay unchanged.
             if let focus = try Self.focus(call) { try await microblog.pictures.focus(id, on: focus, as: user) }
-            if let description = call.parameters.text("description") {
+            if let description = call.parameters.untrimmedText("description") {
                 _ = try await microblog.posts.describe(id, description, as: user)
             }
             return try await attachment(id, call, user)

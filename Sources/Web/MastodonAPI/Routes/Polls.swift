@@ -43,11 +43,12 @@ extension MastodonAPI {
             )
         }
         let (isMultiple, now) = (parameters.flag("poll[multiple]"), microblog.clock.now)
+        let same = former.flatMap {
+            $0.options == options.filter { !$0.isEmpty } && $0.isMultiple == isMultiple ? $0 : nil
+        }
         // No response says whether the totals are hidden, so an app cannot send that again.
-        let hidesTotals = parameters["poll[hide_totals]"].map(Parameters.isTrue) ?? former?.hidesTotals ?? false
-        if var poll = former, poll.options == options.filter({ !$0.isEmpty }), poll.isMultiple == isMultiple,
-            abs((Double(poll.end) - Double(now)) / 1_000 - Double(seconds)) < Self.sameEndSeconds
-        {
+        let hidesTotals = parameters["poll[hide_totals]"].map(Parameters.isTrue) ?? same?.hidesTotals ?? false
+        if var poll = same, abs((Double(poll.end) - Double(now)) / 1_000 - Double(seconds)) < Self.sameEndSeconds {
             poll.hidesTotals = hidesTotals
             return poll
         }

@@ -55,7 +55,8 @@ extension MastodonAPI {
             try await microblog.relationships.removeFollower(account.name, as: user)
         }
         change(&routes, "note", "write:accounts") { call, account, user in
-            try await microblog.relationships.note(call.parameters.text("comment") ?? "", on: account.name, as: user)
+            try await microblog.relationships.note(
+                call.parameters.untrimmedText("comment") ?? "", on: account.name, as: user)
         }
         addRelationLists(to: &routes)
     }

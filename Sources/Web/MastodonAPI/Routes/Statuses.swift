@@ -213,7 +213,7 @@ extension MastodonAPI {
         let ids = (named.isEmpty ? pictures.compactMap { $0["id"].flatMap(UInt64.init) } : named).map(TupleID.init)
         for picture in pictures {
             guard let id = picture["id"].flatMap(UInt64.init).map(TupleID.init), ids.contains(id) else { continue }
-            if let description = picture["description"].map(Parameters.text) {
+            if let description = picture["description"].map(Parameters.untrimmedText) {
                 _ = try await microblog.pictures.describe(id, description, as: user)
             }
             if let focus = picture["focus"], !focus.isEmpty {

@@ -8,7 +8,7 @@ extension UserList {
     /// Parameters that are missing leave the list as it is.
     package func changed(by form: Parameters) throws(APIError) -> UserList {
         var list = self
-        if let title = form.line("title") { list.title = title }
+        if let title = form.untrimmedText("title") { list.title = title }
         if form["exclusive"] != nil { list.isExclusive = form.flag("exclusive") }
         if let name = form["replies_policy"], !name.isEmpty {
             guard let replies = Replies(rawValue: name) else {
@@ -24,7 +24,7 @@ extension PostFilter {
     /// Parameters that are missing leave the filter as it is.
     package func changed(by form: Parameters, now: UInt64) throws(APIError) -> PostFilter {
         var filter = try placed(by: form, now: now)
-        if let title = form.line("title") { filter.title = title }
+        if let title = form.untrimmedText("title") { filter.title = title }
         if let name = form["filter_action"], !name.isEmpty {
             // Mastodon's documentation also calls it `blur_media`.
             guard let action = Action(rawValue: name == "blur_media" ? "blur" : name) else {

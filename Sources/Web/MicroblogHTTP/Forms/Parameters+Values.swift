@@ -41,10 +41,10 @@ extension Parameters {
         return all(name).map { LanguageCodes.code($0) ?? $0.trimmed }.filter { !$0.isEmpty && seen.insert($0).inserted }
     }
 
-    /// A text for people to read, without white space around it and without control characters, which nobody could see.
-    package func text(_ name: String) -> String? { self[name].map(Self.text) }
+    /// A text for people to read, without control characters, which nobody could see. Use it where Mastodon keeps the white space around a text.
+    package func untrimmedText(_ name: String) -> String? { self[name].map(Self.untrimmedText) }
 
-    package static func text(_ text: String) -> String {
+    package static func untrimmedText(_ text: String) -> String {
         var scalars = String.UnicodeScalarView()
         for scalar in PostRules.plain(message: text).unicodeScalars {
             switch scalar.value {
@@ -53,13 +53,21 @@ extension Parameters {
             default: continue
             }
         }
+        return String(scalars)
+    }
+
+    /// The same without white space around it.
+    package func text(_ name: String) -> String? { self[name].map(Self.text) }
+
+    private static func text(_ text: String) -> String {
+        var scalars = untrimmedText(text).unicodeScalars
         // A no-break space at an end was put there on purpose.
         let blanks: Set<Unicode.Scalar> = [" ", "\t", "\n"]
         while scalars.last.map(blanks.contains) == true { scalars.removeLast() }
         return String(scalars.drop(while: blanks.contains))
     }
 
-    /// A text that is shown on one line, such as a title. Tabs and line breaks become spaces.
+    /// A text that is shown on one line, such as a name. Tabs and line breaks become spaces.
     package func line(_ name: String) -> String? { self[name].map(Self.line) }
 
     package static func line(_ text: String) -> String {

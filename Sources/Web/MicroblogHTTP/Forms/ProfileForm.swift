@@ -63,7 +63,7 @@ extension PictureService {
         _ form: Parameters, to profile: inout Profile, as user: SignedInUser, _ limits: RequestLimits
     ) async throws {
         for (use, path) in [(PictureRequest.Use.avatar, \Profile.avatar), (.header, \Profile.header)] {
-            let description = form.text("\(use.rawValue)_description")
+            let description = form.untrimmedText("\(use.rawValue)_description")
             if let file = form.uploads[use.rawValue], !file.isEmpty {
                 let picture = try await upload(file, for: use, description: description ?? "", as: user, limits)
                 profile[keyPath: path] = picture.id
