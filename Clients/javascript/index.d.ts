@@ -63,7 +63,10 @@ export interface Settings {
     token?: string;
     /** How long a request is retried, in addition to the time that it may wait for a match. Default: 10. */
     requestTimeout?: number;
-    /** Whether `connect` waits until a server answers, however long that takes. A worker should. */
+    /**
+     * What `connect` does if no server answers. `true`: it waits, however long that takes. `false`: it rejects. By default it returns a client whose `work` waits,
+     * and whose other requests reject until a server answers.
+     */
     wait?: boolean;
     /** The time without a heartbeat after which this process's held tuples return to their spaces. Default: 30. */
     sessionTimeout?: number;
@@ -79,7 +82,7 @@ export interface Logger {
 
 /**
  * Connects to a cluster.
- * @throws {StarlingError} at once if no cluster is known, or if no server answers
+ * @throws {StarlingError} at once if no cluster is known, or if another one answers
  */
 export declare function connect(settings?: string | Settings): Promise<Client>;
 
@@ -132,7 +135,7 @@ export interface Client extends Tuplespace {
     /** Returns a rate limiter that allows `calls` calls (up to 900) in `seconds` seconds. All clients that pass the same arguments share the limit. */
     limiter(name: string, calls: number, seconds: number): Limiter;
     openSession(options?: { timeout?: number; leaving?: readonly FailureTuple[] }): Promise<TupleSession>;
-    /** Releases all tuples and locks that this client holds. */
+    /** Stops this client's workers, and releases all tuples and locks that it holds. */
     close(): Promise<void>;
 }
 
@@ -459,7 +462,7 @@ export interface Queue {
 
     /**
      * Calls `make` for each job, and stores its result, until no job has arrived for `timeout` (default: forever). Without `attempts`, an error of `make` puts
-     * the job back, and `work` throws it. A job may run again if its worker died, but only one result is kept.
+     * the job back, up to its fifth failure, and `work` throws it. A job may run again if its worker died, but only one result is kept.
      *
      * After `stop`, or after SIGTERM if the program has no handler of its own, it finishes the running jobs and ends.
      * @returns the number of stored results

@@ -7,7 +7,7 @@ import { decode, encodeTuple } from "./lib/values.js";
 
 /** Seconds until a dead player's tuples are free. This is long, because a busy machine also delays living players. */
 const SESSION = 30;
-const client = await connect({ sessionTimeout: SESSION, wait: true });
+const client = await connect({ sessionTimeout: SESSION });
 /** Jobs, locks and elections that this player holds, by their handles and names. */
 const jobs = new Map();
 const locks = new Map();
@@ -102,12 +102,14 @@ const actions = {
 
 /** Runs a job, whose JSON text describes its behaviour. */
 async function work(text) {
-    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing, returns, later } = JSON.parse(text);
+    const { name, dies, exits, computes = 0, waits = 0, fails, permanent, nothing, returns, later, asks } = JSON.parse(text);
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
+    if (exits) process.exit(3);
     // Block the event loop.
     for (const end = Date.now() + computes * 1000; Date.now() < end; );
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
+    if (asks) await client.space("anything").count([null]);
     if (later) throw new RetryLater(later);
     if (fails) throw new Error(name);
     if (permanent) throw new PermanentError(name);

@@ -6,7 +6,7 @@ import { Limiter } from "./limiter.js";
 import { Lock } from "./lock.js";
 import { checkOptions } from "./options.js";
 import { Queue } from "./queue.js";
-import { Servers } from "./servers.js";
+import { isAway, MEETING, Servers } from "./servers.js";
 import { Session } from "./session.js";
 import { Space } from "./space.js";
 import { SessionStore, Store } from "./store.js";
@@ -101,7 +101,7 @@ export class Client extends Tuplespace {
         return new Client(new Store(outage.through(this.store.servers), this.store.sessionTimeout), this.logger);
     }
 
-    /** Ends all sessions of this client, so that its held tuples return to their spaces. */
+    /** Stops the workers of this client and ends all its sessions, so that its held tuples return to their spaces. */
     async close() {
         await this.store.close();
     }
@@ -173,9 +173,13 @@ export async function connect(settings = {}) {
             await servers.meet(cluster);
             break;
         } catch (error) {
-            if (!options.wait || !isCode(error, "unreachable", "busy", "no-leader")) throw error;
+            if (options.wait === false || !isAway(error)) throw error;
+            if (!options.wait) {
+                servers.meetLater(cluster);
+                break;
+            }
             if (isFirst) (options.logger ?? console).warn(`starling: this program waits for the cluster: ${/** @type {Error} */ (error).message}`);
-            await pause(1);
+            await pause(MEETING);
         }
     }
     return new Client(new Store(servers, options.sessionTimeout ?? 30), options.logger);

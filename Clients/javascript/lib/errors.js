@@ -26,6 +26,12 @@ export class StarlingError extends Error {
 export const isCode = (error, ...codes) => error instanceof StarlingError && codes.includes(error.code);
 
 /**
+ * Whether a request has failed because the cluster was away.
+ * @param {unknown} error
+ */
+export const isOutage = (error) => isCode(error, "unreachable", "no-leader", "outcome-unknown");
+
+/**
  * Returns the seconds that an error asks the client to wait, if the cluster is overloaded.
  * @param {unknown} error
  */

@@ -135,7 +135,7 @@ export class HeldJob extends Held {
         if (this.isLost) return await this.releaseAfter(0);
         // Keep the unique key, because the job will be waiting again.
         const running = traces(this.#spaces, this.tupleId, { ...this.job, unique: undefined });
-        await this.releaseAfter(delay, () => this.#client.run([{ steps: running }]));
+        await this.releaseAfter(delay, () => this.hold.session.change("POST", "/v1/statements", encodeTransaction([{ steps: running }])));
     }
 
     /**

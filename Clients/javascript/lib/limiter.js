@@ -9,7 +9,7 @@ const SPACE = "limits";
 const MOST_CALLS = 900;
 /** Seconds without a call after which a limiter is removed. */
 const IDLE = 86_400;
-/** The number of limiters that a new one checks. With more than one, the idle ones become fewer. */
+/** The number of limiters that one call checks. With more than one, the idle ones become fewer. */
 const SWEPT = 2;
 
 /** @typedef {import("./transactions.js").Step} Step */
@@ -56,7 +56,7 @@ export class Limiter {
     async wait({ timeout = Infinity, signal, ...others } = {}) {
         checkOptions("wait", others, ["timeout", "signal"]);
         const began = now();
-        let allowed = (await this.#take(0, signal)) || undefined;
+        let allowed = (await this.#take(0, signal, true)) || undefined;
         while (allowed === undefined) {
             await this.#settle();
             allowed = await this.#take(Math.max(0, timeout - since(began)), signal);
@@ -68,13 +68,16 @@ export class Limiter {
      * Uses a permit. Resolves to undefined if the rate has yet to be set, or a debt to be paid.
      * @param {number} timeout
      * @param {AbortSignal} [signal]
+     * @param {boolean} sweeps if any limiter is due for its check, do that instead, and resolve to undefined
      */
-    async #take(timeout, signal) {
+    async #take(timeout, signal, sweeps = false) {
         const name = this.#name;
         const [wanted, found] = this.#isSet ? [[bind("calls"), bind("seconds")], [bound("calls"), bound("seconds")]] : [this.#rate, this.#rate];
         const steps = [read("limit", name, ...wanted), absent("debt", name), write(["permit", name, ...found], this.#rate[1])];
-        const done = await this.#run(steps, take("permit", name, any, any), { timeout, signal });
+        const due = sweeps ? [{ guard: read("idle", any(String)) }] : [];
+        const done = await this.#do([...due, { guard: take("permit", name, any, any), steps }], { timeout, signal });
         if (!done) return done === null ? false : undefined;
+        if (done.alternative < due.length) return void (await this.#sweep());
         [this.#rate, this.#isSet] = [/** @type {any} */ (done.results[1]).fields.slice(2), true];
         return true;
     }
@@ -96,9 +99,7 @@ export class Limiter {
                 const more = this.#rate[0] - calls;
                 const change = [...times(more, write(["permit", name, ...this.#rate])), ...times(-more, write(["debt", name]))];
                 const limit = [absent("limit", name, any, any), write(["limit", name, ...this.#rate])];
-                if (!(await this.#run([...old, ...limit, ...change, takeIfAny("idle", name), write(["idle", name], IDLE)]))) continue;
-                this.#isSet = true;
-                await this.#sweep();
+                if (await this.#run([...old, ...limit, ...change, takeIfAny("idle", name), write(["idle", name], IDLE)])) this.#isSet = true;
             }
         }
     }
@@ -134,14 +135,21 @@ export class Limiter {
     }
 
     /**
-     * Resolves to null if the guard finds nothing, and to undefined if a step fails.
      * @param {Step[]} steps
      * @param {any} [guard]
+     */
+    async #run(steps, guard) {
+        return await this.#do([{ guard, steps }]);
+    }
+
+    /**
+     * Resolves to null if no guard matches, and to undefined if a step fails.
+     * @param {import("./transactions.js").Alternative[]} alternatives
      * @param {{ timeout?: number, signal?: AbortSignal }} [options]
      */
-    async #run(steps, guard, options) {
+    async #do(alternatives, options) {
         try {
-            return await this.#client.run({ guard, steps }, options);
+            return await this.#client.run(alternatives, options);
         } catch (error) {
             if (!isCode(error, "statement-failed")) throw error;
             return undefined;

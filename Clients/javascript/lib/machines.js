@@ -97,6 +97,11 @@ export class Machines {
         return true;
     }
 
+    /** Undoes `stopUsingNames`, from the next lookup on. */
+    useNames() {
+        this.#usesNames = isNode;
+    }
+
     /** Looks all names up again. A name keeps its machines if its lookup fails. */
     lookUp() {
         this.#lookup ??= Promise.all(this.#addresses.map((address) => this.#lookUp(address))).then(() => {

@@ -275,7 +275,7 @@ export class Queue {
         const work = new Work(new Taker(client, this.#spaces, new Schedules(client, this.#spaces), rules.concurrency), make, rules, logger, outage);
         this.#works.add(work);
         const close = async () => {
-            outage.isAwaited = false;
+            work.stop();
             await client.close();
         };
         const forget = store.atClose(close);

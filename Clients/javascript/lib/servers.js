@@ -2,13 +2,13 @@ import { isNode, withMembers } from "./addresses.js";
 import { attempt } from "./attempt.js";
 import { backoff } from "./backoff.js";
 import { now, pause, since } from "./clock.js";
-import { StarlingError } from "./errors.js";
+import { isCode, StarlingError } from "./errors.js";
 import { greet } from "./greeting.js";
 import { Keeper } from "./keeper.js";
 import { Machines } from "./machines.js";
 import { isLater, PASSING, read, said } from "./replies.js";
 import { Semaphore } from "./semaphore.js";
-import { texts } from "./signals.js";
+import { texts, unlessAborted } from "./signals.js";
 
 /** Seconds without a response after which the client tries another server. They double each time, because the server or the link may be slow. */
 const ATTEMPT = 5;
@@ -23,6 +23,15 @@ export const WAIT = isNode ? 20 : 5;
 const WAITING = isNode ? Infinity : 3;
 /** The maximum number of other requests in flight. More would only be slower, and time out. */
 const WORKING = isNode ? 32 : 6;
+
+/** Seconds between two attempts to meet a cluster that is away. */
+export const MEETING = 1;
+
+/**
+ * Whether `meet` has failed because the cluster is away, and not because the settings are wrong.
+ * @param {unknown} error
+ */
+export const isAway = (error) => isCode(error, "unreachable", "busy", "no-leader");
 
 const UNREACHABLE = isNode
     ? "Is the cluster running? This client needs the HTTP address of a server, at port 7480 and not 7460; where pages have a certificate, name it as in STARLING_WEB=https://starling.example"
@@ -48,6 +57,8 @@ export class Servers {
     #working = new Semaphore(WORKING);
     /** The requests of workers may take as long as an outage, and must not keep others from timing out. */
     #patient = new Semaphore(WORKING);
+    /** Set while no server has answered yet. */
+    #unmet = /** @type {{ cluster?: string, meeting?: Promise<void> } | undefined} */ (undefined);
     /** See `Outage.through`. */
     outlivesOutages = false;
 
@@ -91,6 +102,7 @@ export class Servers {
             const problems = new Set(errors.map(({ machine, outcome }) => `${machine.address}: ${outcome.problem}`));
             const other = machines.stopUsingNames() && (await greet(machines.all, headers, { timeout, isLastTry: true }).catch(() => {}));
             if (other) return other;
+            machines.useNames();
             throw new StarlingError("unreachable", `no server answers (${[...problems].join("; ")}). ${UNREACHABLE}`);
         });
         if (cluster && cluster !== json.cluster_id) {
@@ -103,6 +115,33 @@ export class Servers {
     }
 
     /**
+     * Leaves `meet` to the first request, because the cluster is away.
+     * @param {string} [cluster]
+     */
+    meetLater(cluster) {
+        this.#unmet = { cluster };
+    }
+
+    /**
+     * Catches up on `meet`. The request of a worker repeats it until a server answers.
+     * @param {Request} request
+     */
+    async #meetFor({ outage, signal }) {
+        while (this.#unmet) {
+            const unmet = this.#unmet;
+            unmet.meeting ??= this.meet(unmet.cluster).finally(() => (unmet.meeting = undefined));
+            try {
+                await unlessAborted(unmet.meeting, signal);
+                this.#unmet = undefined;
+            } catch (error) {
+                if (!outage?.isAwaited || !isAway(error)) throw error;
+                outage.goesOn(/** @type {Error} */ (error).message, this.requestTimeout);
+                await pause(MEETING, signal);
+            }
+        }
+    }
+
+    /**
      * @param {string} method
      * @param {string} path
      * @param {Request} request
@@ -110,6 +149,7 @@ export class Servers {
      * @throws {StarlingError} if the cluster refuses the request, or if no server answers in time
      */
     async ask(method, path, request = {}) {
+        if (this.#unmet) await this.#meetFor(request);
         const ask = () => this.#ask(method, path, request);
         return await (request.wait ? ask() : (request.outage ? this.#patient : this.#working).take(ask, request.signal));
     }
@@ -199,6 +239,7 @@ export class Servers {
         const { address, fetch, pulse } = machine;
         const forget = pulse.watch(() => connection.abort());
         try {
+            if (this.#unmet) await this.#meetFor({ signal: connection.signal });
             const response = await fetch(address + path, { headers: this.headers, signal: connection.signal, redirect: "error" });
             if (!response.ok) this.#accepted(await read(response, connection.signal), address, false);
             if (!response.headers.get("Content-Type")?.startsWith("text/event-stream")) throw new StarlingError("unexpected", `${address} sends no events`);

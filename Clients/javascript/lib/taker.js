@@ -4,6 +4,7 @@ import { isCode } from "./errors.js";
 import { AT_ONCE, HeldJob } from "./held-job.js";
 import { Held } from "./held.js";
 import { KEPT, PRIORITIES } from "./job.js";
+import { keepReporting } from "./reporting.js";
 import { encodeSeconds } from "./session.js";
 import { unlessAborted } from "./signals.js";
 import { any, bind, bound, idOf } from "./templates.js";
@@ -16,13 +17,19 @@ const PAUSED = 2;
 const HOLDING = 1;
 /** The longest text of a job that is copied to its running record in a separate request. */
 const COPIED = 16_384;
+/** The longest text of a job that can overtake others. The request repeats it. */
+const OVERTAKING = 100_000;
 /** Indices into the alternatives. */
 const PAUSE = 0;
 const TICK = 1;
 const URGENT = 5;
+/** The index of the first alternative of each priority. */
+const FIRST = /** @type {Record<string, number>} */ ({ high: 2, normal: 3, low: 5 });
 
 /** @typedef {import("./transactions.js").Alternative} Alternative */
 /** @typedef {{ timeout?: number, signal?: AbortSignal }} Waiting */
+
+const workerName = async () => (isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser");
 
 /**
  * Takes the jobs of a queue, the most urgent first, and runs its schedules when they are due.
@@ -41,6 +48,9 @@ export class Taker {
     #turns = 0;
     #name = "";
     #concurrency;
+    /** The newest job that was put back, by its priority or undefined without options. And the priorities of those that none has overtaken. */
+    #newest = /** @type {Map<string | undefined, bigint>} */ (new Map());
+    #owed = /** @type {(string | undefined)[]} */ ([]);
 
     /**
      * @param {import("./client.js").Tuplespace} client
@@ -60,11 +70,11 @@ export class Taker {
      */
     async take({ timeout = Infinity, signal } = {}) {
         encodeSeconds("timeout", timeout);
-        this.#name ||= isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser";
+        this.#name ||= await workerName();
         const began = now();
         const left = () => Math.max(0, timeout - since(began));
         while (true) {
-            const hold = (await this.#look(signal)) ?? (left() ? await this.#ask(false, Math.min(HOLDING, left()), signal) : null);
+            const hold = (await this.#overtake(signal)) ?? (await this.#look(signal)) ?? (left() ? await this.#ask(false, Math.min(HOLDING, left()), signal) : null);
             const job = hold && (await this.received(hold));
             if (job) return job;
             if (hold?.reply.json.alternative === TICK) continue;
@@ -72,6 +82,39 @@ export class Taker {
             if (hold) await pause(Math.min(PAUSED, left()), signal);
             else if (!(await this.#watch(left(), signal))) return null;
         }
+    }
+
+    /**
+     * Tells admins of this worker.
+     * @param {AbortSignal} ended
+     */
+    async keepReporting(ended) {
+        await keepReporting(this.#client, this.#spaces.name("control"), await workerName(), ended);
+    }
+
+    /**
+     * Notes a job that has failed or was put off, so that a newer one comes next.
+     * @param {HeldJob} held
+     */
+    notePutBack({ fields: [, , priority], tupleId }) {
+        if (tupleId > (this.#newest.get(priority) ?? 0n)) this.#newest.set(priority, tupleId);
+        this.#owed.push(priority);
+    }
+
+    /**
+     * After a job was put back, holds the next one that is newer than all such jobs. They return to their old places, so a few of them could otherwise keep a
+     * worker busy for ever. Resolves to null if it is the turn of the oldest job.
+     * @param {AbortSignal} [signal]
+     */
+    async #overtake(signal) {
+        if (!this.#owed.length) return null;
+        const [jobs, priority] = [this.#spaces.name("jobs"), this.#owed.pop()];
+        const rest = priority ? [priority, any(Object)] : [];
+        const [next] = await this.#client.space(jobs).readAll(["job", any(String), ...rest], { limit: 1, after: this.#newest.get(priority), signal });
+        if (!next || next.fields[1].length > OVERTAKING) return null;
+        const alternatives = this.#alternatives(false);
+        alternatives.splice(FIRST[priority ?? "normal"], 0, { guard: new Holding(jobs, ["job", next.fields[1], ...rest]), steps: [] });
+        return await this.#client.store.hold("/v1/statements", encodeTransaction(alternatives, 0), { signal });
     }
 
     /**
@@ -142,8 +185,12 @@ export class Taker {
         return this.#spaces.queue;
     }
 
-    /** Waits until aborted takes have released their jobs. */
-    async settle() {
+    /**
+     * Waits a moment until aborted takes have released their jobs, and for the worker's last report.
+     * @param {Promise<unknown>} reporting
+     */
+    async settle(reporting) {
+        this.#client.store.cleanUp(() => reporting);
         await this.#client.store.settle();
     }
 

@@ -1,6 +1,6 @@
 import { logFailure, LONGEST_PAUSE } from "./attempts.js";
 import { now, since } from "./clock.js";
-import { isCode, PermanentError, RetryLater, StarlingError } from "./errors.js";
+import { isCode, isOutage, PermanentError, RetryLater, StarlingError } from "./errors.js";
 import { checkCount, checkKeep, checkSeconds, pauses } from "./job.js";
 import { encodeSeconds } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
@@ -11,8 +11,12 @@ const OTHERS_BUSY = 0.25;
 const SHORT = 4096;
 /** Seconds by which a failed job may return later than planned. */
 const LATE = 1;
-/** The attempts of a job that has no limit, if they end with the death of its worker. */
-const DEATHS = 5;
+/** The attempts of a job that has no limit. Each failure of such a job ends a worker. */
+const DEFAULT_ATTEMPTS = 5;
+/** Seconds until a job runs again whose own request has met an outage. */
+const AFTER_OUTAGE = 1;
+
+const cancellation = () => new StarlingError("job-cancelled", "it was cancelled");
 
 /** @typedef {import("./held-job.js").HeldJob} HeldJob */
 /** @typedef {(job: string, held: HeldJob) => unknown} Make */
@@ -79,13 +83,16 @@ export class Work {
         const { signal, concurrency } = this.#rules;
         signal?.throwIfAborted();
         const forget = onAbort(signal, () => this.#fail(signal?.reason));
+        const ended = new AbortController();
+        const reporting = this.#taker.keepReporting(ended.signal);
         try {
             await Promise.all(Array.from({ length: concurrency }, () => this.#workUntilStopped()));
         } finally {
             forget();
+            ended.abort();
         }
         // Wait for aborted takes, so that no job stays hidden if the program exits now.
-        await this.#taker.settle();
+        await this.#taker.settle(reporting);
         if (this.#failure) throw this.#failure.error;
         return this.#done;
     }
@@ -106,8 +113,10 @@ export class Work {
                 try {
                     job = await this.#do(job);
                 } catch (error) {
-                    if (!job?.isLost) throw error;
+                    // The client's other session may learn first that this worker was silent.
+                    if (!job || !(job.isLost || isCode(error, "session-expired"))) throw error;
                     this.#logLoss(job);
+                    await job.release().catch(() => {});
                     job = null;
                 } finally {
                     this.#busy--;
@@ -130,6 +139,8 @@ export class Work {
                 if (job && !stopping.aborted) return job;
                 await job?.release();
             } catch (error) {
+                // A job or tick whose session has expired is back in its place.
+                if (isCode(error, "session-expired")) continue;
                 if (!stopping.aborted) throw error;
             }
             if (!this.#busy && since(this.#resting.from) >= this.#resting.seconds) return null;
@@ -162,8 +173,8 @@ export class Work {
      * @returns {Promise<boolean>} whether the job runs again
      */
     async #survives(held) {
-        if (await held.isCancelled()) await this.#failed(held, new StarlingError("job-cancelled", "it was cancelled"), 1);
-        else if (held.hasDiedAlone) await this.#report(await held.countDeath(held.job.attempts ?? this.#rules.attempts ?? DEATHS));
+        if (await held.isCancelled()) await this.#failed(held, cancellation(), 1);
+        else if (held.hasDiedAlone) await this.#report(await held.countDeath(held.job.attempts ?? this.#rules.attempts ?? DEFAULT_ATTEMPTS));
         if (!held.isOver) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again, because its worker died`);
         return !held.isOver;
     }
@@ -198,18 +209,31 @@ export class Work {
             hasReturned = true;
             return await this.#store(held, result ?? "");
         } catch (error) {
-            if (error instanceof RetryLater && !held.isOver) {
-                await held.release(error.seconds);
-                this.#expectBack(error.seconds);
-                return null;
-            }
             // If the function has done its work, another attempt would give an invalid result again.
             const isLast = error instanceof PermanentError || isCode(error, "job-cancelled") || (hasReturned && !held.isOver);
-            await this.#failed(held, error, isLast ? 1 : attempts);
+            if (isLast || held.isOver || held.isLost) await this.#failed(held, error, isLast ? 1 : attempts);
+            else await this.#endWithoutResult(held, error, attempts);
         } finally {
             end();
         }
         return null;
+    }
+
+    /**
+     * Ends the attempt of a function that has thrown, and that may run again.
+     * @param {HeldJob} held
+     * @param {unknown} error
+     * @param {number | undefined} attempts
+     */
+    async #endWithoutResult(held, error, attempts) {
+        // A short attempt ends before the first check.
+        if (await held.isCancelled()) return await this.#failed(held, cancellation(), 1);
+        if (!(error instanceof RetryLater) && !isOutage(error)) return await this.#failed(held, error, attempts);
+        const seconds = error instanceof RetryLater ? error.seconds : AFTER_OUTAGE;
+        await held.release(seconds);
+        this.#taker.notePutBack(held);
+        this.#expectBack(seconds);
+        if (isOutage(error)) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again after an outage: ${error}`);
     }
 
     /**
@@ -250,19 +274,22 @@ export class Work {
             this.#logLoss(held);
             return await held.release().catch(() => {});
         }
-        if (held.isOver || attempts === undefined) {
-            // If the job is over, its result was refused, and it was marked as failed.
-            const isRefused = held.isOver && error instanceof StarlingError && !error.mayBeDone;
-            // If these fail, too, the job returns when its session ends.
+        if (held.isOver) {
+            // The worker has stopped during an outage, which is no failure of the job.
+            if (isOutage(error)) throw error;
+            // The result was refused, and the job was marked as failed.
+            const isRefused = error instanceof StarlingError && !error.mayBeDone;
             await held.countAttempts().catch(() => {});
-            await held.release().catch(() => {});
             await this.#report(held.failure(error, isRefused ? null : 0));
             if (isRefused && attempts) return;
             throw error;
         }
-        const failure = await held.fail(error, attempts, held.job.backoff.length ? held.job.backoff : this.#rules.backoff);
+        const backoff = attempts === undefined ? [0] : this.#rules.backoff;
+        const failure = await held.fail(error, attempts ?? DEFAULT_ATTEMPTS, held.job.backoff.length ? held.job.backoff : backoff);
+        if (failure.retryIn !== null) this.#taker.notePutBack(held);
         this.#expectBack(failure.retryIn);
         await this.#report(failure);
+        if (attempts === undefined) this.#fail(error);
     }
 
     /**

@@ -72,8 +72,10 @@ test("what is missing is said at once, with what to do", async () => {
     config("killed", { "context.json": '{"servers":["127.0.0.1:7460"],"client-file":"/gone/client.json","pid":4194304}' });
     await fails(undefined, "no-cluster", "no cluster is known");
     await fails({ clientFile: join(demo.home, "gone/starling/context.json") }, "malformed", "is not the client file");
-    await fails("http://127.0.0.1:9", "unreachable", "Is the cluster running?");
-    await fails(`http://127.0.0.1:${demo.ports + 20}`, "unreachable", "port 7480 and not 7460");
+    await fails({ address: "http://127.0.0.1:9", wait: false }, "unreachable", "Is the cluster running?");
+    // The program may be a worker, so only its first other request is refused.
+    const early = await connect(`http://127.0.0.1:${demo.ports + 20}`);
+    await assert.rejects(early.space("found").write(1), { code: "unreachable", message: /port 7480 and not 7460/ });
     await fails("ftp://localhost", "malformed", "ftp://localhost");
     process.env.STARLING_REQUEST_TIMEOUT = "soon";
     await fails(undefined, "malformed", "STARLING_REQUEST_TIMEOUT");
@@ -85,6 +87,13 @@ test("another cluster at the same address is noticed", async () => {
     const http = `127.0.0.1:${server.address().port}`;
     const folder = config("other", { "client.json": JSON.stringify({ cluster: "00000000000000bb", servers: [{ name: "a", client: "127.0.0.1:1", http }] }) });
     await fails({ clientFile: join(folder, "client.json") }, "other-cluster", "00000000000000bb");
+    // It is also noticed if it starts after the program.
+    const { port } = server.address();
+    server.closeAllConnections();
+    await new Promise((resolve) => server.close(resolve));
+    const early = await connect({ clientFile: join(folder, "client.json") });
+    await new Promise((resolve) => server.listen(port, "127.0.0.1", resolve));
+    await assert.rejects(early.queue("found").work(String), { code: "other-cluster" });
     server.close();
 });
 

@@ -318,3 +318,13 @@ test("clear deletes all else if another user has delayed a job", async () => {
     assert.deepEqual({ ...(await bob.queue("shared").counts()) }, { waiting: 0, delayed: 1, running: 0, failed: 0, isPaused: false });
     await Promise.all([ann.close(), bob.close()]);
 });
+
+test("closing the client ends its work", async () => {
+    const own = await connect();
+    const queue = own.queue("closed");
+    endless.push(queue);
+    const working = queue.work((job) => job);
+    assert.equal(await queue.ask("ready"), "ready");
+    await own.close();
+    assert.equal(await working, 1);
+});

@@ -23,6 +23,11 @@ class StarlingError(Exception):
         return f"{self.message} ({self.code})"
 
     @property
+    def is_outage(self) -> bool:
+        """Whether the request has failed because the cluster was away."""
+        return self.code in FAILOVER
+
+    @property
     def is_final(self) -> bool:
         """Whether the cluster has refused the request: nothing was done, and a retry would fail, too."""
         return self.code not in PASSING and self.code != "session-expired"

@@ -17,6 +17,7 @@ from weakref import WeakKeyDictionary
 from . import current_job
 from .attempts import log
 from .errors import TimeLimitExceeded
+from .interruptions import FunctionExited, is_interruption
 from .portal import Plain, Portal, plain
 
 # The system ignores this signal by default, so it does no harm if it arrives after its handler was removed.
@@ -41,7 +42,7 @@ def in_thread(function: Callable[..., object]) -> Callable[..., Coroutine[Any, A
 
     async def run(*arguments: object) -> object:
         call = Call(function, arguments)
-        await asyncio.to_thread(call.run, ends_thread=False)
+        await asyncio.to_thread(call.run)
         return call.ended.result().get()
 
     return run
@@ -84,7 +85,7 @@ class Asynchronous:
         self.running: WeakKeyDictionary[Any, object] = WeakKeyDictionary()
 
     async def __call__(self, what: str, job: current_job.CurrentJob | None) -> object:
-        coroutine = self.running[asyncio.current_task()] = self.function(what, job) if job else self.function(what)
+        coroutine = self.running[asyncio.current_task()] = self.call(what, job)
         running = asyncio.create_task(coroutine)
         try:
             return await asyncio.shield(running)
@@ -97,6 +98,17 @@ class Asynchronous:
         except asyncio.CancelledError as error:
             # The worker has not cancelled the function. Unless this counts as a failure, the job runs again and again.
             raise RuntimeError(f"the function ended with {error!r}") from error
+
+    async def call(self, what: str, job: current_job.CurrentJob | None) -> object:
+        """Calls the function. Its SystemExit must not reach the task, which would end the event loop."""
+        try:
+            return await (self.function(what, job) if job else self.function(what))
+        except (Exception, asyncio.CancelledError, GeneratorExit):
+            raise
+        except BaseException as error:
+            if is_interruption(error):
+                raise
+            raise FunctionExited(error) from error
 
     def frames(self, task: asyncio.Task[object]) -> list[FrameType]:
         """Returns the stack of the function that this task has called, the innermost frame first."""
@@ -188,7 +200,7 @@ class Threaded:
         while call := self.calls.get():
             if is_caller:
                 self.call = call
-            call.run(ends_thread=is_caller)
+            call.run()
             if call.is_abandoned:
                 return
 
@@ -240,10 +252,10 @@ class Call:
         self.is_interrupted = self.is_abandoned = False
         self.lock = threading.Lock()
 
-    def run(self, ends_thread: bool) -> None:
+    def run(self) -> None:
         """Calls the function, and passes its result or exception to the worker.
 
-        If `ends_thread` is true, exceptions such as SystemExit propagate in the thread. Otherwise they count as a failure of the job.
+        The exception of a signal that ends the program propagates in the thread, and the job returns. All others are failures of the job.
         """
         if not self.ended.set_running_or_notify_cancel():
             return
@@ -258,11 +270,13 @@ class Call:
             self.ended.set_exception(TimeoutError())
         except Exception as error:
             self.ended.set_result(Outcome(error=error))
+        except asyncio.CancelledError as error:
+            failure = RuntimeError(f"the function ended with {error!r}")
+            failure.__cause__ = error
+            self.ended.set_exception(failure)
         except BaseException as error:
-            if not ends_thread or isinstance(error, asyncio.CancelledError):
-                failure = RuntimeError(f"the function ended with {error!r}")
-                failure.__cause__ = error
-                self.ended.set_exception(failure)
+            if not is_interruption(error):
+                self.ended.set_exception(FunctionExited(error))
                 return
             self.ended.set_exception(asyncio.CancelledError(repr(error)))
             raise

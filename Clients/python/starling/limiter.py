@@ -12,7 +12,7 @@ from typing import cast
 from .errors import StarlingError
 from .operations import Done, Found, ReadAll, Transaction
 from .sessions import Sessions
-from .steps import Step, absent, bind, bound, read, take, take_if_any, transaction, write
+from .steps import Alternative, Step, absent, bind, bound, read, take, take_if_any, transaction, write
 from .templates import ANY, template_json
 
 SPACE = "limits"
@@ -20,7 +20,7 @@ SPACE = "limits"
 MOST = 900
 # Seconds without a call after which a limiter is removed.
 IDLE = 86_400
-# The number of limiters that a new one checks. With more than one, the idle ones become fewer.
+# The number of limiters that one call checks. With more than one, the idle ones become fewer.
 SWEPT = 2
 
 
@@ -38,21 +38,28 @@ class Limiter:
     async def wait(self, timeout: float | None = None) -> bool:
         """Waits until the next call is allowed. Returns False if the timeout ends first."""
         began = time.monotonic()
-        allowed: bool | None = await self._take(0.0) or None
+        allowed: bool | None = await self._take(0.0, sweeps=True) or None
         while allowed is None:
             await self._settle()
             allowed = await self._take(timeout and max(0.0, timeout - (time.monotonic() - began)))
         return allowed
 
-    async def _take(self, timeout: float | None) -> bool | None:
-        """Uses a permit. Returns None if the rate has yet to be set, or a debt to be paid."""
+    async def _take(self, timeout: float | None, sweeps: bool = False) -> bool | None:
+        """Uses a permit. Returns None if the rate has yet to be set, or a debt to be paid.
+
+        - sweeps: if any limiter is due for its check, do that instead, and return None.
+        """
         name = self._name
         wanted, found = ((bind("calls"), bind("seconds")), (bound("calls"), bound("seconds"))) if self._is_set else (self._rate, self._rate)
         again = write(SPACE, "permit", name, *found, delay=self._rate[1])
         steps = read(SPACE, "limit", name, *wanted), absent(SPACE, "debt", name), again
-        done = await self._run(*steps, guard=take(SPACE, "permit", name, ANY, ANY), timeout=timeout)
+        due = [transaction(guard=read(SPACE, "idle", str))] if sweeps else []
+        done = await self._do([*due, transaction(*steps, guard=take(SPACE, "permit", name, ANY, ANY))], timeout)
         if not isinstance(done, Done):
             return done
+        if done.alternative < len(due):
+            await self._sweep()
+            return None
         self._rate, self._is_set = tuple(cast(Found, done.results[1]).fields[2:]), True
         return True
 
@@ -75,7 +82,6 @@ class Limiter:
                 new = absent(SPACE, "limit", name, ANY, ANY), write(SPACE, "limit", name, *self._rate)
                 if await self._run(*old, *new, *change, take_if_any(SPACE, "idle", name), write(SPACE, "idle", name, delay=IDLE)):
                     self._is_set = True
-                    await self._sweep()
 
     async def _pay(self, name: str) -> None:
         """Removes a permit for each debt, as far as there are some."""
@@ -98,10 +104,13 @@ class Limiter:
         """Returns the newest matches."""
         return (await self._sessions.cluster.ask(ReadAll(SPACE, template_json(template), limit, True, None))).tuples
 
-    async def _run(self, *steps: Step, guard: Step | None = None, timeout: float | None = 0.0) -> Done | bool | None:
-        """Returns False if the guard finds nothing, and None if a step fails."""
+    async def _run(self, *steps: Step, guard: Step | None = None) -> Done | bool | None:
+        return await self._do([transaction(*steps, guard=guard)], 0.0)
+
+    async def _do(self, alternatives: list[Alternative], timeout: float | None) -> Done | bool | None:
+        """Returns False if no guard matches, and None if a step fails."""
         try:
-            return await self._sessions.do(Transaction([transaction(*steps, guard=guard)], timeout)) or False
+            return await self._sessions.do(Transaction(alternatives, timeout)) or False
         except StarlingError as error:
             if error.code != "statement-failed":
                 raise

@@ -81,7 +81,7 @@ class Client(Plain[client.Client]):
     def limiter(self, name: str, calls: int, seconds: float) -> Limiter:
         """Returns a rate limiter that allows `calls` calls in `seconds` seconds.
 
-        All clients that pass the same arguments share the limit.
+        All clients that pass the same name share the limit. Its first call replaces the rate of that name.
         """
         return Limiter(self._portal, self._inner.limiter(name, calls, seconds))
 

@@ -1,15 +1,17 @@
 """Queues for the blocking client."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any
 
 from . import queue
 from .attempts import JobFailure
 from .functions import Threaded, in_thread
+from .interruptions import noticing_ctrl_c
 from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
 from .terminate import termination
+from .turns import Turns
 from .work import Rules
 
 
@@ -64,8 +66,8 @@ class Queue(Plain[queue.Queue]):
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
         The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns a string or None. If it
-        raises, the job returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
-        Failures go to the logger "starling".
+        raises, `work` raises, too, and the job returns to the queue, up to its fifth failure. A job may run again if its worker died or
+        lost its connection. Failures go to the logger "starling".
 
         - attempts: continue if the function raises. After this many attempts, or a `PermanentError`, `failed` lists the job.
         - concurrency: the number of jobs that run at the same time, each in its own thread.
@@ -80,10 +82,17 @@ class Queue(Plain[queue.Queue]):
         hook = in_thread(on_failure) if on_failure else None
         rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook)
         threads = Threaded(function, self._portal, concurrency)
-        with termination.later(self.stop):
+        with termination.later(self.stop), noticing_ctrl_c():
             done: int = self._portal.run(lambda: self._inner.do_work(threads, rules), meanwhile=threads.serve)
             return done
 
     def stop(self) -> None:
         """Makes all `work` calls of this object return after their running jobs. Other threads and signal handlers may call it."""
         self._portal.home().call_soon_threadsafe(self._inner.stop)
+
+
+def share_turns(queues: Collection[Queue], concurrency: int) -> None:
+    """Lets the workers of one client's queues count as one. After its death, a job then runs without those of the other queues, too."""
+    turns = Turns(len(queues) * concurrency)
+    for each in queues:
+        each._inner.shared_turns = turns

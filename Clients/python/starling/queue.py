@@ -12,6 +12,7 @@ from .errors import NoMatch, PermanentError, StarlingError
 from .functions import Asynchronous, awaited
 from .held import Held
 from .held_job import HeldJob
+from .interruptions import noticing_ctrl_c
 from .job_state import Counts, JobState, counts_of, state_of
 from .jobs import RUNNING, Backoff, Job, Spaces, job_id
 from .operations import Found, Locate, Read, ReadAll, TakeAll, Transaction, Write
@@ -21,6 +22,7 @@ from .steps import id_of, read, take, transaction, write
 from .taker import Taker
 from .templates import template_json, tuple_json
 from .terminate import termination
+from .turns import Turns
 from .work import Function, Rules, Work
 
 
@@ -41,6 +43,8 @@ class Queue:
         self._schedules = Schedules(sessions, self._spaces)
         self._taker = Taker(sessions, self._spaces, self._schedules)
         self._works: set[Work] = set()
+        # Set if the worker of this queue is part of one that serves several.
+        self.shared_turns: Turns | None = None
 
     async def add(
         self,
@@ -231,8 +235,8 @@ class Queue:
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
         The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns a string or None. If it
-        raises, the job returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
-        Failures go to the logger "starling".
+        raises, `work` raises, too, and the job returns to the queue, up to its fifth failure. A job may run again if its worker died or
+        lost its connection. Failures go to the logger "starling".
 
         - attempts: continue if the function raises. After this many attempts, or a `PermanentError`, `failed` lists the job.
         - concurrency: the number of jobs that run at the same time.
@@ -248,11 +252,12 @@ class Queue:
 
     async def do_work(self, function: Function, rules: Rules) -> int:
         """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
-        taker = Taker(self._sessions, self._spaces, self._schedules, rules.concurrency)
-        work, loop = Work(taker, function, rules), asyncio.get_running_loop()
+        turns = self.shared_turns or Turns(rules.concurrency)
+        taker = Taker(self._sessions, self._spaces, self._schedules, turns.places)
+        work, loop = Work(taker, function, rules, turns), asyncio.get_running_loop()
         self._works.add(work)
         try:
-            with termination.later(lambda: loop.call_soon_threadsafe(work.stop)):
+            with termination.later(lambda: loop.call_soon_threadsafe(work.stop)), noticing_ctrl_c():
                 return await work.run()
         finally:
             self._works.discard(work)

@@ -18,12 +18,12 @@ from .errors import StarlingError
 from .held import Held
 from .held_job import AT_ONCE, HeldJob
 from .jobs import PRIORITIES, RUNNING, Spaces
-from .operations import Done, Found, Transaction
+from .operations import Done, Found, ReadAll, Transaction
 from .schedules import Schedules
 from .session import Session
 from .sessions import Sessions
 from .steps import Alternative, Step, bind, bound, hold, id_of, read, take_if_any, transaction, write
-from .templates import ANY
+from .templates import ANY, template_json
 
 # Seconds after which a worker checks whether a paused queue was resumed.
 PAUSED = 2.0
@@ -31,8 +31,12 @@ PAUSED = 2.0
 HOLDING = 1.0
 # The longest text of a job that is copied to its running record in a separate request.
 COPIED = 16_384
+# The longest text of a job that can overtake others. The request repeats it.
+OVERTAKING = 100_000
 # Indices into `alternatives`. The others are jobs.
 PAUSE, TICK = 0, 1
+# The index of the first alternative of each priority.
+FIRST = {"high": 2, "normal": 3, "low": 5}
 # The first alternatives, for a request that must stay small. It does not wait, so the next request can look for the others.
 URGENT = slice(5)
 
@@ -46,6 +50,9 @@ class Taker:
         # The name in a running record tells the next worker whether the job was alone when this one died.
         self.worker = f"{self.name} ({concurrency}{AT_ONCE}" if concurrency > 1 else self.name
         self.turns = 0
+        # The newest job that was put back, by its priority or None without options. And the priorities of those that none has overtaken.
+        self.newest: dict[str | None, int] = {}
+        self.owed: list[str | None] = []
         self.known: dict[tuple[bool, bool], list[Alternative]] = {}
         kinds: list[tuple[object, ...]] = [("tick", int, int), ("job", str), *(("job", str, priority, dict) for priority in PRIORITIES)]
         self.watching = [transaction(guard=read(spaces.jobs, *kind)) for kind in kinds]
@@ -89,7 +96,7 @@ class Taker:
             return max(0.0, end - time.monotonic())
 
         while True:
-            session, done = await self.look()
+            session, done = await self.overtake() or await self.look()
             if done is None and left():
                 self.sessions.give_back(session)
                 session, done = await self.ask(min(HOLDING, left()), begins=False)
@@ -113,6 +120,30 @@ class Taker:
         session.let_go()
         self.sessions.give_back(session)
         return done is not None
+
+    def note_put_back(self, held: HeldJob) -> None:
+        """Notes a job that has failed or was put off, so that a newer one comes next."""
+        priority = held.job.priority if len(held.fields) > 2 else None
+        self.newest[priority] = max(held.id, self.newest.get(priority, 0))
+        self.owed.append(priority)
+
+    async def overtake(self) -> tuple[Session, Done | None] | None:
+        """After a job was put back, holds the next one that is newer than all such jobs. Returns None if it is the turn of the oldest.
+
+        Those jobs return to their old places, so a few of them could otherwise keep a worker busy for ever.
+        """
+        if not self.owed:
+            return None
+        priority = self.owed.pop()
+        rest = (priority, dict) if priority else ()
+        page = await self.sessions.cluster.ask(
+            ReadAll(self.spaces.jobs, template_json(("job", str, *rest)), 1, False, self.newest[priority])
+        )
+        if not page.tuples or len(what := page.tuples[0].fields[1]) > OVERTAKING:
+            return None
+        alternatives = [*self.alternatives(begins=False)]
+        alternatives.insert(FIRST[priority or "normal"], transaction(guard=hold(self.spaces.jobs, "job", what, *rest)))
+        return await self.sessions.begin(Transaction(alternatives, 0.0), holds=True, undo=self.put_back)
 
     async def look(self) -> tuple[Session, Done | None]:
         """Takes and starts a job that is there already."""

@@ -14,8 +14,11 @@ from .current_job import CurrentJob
 from .errors import LeftToOthers, PermanentError, RetryLater, StarlingError
 from .functions import CLEANING
 from .held_job import HeldJob
+from .interruptions import FunctionExited
 from .jobs import Backoff, check_attempts, check_keep, check_seconds, pauses
+from .reporting import keep_reporting
 from .taker import URGENT, Taker
+from .turns import Turns
 
 # The maximum length of a result whose request also takes the next job. That request repeats the result for each kind of job.
 SMALL = 4096
@@ -23,8 +26,10 @@ SMALL = 4096
 LATE = 0.2
 # Seconds between two checks of whether a running job was cancelled.
 WATCHING = 1.0
-# The attempts of a job that has no limit, if they end with the death of its worker.
-DEATHS = 5
+# The attempts of a job that has no limit. Each failure of such a job ends a worker.
+DEFAULT_ATTEMPTS = 5
+# Seconds until a job runs again whose own request has met an outage.
+AFTER_OUTAGE = 1.0
 
 
 class Function(Protocol):
@@ -64,17 +69,13 @@ class Rules:
 class Work:
     """Takes and runs jobs, several at a time, until none arrives or it is stopped."""
 
-    def __init__(self, taker: Taker, function: Function, rules: Rules) -> None:
-        self.taker, self.function, self.rules = taker, function, rules
+    def __init__(self, taker: Taker, function: Function, rules: Rules, turns: Turns) -> None:
+        self.taker, self.function, self.rules, self.turns = taker, function, rules, turns
         self.done = self.busy = 0
         # The time by which all failed jobs will have returned for their retry.
         self.returning = 0.0
         self.stopping = asyncio.Event()
         self.outage = outage.Outage(taker.spaces.queue)
-        # Each job passes this lock before it runs, and one that must run alone keeps it.
-        self.turn = asyncio.Lock()
-        self.running = 0
-        self.is_quiet = asyncio.Event()
         self.error: Exception | None = None
         # The last exception of a function that `fail` has raised.
         self.raised: Exception | None = None
@@ -89,6 +90,8 @@ class Work:
         self.taker.sessions.settle()
         # Start the heartbeat process now, because a job may block this one in a long call in C.
         self.taker.sessions.heartbeat.start()
+        ended = asyncio.Event()
+        reporting = asyncio.create_task(keep_reporting(self.taker.sessions, self.taker.spaces, self.taker.name, ended))
         with outage.during(self.outage):
             slots = [asyncio.create_task(self.slot()) for _ in range(self.rules.concurrency)]
         try:
@@ -99,13 +102,16 @@ class Work:
                 slot.cancel()
             await asyncio.wait(slots)
             raise
-        self.outage.is_awaited = False
+        finally:
+            self.outage.is_awaited = False
+            ended.set()
+            self.taker.sessions.go_on(asyncio.wait({reporting}))
         # Wait until cancelled takes have ended, so that none of them delays a later job.
         await self.taker.sessions.finish_cleanup(CLEANING)
         for slot in slots:
             slot.result()
         if self.error:
-            raise self.error
+            raise self.error.error if isinstance(self.error, FunctionExited) else self.error
         return self.done
 
     async def slot(self) -> None:
@@ -142,7 +148,7 @@ class Work:
             timeout = math.inf if self.rules.timeout is None else self.rules.timeout - idle
             # Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
             timeout = max(timeout, self.returning - time.monotonic(), 1.0 if self.busy else 0.0)
-            taking, stopping = asyncio.create_task(self.taker.take(timeout)), asyncio.create_task(self.stopping.wait())
+            taking, stopping = asyncio.create_task(self.take(timeout)), asyncio.create_task(self.stopping.wait())
             try:
                 await asyncio.wait({taking, stopping}, return_when=asyncio.FIRST_COMPLETED)
                 if taking.done() and (held := taking.result()):
@@ -157,6 +163,15 @@ class Work:
                 taking.cancel()
                 stopping.cancel()
         return None
+
+    async def take(self, timeout: float) -> HeldJob | None:
+        """Takes a job. Goes on if a session expires before the job has begun, because the job has then returned."""
+        while True:
+            try:
+                return await self.taker.take(timeout)
+            except StarlingError as error:
+                if error.code != "session-expired":
+                    raise
 
     async def do_unless_lost(self, held: HeldJob) -> HeldJob | None:
         """Like `do`, but goes on if the job's session has expired, for example because the machine slept."""
@@ -174,27 +189,20 @@ class Work:
         """Runs a job. Returns the next job if the same request has taken one."""
         if held.has_died and not await self.survives(held):
             return None
-        async with self.turn:
-            if held.has_died and self.rules.concurrency > 1:
-                # The job may have killed its worker. It runs alone, so that another death can be blamed on it.
-                while self.running:
-                    self.is_quiet.clear()
-                    await self.is_quiet.wait()
+        if held.has_died and self.turns.places > 1:
+            # The job may have killed its worker. It runs alone, so that another death can be blamed on it.
+            async with self.turns.alone():
                 await self.taker.begin(held, is_alone=True)
                 return await self.attempt(held)
-            self.running += 1
-        try:
+        async with self.turns:
             return await self.attempt(held)
-        finally:
-            self.running -= 1
-            self.is_quiet.set()
 
     async def survives(self, held: HeldJob) -> bool:
         """Counts a death against a job that was alone with its worker. Returns whether the job runs again."""
         if await held.is_cancelled():
             await self.fail(held, JobCancelled("it was cancelled"), 1)
         elif held.has_died_alone:
-            await self.report(await held.count_death(held.job.attempts or self.rules.attempts or DEATHS))
+            await self.report(await held.count_death(held.job.attempts or self.rules.attempts or DEFAULT_ATTEMPTS))
         if not held.is_over:
             log.warning("job %d of queue %r runs again, because its worker died", held.job_id, held.spaces.queue)
         return not held.is_over
@@ -246,28 +254,45 @@ class Work:
         if running.cancelled():
             await held.release()
             return None
-        if isinstance(error := running.exception(), RetryLater):
-            await held.release(error.seconds)
-            held.is_left_to_others = isinstance(error, LeftToOthers)
-            if not held.is_left_to_others:
-                self.expect_back(error.seconds)
-            return None
-        if isinstance(error, Exception):
-            await self.fail(held, error, 1 if isinstance(error, PermanentError) else attempts)
+        if isinstance(error := running.exception(), Exception):
+            await self.end_without_result(held, error, attempts)
             return None
         return await self.store(held, running.result(), attempts)
 
+    async def end_without_result(self, held: HeldJob, error: Exception, attempts: int | None) -> None:
+        """Ends the attempt of a function that has raised."""
+        if isinstance(error, PermanentError):
+            await self.fail(held, error, 1)
+        elif await held.is_cancelled():
+            # A short attempt ends before the first check.
+            await self.fail(held, JobCancelled("it was cancelled"), 1)
+        elif isinstance(error, RetryLater):
+            held.is_left_to_others = isinstance(error, LeftToOthers)
+            await self.put_off(held, error.seconds)
+        elif isinstance(error, StarlingError) and error.is_outage:
+            await self.put_off(held, AFTER_OUTAGE)
+            log.warning("job %d of queue %r runs again after an outage: %s", held.job_id, held.spaces.queue, error)
+        else:
+            await self.fail(held, error, attempts)
+
+    async def put_off(self, held: HeldJob, seconds: float) -> None:
+        """Releases the job for later, without using an attempt."""
+        await held.release(seconds)
+        self.taker.note_put_back(held)
+        if not held.is_left_to_others:
+            self.expect_back(seconds)
+
     async def fail(self, held: HeldJob, error: Exception, attempts: int | None) -> None:
-        """Counts the failed attempt. Without a limit on attempts, releases the job and raises the error."""
-        if attempts is None:
-            attempt = await held.attempt()
-            await held.release()
-            await self.report(held.failure(error, attempt, 0.0))
-            self.raised = error
-            raise error
-        if failure := await held.fail(error, attempts, pauses(self.rules.backoff)):
+        """Counts the failed attempt. Without a limit on attempts, also raises the error."""
+        backoff = [0.0] if attempts is None else pauses(self.rules.backoff)
+        if failure := await held.fail(error, attempts or DEFAULT_ATTEMPTS, backoff):
+            if failure.retry_in is not None:
+                self.taker.note_put_back(held)
             self.expect_back(failure.retry_in)
             await self.report(failure)
+        if attempts is None:
+            self.raised = error
+            raise error
 
     def expect_back(self, seconds: float | None) -> None:
         """Notes that a job returns. A worker with a timeout waits only for those that come soon."""

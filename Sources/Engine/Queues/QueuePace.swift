@@ -21,6 +21,8 @@ package struct FinishedJob: Sendable {
 extension QueueActions {
     /// Rates cover the last five minutes, or the newest records if there are more.
     private static let window: (milliseconds: UInt64, records: Int) = (300_000, 100)
+    /// The most records of dead workers that the search for the longest running job skips.
+    private static let skippedRecords = 100
     private static var result: Template { Template([.type(.string), .type(.string)]) }
 
     /// Reads this server's own state.
@@ -42,10 +44,25 @@ extension QueueActions {
         for template in [Template([.literal(.string("job")), .type(.string)]), Self.optional] {
             pace.oldestWaiting = max(pace.oldestWaiting, try await oldest(template, in: spaces.jobs))
         }
-        pace.longestRunning = try await oldest(Template([.type(.int), .any, .any, .any]), in: spaces.running)
+        pace.longestRunning = try await oldestRunningRecord().map(age) ?? 0
         pace.done = try await rate(Self.result, in: spaces.results)
         pace.failed = try await rate(Self.given, in: spaces.failed)
         return pace
+    }
+
+    /// Skips the records that dead workers have left. They stay until another worker takes the job, and for a week if the queue was cleared.
+    private func oldestRunningRecord() async throws(Failure) -> TupleID? {
+        let template = Template([.type(.int), .any, .any, .any])
+        var page = Page(limit: 1)
+        for _ in 0...Self.skippedRecords {
+            let found = try await store.readAll(template, from: spaces.running, page: page, consistency: .local)
+            guard let record = found.tuples.first, case .int(let job) = record.tuple.fields[0] else { return nil }
+            let place = Query.locate(space: spaces.jobs, id: TupleID(UInt64(clamping: job)))
+            let (reply, _) = try await store.ask(place, consistency: .local)
+            if case .hidden(let jobs, _) = reply, jobs.contains(where: { $0.reservation == nil }) { return record.id }
+            page.after = record.id
+        }
+        return nil
     }
 
     /// The newest first.

@@ -55,6 +55,21 @@ package enum QueueTaking {
         return Transaction(alternatives + [job(.job(.low))], timeout: timeout)
     }
 
+    /// Like `transaction`, but prefers a job with this text to older ones of its priority. It neither waits nor begins the job.
+    /// - Parameter priority: nil for a job without options.
+    package static func preferring(_ text: String, priority: JobPriority?, in spaces: QueueSpaces) -> Transaction {
+        var alternatives = transaction(spaces, beginningAs: nil, turn: 0, timeout: .none).alternatives
+        let fields = jobFields(.literal(.string(text)), priority: priority)
+        let place = priority == .high ? 2 : priority == .low ? 5 : 3
+        alternatives.insert(.init(.hold(space: spaces.jobs, .init(fields.map { .plain($0) }))), at: place)
+        return Transaction(alternatives, timeout: .none)
+    }
+
+    /// The template of jobs of one priority, or of those without options.
+    package static func jobFields(_ text: TemplateField, priority: JobPriority?) -> [TemplateField] {
+        [.literal(.string("job")), text] + (priority.map { [.literal(.string($0.rawValue)), .type(.map)] } ?? [])
+    }
+
     /// The transaction of the stage `watch`.
     package static func watching(_ spaces: QueueSpaces, timeout: Timeout) -> Transaction {
         let templates: [Transaction.TemplateExpression] = [.tick, .plainJob, .job(.high), .job(.normal), .job(.low)]

@@ -183,7 +183,7 @@ extension ClientLoop {
     // MARK: Finishing
 
     func finish(_ id: UInt64, _ result: Result<Answer, Failure>) {
-        if case .success = result { pending[id]?.request.outage?.end() }
+        if case .success = result { pending[id]?.request.outage?.end(at: now) }
         guard let entry = remove(id) else { return }
         complete(entry.request, result)
     }

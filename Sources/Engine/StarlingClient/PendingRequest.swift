@@ -89,8 +89,8 @@ struct PendingRequest {
             return false
         case .caller, .opened: break
         }
-        let isLate = (waitEnd ?? troubleSince).map { now >= $0 + timeout } ?? false
-        return isLate && request.outage?.goesOn() != true
+        guard let start = waitEnd ?? troubleSince, now >= start + timeout else { return false }
+        return request.outage?.goesOn(since: start) != true
     }
 }
 

@@ -33,10 +33,7 @@ enum QueueMetrics {
             }
             paused.append(.init(labels: [label], value: .number(queue.isPaused ? 1 : 0)))
             guard let pace = try? await actions.pace(by: clock) else { continue }
-            // A dead worker's record stays until another one takes its job.
-            for (state, age) in [
-                ("waiting", pace.oldestWaiting), ("running", queue.running > 0 ? pace.longestRunning : 0),
-            ] {
+            for (state, age) in [("waiting", pace.oldestWaiting), ("running", pace.longestRunning)] {
                 ages.append(.init(labels: [label, .init("state", state)], value: .number(age)))
             }
             for (state, rate) in [("done", pace.done), ("failed", pace.failed)] {

@@ -67,6 +67,16 @@ def exits():
 
 
 @task
+def interrupts():
+    raise KeyboardInterrupt
+
+
+@task
+async def exits_asynchronously():
+    sys.exit(2)
+
+
+@task
 def repeat(text, times):
     return text * times
 
@@ -84,17 +94,19 @@ def check_extremes():
     signals.task_finished.connect(lambda task_result, **_: finished.append(task_result.status), weak=False)
     default_task_backend.options |= {"attempts": 1}
     exited, large, too_large = exits.enqueue(), repeat.enqueue("ü" * 300_000, 1), repeat.enqueue("x", 2_000_000)
+    interrupted, exited_asynchronously = interrupts.enqueue(), exits_asynchronously.enqueue()
     broken_text = repeat.enqueue("\ud800", 2)
     default_task_backend.options |= {"limit": 1}
     late = hangs.enqueue()
     call_command("starling_worker", timeout=0)
 
-    for result in (exited, large, too_large, broken_text, late):
+    for result in (exited, large, too_large, interrupted, exited_asynchronously, broken_text, late):
         result.refresh()
-    assert exited.errors[0].exception_class is SystemExit, exited.errors
+    ends = [result.errors[0].exception_class for result in (exited, interrupted, exited_asynchronously)]
+    assert ends == [SystemExit, KeyboardInterrupt, SystemExit], ends
     assert (large.return_value, broken_text.return_value) == ("ü" * 300_000, "\ud800" * 2)
     assert late.errors[0].exception_class is TimeoutError and ended.wait(60), late.errors
-    assert finished == ["FAILED", "SUCCESSFUL", "FAILED", "SUCCESSFUL", "FAILED"], finished
+    assert finished == ["FAILED", "SUCCESSFUL", "FAILED", "FAILED", "FAILED", "SUCCESSFUL", "FAILED"], finished
 
 
 @override_settings(TASKS={"default": settings.TASKS["default"] | {"QUEUES": ["default", "mail"]}})
@@ -109,6 +121,7 @@ def check_options():
     retried, failed, mail = flaky.enqueue("flaky"), broken.enqueue(), add.using(queue_name="mail").enqueue(3, 4)
     first, same, other = repeat.enqueue("a", 2), repeat.enqueue("a", 2), repeat.enqueue("b", 2)
     assert first.id == same.id != other.id
+    assert repeat.enqueue([{"a": 1, "b": 2}], 1).id == repeat.enqueue([{"b": 2, "a": 1}], 1).id
     unknown = queue.add('{"task": "shop.tasks.of_tomorrow", "args": [], "kwargs": {}, "priority": 0, "run_after": null}')
     call_command("starling_worker", "--queue", "default", "--queue", "mail", timeout=0)
 
@@ -126,3 +139,30 @@ def check_options():
     backend.options |= {"schedules": {}}
     call_command("starling_worker", timeout=0)
     assert not queue.schedules()
+
+
+@task
+def overlaps(name):
+    """Returns the tasks that ran at the same time, and the name under which the queue lists this one's worker."""
+    order.append(name)
+    time.sleep(0.5)
+    others = [each for each in order if each != name]
+    order.remove(name)
+    return others, default_task_backend.client.space(f"{name} running").read(int, str, str, str)[1]
+
+
+@override_settings(TASKS={"default": settings.TASKS["default"] | {"QUEUES": ["default", "first", "second"]}})
+def check_deaths():
+    def enqueue(name):
+        return overlaps.using(queue_name=name).enqueue(name)
+
+    suspect, neighbours = enqueue("first"), [enqueue("second") for _ in range(3)]
+    # A worker has died while it ran this task beside another one.
+    default_task_backend.client.space("first running").write(int(suspect.id.rpartition(":")[2]), "oak 7 (2 at once)", "", "")
+    call_command("starling_worker", "--queue", "first", "--queue", "second", timeout=0)
+
+    for result in (suspect, *neighbours):
+        result.refresh()
+        assert result.return_value[0] == [], result
+        # If this worker had died, the next one would have blamed only the task that ran alone.
+        assert result.return_value[1].endswith("(2 at once)") == (result is not suspect), result

@@ -95,6 +95,9 @@ class ApplicationTests(unittest.TestCase):
     def test_tasks_have_options_schedules_and_queues_of_their_own(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_options()"))
 
+    def test_after_a_death_a_task_runs_without_those_of_other_queues(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_deaths()"))
+
     def test_the_backend_has_all_of_djangos_interface(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check()"))
 

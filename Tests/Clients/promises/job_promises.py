@@ -255,6 +255,16 @@ class JobPromises(QueuePromise):
         for id in good:
             self.wait_until(id, "done")
 
+    def test_a_job_that_exits_runs_once(self):
+        (id,) = self.add({"name": "exits", "exits": True}, attempts=1)
+        workers = [self.work()]
+        self.wait(lambda: workers[0].has_ended or self.state(id)[0] == "failed")
+        # As a supervisor would. In Python, the first worker goes on.
+        if workers[0].has_ended:
+            workers.append(self.work())
+        self.wait_until(id, "failed")
+        self.assertEqual([name for worker in workers for name in worker.begun], ["exits"])
+
     def test_a_limiter_is_known_by_its_name(self):
         def permits(player, calls):
             return player.ask("permits", name=self.place, calls=calls, seconds=3600, tries=20)

@@ -16,6 +16,7 @@ from .outage_promises import OutagePromises
 from .players import Library, kinds
 from .promises import Promises
 from .queue_promises import QueuePromises
+from .worker_promises import WorkerPromises
 
 
 def run():
@@ -36,7 +37,7 @@ def run():
     chosen = options.players or [name for name in known if not again or name in dict(again)]
     if missing := [name for name in chosen if not Path(known[name].command[0]).exists()]:
         parser.error(f"what plays for {', '.join(missing)} is not there: {known[missing[0]].command[0]}")
-    suites = (Promises, QueuePromises, JobPromises, OutagePromises)
+    suites = (Promises, QueuePromises, JobPromises, WorkerPromises, OutagePromises)
     found = [(suite, name) for suite in suites for name in unittest.TestLoader().getTestCaseNames(suite)]
     promises = [(suite, name) for suite, name in found if options.only in name]
     if not promises:
@@ -56,7 +57,7 @@ def run():
                 if not again or (library.name, name) in again
             ]
             # All at once, their players would overload a small machine while they start.
-            later = [test for test in tests if isinstance(test, JobPromises)]
+            later = [test for test in tests if isinstance(test, (JobPromises, WorkerPromises))]
             last = [test for test in tests if isinstance(test, OutagePromises)]
             failed = play([test for test in tests if test not in later + last], len(tests)) + play(later, 15)
             OutagePromises.outage = Outage(cluster, max(1, len(last)))

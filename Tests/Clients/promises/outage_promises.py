@@ -56,6 +56,16 @@ class OutagePromises(QueuePromise):
         id = self.through_outage({"name": "bad", "waits": JOB, "fails": True}, attempts=3, backoff=[3600])
         self.wait(lambda: self.state(id) == ["delayed", 1])
 
+    def test_a_job_whose_own_request_meets_an_outage_loses_no_attempt(self):
+        id = self.through_outage({"name": "asks", "waits": JOB, "asks": True}, attempts=1)
+        self.wait(lambda: self.state(id)[0] in ("done", "failed"))
+        self.assertEqual((self.state(id), self.worker.failures), (["done", 1], []))
+
+    def test_a_time_limit_holds_in_an_outage(self):
+        id = self.through_outage({"name": "slow", "waits": JOB + 4}, attempts=1, limit=JOB)
+        self.wait(lambda: self.state(id)[0] in ("done", "failed"))
+        self.assertEqual(self.state(id), ["failed", 1])
+
     def test_a_job_is_put_off_after_an_outage(self):
         id = self.through_outage({"name": "busy", "waits": JOB, "later": 3600}, attempts=1)
         self.wait(lambda: self.state(id)[0] == "delayed")

@@ -140,10 +140,14 @@ class Player:
         self.say({"begun": job["name"]})
         if job.get("dies"):
             os.kill(os.getpid(), signal.SIGKILL)
+        if job.get("exits"):
+            sys.exit(3)
         # Without letting other threads run.
         ctypes.PyDLL(None).sleep(job.get("computes", 0))
         if waits:
             time.sleep(job.get("waits", 0))
+            if job.get("asks"):
+                self.client.space("anything").count(starling.ANY)
         if job.get("fails"):
             raise ValueError(job["name"])
         if job.get("later"):
@@ -156,7 +160,10 @@ class Player:
 
     async def do_asynchronously(self, text):
         result = self.do(text, waits=False)
-        await asyncio.sleep(json.loads(text).get("waits", 0))
+        job = json.loads(text)
+        await asyncio.sleep(job.get("waits", 0))
+        if job.get("asks"):
+            await self.client.space("anything").count(starling.ANY)
         return result
 
     async def lock(self, name, timeout):

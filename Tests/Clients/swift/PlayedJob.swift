@@ -1,6 +1,7 @@
 import Foundation
 import StarlingClient
 import TupleJSON
+import TupleSpace
 
 /// A job says in JSON what it does.
 struct PlayedJob {
@@ -26,12 +27,14 @@ struct PlayedJob {
     }
 
     /// - Returns: its result.
-    func play(_ output: Output) async throws -> String {
+    func play(_ output: Output, _ client: StarlingClient) async throws -> String {
         await output.say(["begun": .string(name)])
         if case .bool(true)? = members["dies"] { kill(getpid(), SIGKILL) }
+        if case .bool(true)? = members["exits"] { exit(3) }
         // Without letting other tasks run.
         if seconds("computes") > 0 { usleep(UInt32(seconds("computes") * 1_000_000)) }
         if seconds("waits") > 0 { try await Task.sleep(for: .seconds(seconds("waits"))) }
+        if case .bool(true)? = members["asks"] { _ = try await client.count(Template([.any]), in: "anything") }
         if seconds("later") > 0 { throw RetryLater(after: .seconds(seconds("later"))) }
         if case .bool(true)? = members["fails"] { throw Failed(description: name) }
         if case .bool(true)? = members["permanent"] { throw PermanentError(name) }

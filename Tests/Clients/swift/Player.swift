@@ -115,7 +115,7 @@ actor Player {
             let worker = queue.worker(
                 attempts: (try? request.number("attempts")).map { Int($0) },
                 concurrency: (try? request.number("concurrency")).map { Int($0) } ?? 1, onFailure: report
-            ) { [output] in try await PlayedJob($0.text).play(output) }
+            ) { [output, client] in try await PlayedJob($0.text).play(output, client) }
             workers[name] = worker
             return .int(Int64(try await worker.run()))
         case "stop":

@@ -76,6 +76,28 @@ struct QueuePageTests {
         }
     }
 
+    @Test("shows idle and busy workers, and finished jobs")
+    func workers() async throws {
+        let store = InMemoryTupleStore()
+        try await withServer(store: store) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            let tuples: [(space: String, fields: [Value])] = [
+                ("control", ["worker", "oak 1"]), ("control", ["worker", "oak 12"]), ("results", ["6", "a small cat"]),
+                ("running", [7, "oak 12 (4 at once)", "", ""]), ("running", [8, "oak 12", "", ""]),
+            ]
+            let program = store.acting(as: .user("alice"))
+            for (space, fields) in tuples {
+                _ = try await program.write(Tuple(fields), to: "photos \(space)", key: nil)
+            }
+            let page = try await alice.get("/admin/queues/photos").body
+            for (name, state) in [("oak 1", "Idle"), ("oak 12", "Running: 2")] {
+                #expect(page.contains("<bdi>\(name)</bdi> <span class=\"quiet\">\(state)<"), "\(page)")
+            }
+            #expect(page.contains("a small cat"))
+        }
+    }
+
     @Test("says how many jobs wait again, and why the others do not")
     func retryAll() async throws {
         let store = InMemoryTupleStore()

@@ -1,6 +1,7 @@
 """Adds Django's tasks to queues, and reads their results."""
 
 import hashlib
+import json
 import threading
 from typing import Any
 
@@ -69,7 +70,9 @@ class StarlingBackend(BaseTaskBackend):  # type: ignore[misc]
         options = {"attempts": 1} | {name: value for name, value in self.options.items() if name in ADDING}
         options |= self.options.get("tasks", {}).get(call.task, {})
         if options.pop("unique", False):
-            digest = hashlib.sha256(repr((call.args, sorted(call.kwargs.items()))).encode()).hexdigest()
+            # Keys can be sorted only after JSON has made strings of them.
+            arguments = json.dumps(json.loads(json.dumps([call.args, call.kwargs])), sort_keys=True)
+            digest = hashlib.sha256(arguments.encode()).hexdigest()
             options["unique"] = f"{call.task} {digest}"
         return options | {"priority": "high" if call.priority > 0 else "low" if call.priority < 0 else "normal"}
 

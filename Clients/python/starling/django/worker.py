@@ -1,9 +1,11 @@
 """Runs one of Django's tasks as a job."""
 
 import asyncio
+import contextlib
 import inspect
 import os
 import socket
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -12,8 +14,9 @@ from asgiref.sync import async_to_sync  # type: ignore[import-not-found]
 from django.db import close_old_connections
 
 from ..attempts import JobFailure, log
-from ..errors import LeftToOthers, PermanentError, RetryLater
+from ..errors import LeftToOthers, PermanentError, RetryLater, StarlingError, TimeLimitExceeded
 from ..functions import CurrentJob
+from ..interruptions import is_interruption
 from ..job_state import JobState, time_of
 from ..jobs import LARGEST
 from .backend import StarlingBackend
@@ -45,18 +48,14 @@ class Worker:
         # As around a request, so that no task gets a broken connection to the database.
         close_old_connections()
         try:
-            result = self.find(call, state)
-            signals.task_started.send(type(self.backend), task_result=result)
-            context = [base.TaskContext(task_result=result)] if result.task.takes_context else []
-            if inspect.iscoroutinefunction(result.task.func):
-                value = async_to_sync(until_lost)(job, result.task.acall(*context, *call.args, **call.kwargs))
-            else:
-                value = result.task.call(*context, *call.args, **call.kwargs)
-        except (PermanentError, RetryLater):
-            raise
-        except (Exception, SystemExit) as error:
-            # Otherwise a task that calls `sys.exit` would end every worker that takes it.
-            raise TaskFailed(error) from error
+            with failing_the_task():
+                result = self.find(call, state)
+                signals.task_started.send(type(self.backend), task_result=result)
+                context = [base.TaskContext(task_result=result)] if result.task.takes_context else []
+                if inspect.iscoroutinefunction(result.task.func):
+                    value = async_to_sync(until_lost)(job, result.task.acall(*context, *call.args, **call.kwargs))
+                else:
+                    value = result.task.call(*context, *call.args, **call.kwargs)
         finally:
             close_old_connections()
         try:
@@ -100,9 +99,28 @@ class Worker:
             close_old_connections()
 
 
+@contextlib.contextmanager
+def failing_the_task() -> Iterator[None]:
+    """Turns each exception of a task into `TaskFailed`, even SystemExit. Those that tell the worker something else pass."""
+    try:
+        yield
+    except (PermanentError, RetryLater, TaskFailed, TimeLimitExceeded):
+        raise
+    except BaseException as error:
+        if is_interruption(error) or (isinstance(error, StarlingError) and error.is_outage):
+            raise
+        raise TaskFailed(error) from error
+
+
 async def until_lost(job: CurrentJob, coroutine: Any) -> Any:
     """Awaits an async task, and cancels it if the job is lost. It runs in another thread, which the time limit does not interrupt."""
-    running = asyncio.create_task(coroutine)
+
+    async def call() -> Any:
+        # SystemExit would end the event loop.
+        with failing_the_task():
+            return await coroutine
+
+    running = asyncio.create_task(call())
     while not (await asyncio.wait({running}, timeout=WATCHING))[0]:
         if job.is_lost:
             running.cancel()

@@ -9,7 +9,7 @@ final class Outage: Sendable {
 
     private let queue: String
     private let logger: Logger
-    private let state = Mutex((isAwaited: true, isLogged: false))
+    private let state = Mutex((isAwaited: true, isLogged: false, lastEnd: UInt64(0)))
 
     init(queue: String, logger: Logger) {
         self.queue = queue
@@ -17,18 +17,24 @@ final class Outage: Sendable {
     }
 
     /// Call this when a request's time is over.
+    /// - Parameter start: when that time began, by the client's clock. Requests from the last outage may still be waiting, and are no new one.
     /// - Returns: whether the request goes on.
-    func goesOn() -> Bool {
+    func goesOn(since start: UInt64) -> Bool {
         let (isAwaited, isNew) = state.withLock { state in
-            defer { state.isLogged = state.isLogged || state.isAwaited }
-            return (state.isAwaited, state.isAwaited && !state.isLogged)
+            let isNew = state.isAwaited && !state.isLogged && start >= state.lastEnd
+            if isNew { state.isLogged = true }
+            return (state.isAwaited, isNew)
         }
         if isNew { logger.warning("the worker of queue '\(queue)' waits for the cluster, which does not answer") }
         return isAwaited
     }
 
     /// Call this when the cluster has answered.
-    func end() { state.withLock { $0.isLogged = false } }
+    func end(at now: UInt64) {
+        state.withLock { state in
+            if state.isLogged { (state.isLogged, state.lastEnd) = (false, now) }
+        }
+    }
 
     /// Gives requests their time limits back, because the worker stops.
     func giveUp() { state.withLock { $0.isAwaited = false } }

@@ -7,7 +7,8 @@ extension Queue {
     /// - Parameters:
     ///   - timeout: how long to wait for another job before this function returns.
     ///   - attempts: the number of failures after which a job fails for good. Until then, a job whose function throws an error returns after 1, 2, 4 …
-    ///     seconds. The death of a worker counts as a failure. Nil means that this function throws the error, and the job returns.
+    ///     seconds. The death of a worker counts as a failure. Nil means that this function throws the error, and the job returns at once,
+    ///     up to its fifth failure.
     ///   - concurrency: how many jobs to do at the same time.
     ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
     ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.

@@ -45,14 +45,17 @@ public final class QueueWorker: Sendable {
     private let state = Mutex(State())
     private let outage: Outage
     private let turns = JobTurns()
+    private let overtaking = Overtaking()
     /// The name under which the worker runs a job alone.
     private let ownName: String
     /// The name tells the next worker whether a job was alone when this one died.
     private var name: String { rules.concurrency > 1 ? "\(ownName) (\(rules.concurrency)\(Self.atOnce)" : ownName }
 
     private static let atOnce = " at once)"
-    /// The attempts of a job that has no limit, if they end with the death of its worker.
-    private static let deaths = 5
+    /// The attempts of a job that has no limit. Each failure of such a job ends a worker.
+    private static let defaultAttempts = 5
+    /// The pause of a job whose own request has met an outage.
+    private static let pauseAfterOutage = Duration.seconds(1)
 
     init(_ queue: Queue, _ rules: Rules, _ function: @escaping Function) {
         self.queue = queue
@@ -77,13 +80,14 @@ public final class QueueWorker: Sendable {
 
     /// Does jobs. The first SIGTERM acts like `stop`, unless the program handles that signal itself. The program then has 10 seconds to end.
     /// - Returns: the number of results.
-    /// - Throws: the error of a function, if the number of attempts is not limited. The other functions finish their current jobs first.
+    /// - Throws: the error of a function, if neither the worker nor the job has `attempts`. The other functions finish their current jobs first.
     @discardableResult
     public func run() async throws -> Int {
         try JobOptions(attempts: rules.attempts, limit: rules.limit, keep: rules.keep, backoff: rules.backoff)
             .validate(for: queue.spaces)
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
+        let reporting = Task { await queue.keepReporting(worker: ownName) }
         await withTaskCancellationHandler {
             await Outage.$current.withValue(outage) {
                 await withTaskGroup(of: Void.self) { group in
@@ -93,6 +97,8 @@ public final class QueueWorker: Sendable {
         } onCancel: {
             outage.giveUp()
         }
+        reporting.cancel()
+        _ = await reporting.result(within: Self.timeToEnd)
         return try state.withLock { state in
             if let error = state.error { throw error }
             return state.done
@@ -143,7 +149,9 @@ public final class QueueWorker: Sendable {
         var over: HeldTransaction?
         var (stage, isLarge) = (QueueTaking.Stage.look, false)
         while !isStopping {
-            let found = await ask(transaction(stage, isLarge: isLarge, since: began), in: session, finishing: over)
+            let newer = stage == .look ? try await overtaking.transaction(in: queue) : nil
+            let wanted = newer ?? transaction(stage, isLarge: isLarge, since: began)
+            let found = await ask(wanted, in: session, finishing: over)
             // The transaction may have no room for the steps that begin a large job.
             if !isLarge, case .failure(let error as Failure) = found,
                 [.statementFailed, .tupleTooLarge].contains(error.code)
@@ -258,7 +266,7 @@ public final class QueueWorker: Sendable {
             return false
         }
         if !worker.hasSuffix(Self.atOnce) {
-            let attempts = job.options.attempts ?? rules.attempts ?? Self.deaths
+            let attempts = job.options.attempts ?? rules.attempts ?? Self.defaultAttempts
             let failure = try await job.count(WorkerDied(), attempts: attempts, backoff: [.zero])
             await report(failure)
             if failure.retryIn == nil { return false }
@@ -275,7 +283,7 @@ public final class QueueWorker: Sendable {
         current.task.withLock { $0 = running }
         let limit = job.options.limit ?? rules.limit
         let result = await withTaskCancellationHandler {
-            await self.result(of: running, for: job, within: limit)
+            await job.result(of: running, within: limit)
         } onCancel: {
             running.cancel()
         }
@@ -285,18 +293,31 @@ public final class QueueWorker: Sendable {
         }
         switch result {
         case .success(let text): try await store(text, of: job)
-        case .failure(let later as RetryLater):
-            try await release(job, after: min(later.delay, QueueTimes.longestBackoff))
-        case .failure(let error):
-            try await fail(job, error, attempts: error is PermanentError || error is JobCancelled ? 1 : attempts)
+        case .failure(let error): try await end(job, with: error, attempts: attempts)
         }
         if running.isCancelled, await running.result(within: Self.timeToEnd) == nil {
             rules.logger.error("job \(job.id) of queue '\(queue.name)' ignores its cancellation; the worker goes on")
         }
     }
 
-    /// The time for which a worker waits for a function that has exceeded its limit.
+    /// The time for which a worker waits for a function that has exceeded its limit, and for its own last report.
     private static let timeToEnd = Duration.seconds(3)
+
+    /// Ends an attempt that has no result.
+    private func end(_ job: TakenJob, with error: any Error, attempts: Int?) async throws {
+        if error is PermanentError || error is JobCancelled { return try await fail(job, error, attempts: 1) }
+        // A short attempt ends before the first check.
+        if try await queue.actions.isCancelled(tuple: job.id) {
+            return try await fail(job, JobCancelled(), attempts: 1)
+        }
+        switch error {
+        case let later as RetryLater: try await release(job, after: min(later.delay, QueueTimes.longestBackoff))
+        case let failure as Failure where [.noLeader, .outcomeUnknown].contains(failure.code):
+            try await release(job, after: Self.pauseAfterOutage)
+            rules.logger.warning("job \(job.view.id) of queue '\(queue.name)' runs again after an outage: \(failure)")
+        default: try await fail(job, error, attempts: attempts)
+        }
+    }
 
     private func store(_ result: String, of job: TakenJob) async throws {
         do throws(Failure) {
@@ -315,21 +336,18 @@ public final class QueueWorker: Sendable {
         }
     }
 
-    /// Counts a failed attempt. Without a limit on attempts, this releases the job and throws the error.
+    /// Counts a failed attempt. Without a limit on attempts, this also throws the error.
     private func fail(_ job: TakenJob, _ error: any Error, attempts: Int?) async throws {
-        guard let attempts else {
-            try await job.release()
-            await report(job.failure(error, attempt: try await job.view.attempt(), retryIn: .zero))
-            throw error
-        }
-        let backoff = job.options.backoff.isEmpty ? rules.backoff : job.options.backoff
-        let failure = try await job.count(error, attempts: attempts, backoff: backoff)
+        let backoff = job.options.backoff.isEmpty ? (attempts == nil ? [.zero] : rules.backoff) : job.options.backoff
+        let failure = try await job.count(error, attempts: attempts ?? Self.defaultAttempts, backoff: backoff)
         if let pause = failure.retryIn { try await release(job, after: pause) }
         await report(failure)
+        if attempts == nil { throw error }
     }
 
     private func release(_ job: TakenJob, after pause: Duration) async throws {
         try await job.release(after: pause)
+        overtaking.notePutBack(job)
         // A worker with a timeout waits only for retries that come soon.
         if pause <= .seconds(300) {
             state.withLock { $0.returning = max($0.returning, .now + pause + .milliseconds(200)) }
@@ -339,26 +357,6 @@ public final class QueueWorker: Sendable {
     private func report(_ failure: JobFailure) async {
         failure.log(to: rules.logger)
         await rules.onFailure?(failure)
-    }
-
-    /// Cancels the function if it takes longer than the limit, or somebody cancels its job. It may ignore that.
-    private func result(
-        of running: Task<String, any Error>, for job: TakenJob, within limit: Duration?
-    ) async -> Result<String, any Error> {
-        let began = ContinuousClock.now
-        while true {
-            let rest = limit.map { $0 - began.duration(to: .now) } ?? .seconds(1)
-            if let result = await running.result(within: max(.zero, min(rest, .seconds(1)))) { return result }
-            if Task.isCancelled { return await running.result }
-            if let limit, began.duration(to: .now) >= limit {
-                running.cancel()
-                return .failure(TookTooLong(limit: limit))
-            }
-            if (try? await queue.actions.isCancelled(tuple: job.id)) == true {
-                running.cancel()
-                return .failure(JobCancelled())
-            }
-        }
     }
 }
 

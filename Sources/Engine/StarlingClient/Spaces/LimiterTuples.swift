@@ -24,11 +24,14 @@ struct LimiterTuples: Sendable {
     private static let space = "limits"
     /// The time without a call after which a limiter is removed.
     private static let idleMilliseconds: UInt64 = 86_400_000
-    /// The number of limiters that a new one checks. With more than one, the idle ones become fewer.
+    /// The number of limiters that one call checks. With more than one, the idle ones become fewer.
     private static let swept = 2
+    /// Matches the limiters that are due for their check.
+    private static let due: [TemplateField] = [.literal(.string("idle")), .type(.string)]
 
     /// Takes a permit, and writes it again for later. Unless the rate `isSet`, this fails if the name has another.
-    func usePermit(_ rate: Rate, isSet: Bool, timeout: Timeout) async throws(Failure) -> Outcome {
+    /// - Parameter sweeps: if any limiter is due for its check, do that instead, and fail.
+    func usePermit(_ rate: Rate, isSet: Bool, timeout: Timeout, sweeps: Bool) async throws(Failure) -> Outcome {
         let wanted: [Transaction.TemplateField] =
             isSet ? [.bind(0, nil), .bind(1, nil)] : rate.fields.map { .plain(.literal($0)) }
         let found: [Transaction.Field] = isSet ? [.formal(0), .formal(1)] : rate.fields.map { .value($0) }
@@ -36,8 +39,14 @@ struct LimiterTuples: Sendable {
             space: Self.space, .init(tuple("permit").fields + found), lease: .forever,
             until: .after(milliseconds: Duration.seconds(rate.seconds).wholeMilliseconds))
         let limit = Transaction.Step.read(space: Self.space, .init(template("limit").fields + wanted))
-        return try await run(
-            [limit, absent("debt"), again], taking: template("permit", .any, .any), timeout: timeout)
+        let use = Transaction.Alternative(
+            .take(space: Self.space, template("permit", .any, .any)), [limit, absent("debt"), again])
+        let due = Transaction.Alternative(.read(space: Self.space, .init(Self.due.map { .plain($0) })))
+        let outcome = try await run(Transaction(sweeps ? [due, use] : [use], timeout: timeout))
+        // Only the check has no steps.
+        guard case .done(let results) = outcome, results.count == 1 else { return outcome }
+        try await sweep()
+        return .failed
     }
 
     /// Gives the name a rate if it has none, or if `replacing`.
@@ -62,7 +71,6 @@ struct LimiterTuples: Sendable {
                 steps += [.takeIfAny(space: Self.space, template("idle")), nextCheck]
                 guard case .done = try await run(steps) else { continue }
                 replacing = false
-                try await sweep()
             }
         }
     }
@@ -74,7 +82,7 @@ struct LimiterTuples: Sendable {
     }
 
     private func sweep() async throws(Failure) {
-        let due = Template([.literal(.string("idle")), .type(.string)])
+        let due = Template(Self.due)
         for check in try await store.readAll(due, from: Self.space, page: Page(limit: Self.swept)).tuples {
             guard case .string(let name) = check.tuple.fields[1] else { continue }
             try await LimiterTuples(name: name, store: store).remove(unlessUsedAfter: check.id)
@@ -129,12 +137,15 @@ struct LimiterTuples: Sendable {
     }
 
     private func run(
-        _ steps: [Transaction.Step], taking guarded: Transaction.TemplateExpression? = nil, timeout: Timeout = .none
+        _ steps: [Transaction.Step], taking guarded: Transaction.TemplateExpression? = nil
     ) async throws(Failure) -> Outcome {
         let alternative = Transaction.Alternative(guarded.map { .take(space: Self.space, $0) } ?? .always, steps)
+        return try await run(Transaction([alternative], timeout: .none))
+    }
+
+    private func run(_ transaction: Transaction) async throws(Failure) -> Outcome {
         do {
-            return try await store.run(Transaction([alternative], timeout: timeout)).done.map { .done($0.results) }
-                ?? .noMatch
+            return try await store.run(transaction).done.map { .done($0.results) } ?? .noMatch
         } catch {
             guard error.code == .statementFailed else { throw error }
             return .failed

@@ -36,7 +36,7 @@ public struct RateLimiter: Sendable {
                 "a limiter allows 1 to \(Self.maximumCalls) calls in a positive time, not \(calls) in \(time)")
         }
         let began = ContinuousClock.now
-        if try await take(timeout: .none) == true { return true }
+        if try await take(timeout: .none, sweeps: true) == true { return true }
         while true {
             let (rate, isSet) = rate
             let settled = try await tuples.settle(rate, replacing: !isSet)
@@ -53,10 +53,10 @@ public struct RateLimiter: Sendable {
         current.rate.withLock { ($0 ?? .init(calls: calls, seconds: time / .seconds(1)), $0 != nil) }
     }
 
-    /// - Returns: nil if the rate has yet to be set, or a debt to be paid.
-    private func take(timeout: Timeout) async throws(Failure) -> Bool? {
+    /// - Returns: nil if the rate has yet to be set or a debt to be paid, and after a sweep.
+    private func take(timeout: Timeout, sweeps: Bool = false) async throws(Failure) -> Bool? {
         let (rate, isSet) = rate
-        switch try await tuples.usePermit(rate, isSet: isSet, timeout: timeout) {
+        switch try await tuples.usePermit(rate, isSet: isSet, timeout: timeout, sweeps: sweeps) {
         case .failed: return nil
         case .noMatch: return false
         case .done(let results):

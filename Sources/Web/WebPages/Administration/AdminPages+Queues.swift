@@ -123,6 +123,7 @@ extension AdminPages {
                 id: job.id, text: String(job.result.prefix(500)),
                 state: say.time(microblog.clock.time(of: job.record), now: microblog.clock.now))
         }
+        let workers = try await actions.workers()
         let isOpen = try await isOpenToMembers(queue)
         func job(_ job: ListedJob, _ state: String) -> QueuesView.Job {
             .init(id: job.id.description, text: String(job.text.prefix(500)), state: state)
@@ -137,7 +138,9 @@ extension AdminPages {
             later: later.map { one in
                 job(one, say.span(one.secondsLeft ?? 0))
             },
-            finished: finished, counts: QueuesView.Row(overview, isOpen: isOpen, say))
+            finished: finished, workerCount: say.number(workers.count),
+            workers: workers.prefix(Self.shownJobs).map { QueuesView.Worker($0, say) },
+            counts: QueuesView.Row(overview, isOpen: isOpen, say))
     }
 }
 
@@ -175,6 +178,16 @@ struct QueuesView: FramedView {
         var traceback: String?
     }
 
+    struct Worker: Encodable, Sendable {
+        var name: String
+        var state: String
+
+        init(_ worker: ListedWorker, _ say: Language) {
+            name = String(worker.name.prefix(500))
+            state = worker.jobs == 0 ? say("Idle") : "\(say("Running")): \(say.number(worker.jobs))"
+        }
+    }
+
     struct Queue: Encodable, Sendable {
         var path: String
         var isPaused: Bool
@@ -183,6 +196,8 @@ struct QueuesView: FramedView {
         var waiting: [Job]
         var later: [Job]
         var finished: [Job]
+        var workerCount: String
+        var workers: [Worker]
         var counts: Row
     }
 

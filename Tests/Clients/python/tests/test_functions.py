@@ -59,13 +59,40 @@ class PlainWorkTests(unittest.TestCase):
         self.queue.work(function, timeout=0)
         self.assertEqual(self.queue.result(id), f"{id} 1 False half")
 
-    def test_what_ends_the_program_returns_the_job_before_it_does(self):
-        for error in (KeyboardInterrupt, SystemExit):
+    def test_a_signal_that_ends_the_program_returns_the_job_before_it_does(self):
+        def exits_after_ctrl_c(_):
+            try:
+                signal.raise_signal(signal.SIGINT)
+            except KeyboardInterrupt:
+                sys.exit(1)
+
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
+        self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, lambda *_: sys.exit()))
+        cases = [
+            (KeyboardInterrupt, lambda _: signal.raise_signal(signal.SIGINT)),
+            (SystemExit, lambda _: signal.raise_signal(signal.SIGUSR1)),
+            (SystemExit, exits_after_ctrl_c),
+        ]
+        for error, function in cases:
             self.queue.add("job")
             with self.subTest(error), self.assertRaises(error):
-                self.queue.work(mock.Mock(side_effect=error), timeout=0, attempts=5)
-            self.assertEqual((self.memory.all("q jobs"), self.memory.all("q running")), ([["job", "job"]], []))
+                self.queue.work(function, timeout=0, attempts=5)
+            self.assertEqual([self.memory.all(f"q {part}") for part in ("jobs", "running", "errors")], [[["job", "job"]], [], []])
             self.queue.work(lambda job: job, timeout=0)
+        self.assertIs(signal.getsignal(signal.SIGINT), signal.default_int_handler)
+
+    def test_a_function_that_would_end_the_program_fails_its_job(self):
+        for error in (KeyboardInterrupt, SystemExit, GeneratorExit):
+            id = self.queue.add("job")
+            self.assertEqual(self.queue.work(mock.Mock(side_effect=error), timeout=0, attempts=1), 0)
+            self.assertEqual(self.queue.state(id).status, "failed")
+            self.assertIn(error.__name__, self.queue.state(id).error)
+
+    def test_without_attempts_an_exit_ends_the_program_and_counts(self):
+        id = self.queue.add("job")
+        with self.assertRaises(SystemExit) as raised:
+            self.queue.work(lambda _: sys.exit(3), timeout=0)
+        self.assertEqual((raised.exception.code, self.queue.state(id).status, self.queue.state(id).attempts), (3, "waiting", 1))
 
     def test_the_end_of_one_thread_is_a_failure_of_its_job(self):
         self.queue.add_all(["exits", "good"])

@@ -24,6 +24,8 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         self.addAsyncCleanup(self.client.close)
         self.queue = self.client.queue("q")
         self.enterContext(mock.patch.object(attempts, "PAUSE", 0.001))
+        # On a slow machine, a worker's reports would be among the requests that tests count.
+        self.enterContext(mock.patch("starling.reporting.FIRST", 3600))
         self.enterContext(mock.patch.object(self.client._sessions.heartbeat, "start"))
         # As fast as the tests.
         time = asyncio.create_task(self.go_on())

@@ -9,6 +9,7 @@ from django.core.management.base import BaseCommand, CommandError
 
 from ....attempts import log
 from ....errors import PASSING, StarlingError
+from ....plain_queue import share_turns
 from ....terminate import termination
 from ...backend import StarlingBackend
 from ...interface import tasks
@@ -35,6 +36,7 @@ class Command(BaseCommand):  # type: ignore[misc]
             self.stderr.write(f"running the tasks of the queue {name}", style_func=str)
             set_schedules(backend, name)
         queues = {name: backend.client.queue(name) for name in names}
+        share_turns(queues.values(), options["concurrency"])
 
         def stop() -> None:
             for queue in queues.values():

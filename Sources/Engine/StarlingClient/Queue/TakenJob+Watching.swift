@@ -1,0 +1,35 @@
+import Queues
+import Timeouts
+
+extension TakenJob {
+    /// The time between two checks whether a running job was cancelled.
+    private static let pauseBetweenChecks = Duration.seconds(1)
+
+    /// Waits for the job's function. Cancels it if it takes longer than the limit, or somebody cancels the job. It may ignore that.
+    func result(of running: Task<String, any Error>, within limit: Duration?) async -> Result<String, any Error> {
+        let first = min(limit ?? Self.pauseBetweenChecks, Self.pauseBetweenChecks)
+        if let result = await running.result(within: first) { return result }
+        // A check may take as long as an outage, and must hold up neither the result nor the time limit.
+        let (ends, source) = AsyncStream.makeStream(of: Result<String, any Error>.self)
+        let rivals = [
+            Task<Void, any Error> { source.yield(await running.result) },
+            Task<Void, any Error> {
+                guard let limit else { return }
+                try await Task.sleep(for: limit - first)
+                source.yield(.failure(TookTooLong(limit: limit)))
+            },
+            Task<Void, any Error> {
+                while (try? await queue.actions.isCancelled(tuple: id)) != true {
+                    try await Task.sleep(for: Self.pauseBetweenChecks)
+                }
+                source.yield(.failure(JobCancelled()))
+            },
+        ]
+        defer { for rival in rivals { rival.cancel() } }
+        for await end in ends {
+            if case .failure(let error) = end, error is TookTooLong || error is JobCancelled { running.cancel() }
+            return end
+        }
+        return await running.result
+    }
+}
