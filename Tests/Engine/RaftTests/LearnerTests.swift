@@ -199,6 +199,27 @@ struct LearnerTests {
         #expect(cluster.problems == [])
     }
 
+    @Test(
+        "A server learns of its removal from a former learner, if all voters that it knows are gone",
+        arguments: [Member.Role.voter, .learner])
+    func toldByLearner(role: Member.Role) throws {
+        var cluster = TestCluster(3)
+        cluster.elect(1)
+        let (away, heir) = (cluster.join(), cluster.join())
+        try cluster.change(1, .add(away, role), .add(heir, .learner))
+        cluster.run(milliseconds: 200)
+        cluster.compact(away)
+        cluster.settle()
+        cluster.crash(away)
+        try cluster.change(1, .remove(away))
+        cluster.run(milliseconds: 31_000)
+        for voter in 1...3 { cluster.crash(voter) }
+        cluster.restart(away)
+        cluster.run(milliseconds: 3_000)
+        #expect(cluster[away].isRemoved)
+        #expect(cluster.problems == [])
+    }
+
     @Test("A server that learns of a newer configuration reaches its members, but still votes by its own log")
     func learning() throws {
         var bench = Bench(term: 1)

@@ -34,10 +34,13 @@ extension Node {
             request.lastIndex = .zero
             request.lastTerm = .zero
         }
-        for voter in voters.all where voter != id {
-            send(.preVoteRequest(request), to: voter, term: term.next, into: &effects)
+        for member in voters.all + learners where member != id {
+            send(.preVoteRequest(request), to: member, term: term.next, into: &effects)
         }
     }
+
+    /// The members without a vote. They may have become voters long ago, and be the only ones left that know the present members.
+    private var learners: [NodeID] { configuration.members.map(\.id).filter { !voters.contains($0) } }
 
     /// Handles a broken connection to a peer. If the peer is the leader and does not return at once, there is no need to wait for the election
     /// timeout. But an election must not begin before the leader's lease has ended.
@@ -78,9 +81,11 @@ extension Node {
             ballots = Ballots()
             preVoteRound = round
         }
+        // If the voters left the last round undecided, they may be gone.
+        let asked = voters.all + (role == .preCandidate ? learners : [])
         become(.preCandidate, leader: nil, into: &effects)
-        for voter in voters.all where voter != id && !ballots.hasGranted(voter) {
-            send(.preVoteRequest(voteRequest()), to: voter, term: term.next, into: &effects)
+        for member in asked where member != id && !ballots.hasGranted(member) {
+            send(.preVoteRequest(voteRequest()), to: member, term: term.next, into: &effects)
         }
         countPreVote(from: id, granted: true, into: &effects)
     }
