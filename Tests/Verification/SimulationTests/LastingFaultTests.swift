@@ -43,6 +43,17 @@ struct LastingFaultTests {
         #expect(cluster.servers[follower].process?.replica.overloadCause == (isUplink ? .link : .behind))
     }
 
+    @Test("A follower with a slow disk gets entries during its syncs, and answers its clients")
+    func slowFollowerDisk() throws {
+        let (cluster, leader) = try cluster()
+        cluster.beginSteadyLoad(bytes: 100)
+        // The requests that may be in flight last for less than a second at this rate.
+        cluster.load?.interval = 10_000_000
+        cluster.setWriteDelay((leader + 1) % 3, milliseconds: 2_000...2_000)
+        cluster.checkWrites(for: 9_000, within: 1_000, "all writes succeed") { _ in true }
+        #expect(cluster.violationText == nil)
+    }
+
     @Test("A flood waits only briefly for a follower whose own link is slow")
     func floodBesideSlowFollower() throws {
         func written(_ mutations: ReplicaMutations) throws -> Int {

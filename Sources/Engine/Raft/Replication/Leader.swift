@@ -82,7 +82,8 @@ extension Node {
 
     mutating func sendWhatIsDue(to i: Int, into effects: inout Effects) {
         var hasSent = false
-        while progress[i].next <= log.last, progress[i].mayTakeEntries(settings), !mustPause(i) {
+        let saves = progress[i].savesRequests(settings, commit: commit, at: now)
+        while !saves, progress[i].next <= log.last, progress[i].mayTakeEntries(settings), !mustPause(i) {
             guard let previousTerm = log.term(at: progress[i].next.previous) else {
                 beginSnapshot(to: i, into: &effects)
                 break

@@ -27,6 +27,8 @@ struct Progress: Sendable {
     static let promptBytes = 64 << 10
     /// The nanoseconds after which the leader checks whether entries were lost, if no others follow them.
     static let lossTimeout: UInt64 = 250_000_000
+    /// The longest pause between two requests that `savesRequests` causes, in nanoseconds.
+    private static let longestPause: UInt64 = 250_000_000
 
     let id: NodeID
     private(set) var state = State.probe
@@ -82,6 +84,17 @@ struct Progress: Sendable {
             inflight.count < settings.maximumInflightRequests && inflightBytes < settings.maximumInflightBytes
         case .snapshot: false
         }
+    }
+
+    /// Whether to collect entries for a moment, because half of the allowed requests are in flight to a member that commits do not wait for.
+    ///
+    /// A request stays in flight until the member's disk has it. With a slow disk, small requests would soon use up the limit. The member would then
+    /// get nothing for a whole sync, and could not answer its clients.
+    func savesRequests(_ settings: Settings, commit: LogIndex, at now: MonotonicTime) -> Bool {
+        guard 2 * inflight.count >= settings.maximumInflightRequests, let oldest = inflight.first,
+            let newest = inflight.last, oldest.last <= commit
+        else { return false }
+        return now.since(newest.sentAt) < min(now.since(oldest.sentAt) / 2, Self.longestPause)
     }
 
     /// Whether the entries on their way take so long that a heartbeat after them would arrive too late.
