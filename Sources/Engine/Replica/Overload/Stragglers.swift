@@ -5,24 +5,41 @@ import StarlingCollections
 ///
 /// The windows follow the fastest majority. The connections to the followers share the uplink, but seldom evenly. So the follower with the smallest
 /// share would fall further and further behind, and could answer none of its clients. While such a straggler lags, heavy callers wait, and it gets
-/// the whole uplink. If its lag grows even then, the follower is slow by itself, and the leader does not wait for it for a while.
+/// the whole uplink. If it receives little even then, the follower is slow by itself, and the leader does not wait for it for a while.
 struct Stragglers: Sendable {
     /// The leader waits for no follower that lags by this many nanoseconds, such as one that was down.
     static let longestLag: UInt64 = 10_000_000_000
-    /// The nanoseconds by which a lag may grow during a pause. TCP may need this long to repeat a lost packet.
+    /// The nanoseconds by which a follower may miss the expected rate. TCP may need this long to repeat a lost packet.
     private static let tolerance: UInt64 = 1_000_000_000
-    private static let backOffMilliseconds: UInt64 = 20_000
+    /// Short, because the judgement can be wrong. The lag of a follower that is slow by itself soon reaches `longestLag`, which ends these attempts.
+    private static let backOffMilliseconds: UInt64 = 3_000
 
-    /// The commit indexes of the last `longestLag`, each with the time at which it was first seen.
-    private var commits: Deque<(index: LogIndex, at: MonotonicTime)> = []
-    /// The follower for which heavy callers wait, and its least lag since they began to.
-    private var awaited: (id: NodeID, lag: UInt64)?
+    /// A time in which heavy callers wait for a follower.
+    private struct Pause {
+        let follower: NodeID
+        let beganAt: MonotonicTime
+        /// The committed bytes that the follower had at the beginning.
+        let bytes: Int
+        /// Half the bytes per second of the commits before. TCP takes a while to use the room that other connections have left.
+        let expectedRate: UInt64
+
+        /// This counts bytes, not the lag. If the missing entries were committed in a burst, the lag grows while they arrive at full speed.
+        func isUseful(withBytes present: Int, at now: MonotonicTime) -> Bool {
+            let seconds = (Double(now.since(beganAt)) - Double(Stragglers.tolerance)) / 1e9
+            return Double(present &- bytes) >= seconds * Double(expectedRate)
+        }
+    }
+
+    /// The commit indexes of the last `longestLag`, each with the time at which it was first seen, and the bytes that were committed until then.
+    private var commits: Deque<(index: LogIndex, at: MonotonicTime, bytes: Int)> = []
+    private var pause: Pause?
     private var ignoredUntil: [NodeID: MonotonicTime] = [:]
 
-    var isPausing: Bool { awaited != nil }
+    var isPausing: Bool { pause != nil }
 
-    mutating func note(commit: LogIndex, at now: MonotonicTime) {
-        if commit != commits.last?.index { commits.append((commit, now)) }
+    /// - Parameter bytes: counts all committed bytes, and may wrap around.
+    mutating func note(commit: LogIndex, bytes: Int, at now: MonotonicTime) {
+        if commit != commits.last?.index { commits.append((commit, now, bytes)) }
         while commits.count > 1, now.since(commits[1].at) >= Self.longestLag { commits.removeFirst() }
     }
 
@@ -30,38 +47,50 @@ struct Stragglers: Sendable {
     /// - Parameters:
     ///   - followers: those that are heard, and whose disks keep up.
     ///   - allowed: the lag in nanoseconds that needs no pause.
-    ///   - isCongested: whether the leader's own commits wait for its link. Otherwise the uplink has room for all followers.
-    mutating func review(_ followers: [Status.Peer], allowed: UInt64, isCongested: Bool, at now: MonotonicTime) {
-        let lagging = followers.filter { now >= ignoredUntil[$0.id] ?? .zero }
-            .map { (id: $0.id, lag: lag(of: $0.match, at: now)) }
-            .filter { $0.lag > allowed && $0.lag < Self.longestLag }
-        guard let before = awaited, let present = lagging.first(where: { $0.id == before.id }) else {
-            awaited = isCongested ? lagging.first : nil
+    ///   - congestedRate: the bytes per second of the leader's commits, if they wait for its link. Otherwise the uplink has room for all followers.
+    mutating func review(
+        _ followers: [(id: NodeID, match: LogIndex)], allowed: UInt64, congestedRate: UInt64?, at now: MonotonicTime
+    ) {
+        let lagging = followers.filter {
+            let lag = lag(of: $0.match, at: now)
+            return now >= ignoredUntil[$0.id] ?? .zero && lag > allowed && lag < Self.longestLag
+        }
+        guard let present = pause, let awaited = lagging.first(where: { $0.id == present.follower }) else {
+            guard let congestedRate, let next = lagging.first else { return pause = nil }
+            pause = Pause(
+                follower: next.id, beganAt: now, bytes: bytes(upTo: next.match), expectedRate: congestedRate / 2)
             return
         }
-        awaited?.lag = min(before.lag, present.lag)
-        guard present.lag > before.lag + Self.tolerance else { return }
+        guard !present.isUseful(withBytes: bytes(upTo: awaited.match), at: now) else { return }
         ignoredUntil = ignoredUntil.filter { $0.value > now }
-        ignoredUntil[before.id] = now.advanced(byMilliseconds: Self.backOffMilliseconds)
-        awaited = nil
+        ignoredUntil[awaited.id] = now.advanced(byMilliseconds: Self.backOffMilliseconds)
+        pause = nil
     }
 
     /// The nanoseconds for which a follower with this log has lacked a committed entry.
     private func lag(of match: LogIndex, at now: MonotonicTime) -> UInt64 {
         commits.first { $0.index > match }.map { now.since($0.at) } ?? 0
     }
+
+    /// The committed bytes up to an index. Many entries can be committed at once, so it assumes that those are of equal size.
+    private func bytes(upTo index: LogIndex) -> Int {
+        guard let next = commits.firstIndex(where: { $0.index > index }) else { return commits.last?.bytes ?? 0 }
+        guard next > 0 else { return commits[next].bytes }
+        let (before, after) = (commits[next - 1], commits[next])
+        return before.bytes &+ (after.bytes &- before.bytes) / (after.index - before.index) * (index - before.index)
+    }
 }
 
 extension Replica {
     mutating func reviewStragglers() {
         guard isLeader, !settings.mutations.contains(.stragglersAreIgnored) else { return }
-        commands.stragglers.note(commit: raft.commit, at: now)
-        let isCongested = handOver.congestion != nil
-        guard isCongested || commands.stragglers.isPausing else { return }
+        commands.stragglers.note(commit: raft.commit, bytes: commands.confirmedBytes, at: now)
+        let rate = handOver.congestion?.rate(confirmedBytes: commands.confirmedBytes, inFlight: commands.bytesInFlight)
+        guard rate != nil || commands.stragglers.isPausing else { return }
         let voters = votersWithIdleDisks
-        let followers = raft.status.peers.filter { voters.contains($0.id) }
+        let followers = raft.status.peers.filter { voters.contains($0.id) }.map { (id: $0.id, match: $0.match) }
         let allowed = commands[.short].window.horizon / 2
-        commands.stragglers.review(followers, allowed: allowed, isCongested: isCongested, at: now)
+        commands.stragglers.review(followers, allowed: allowed, congestedRate: rate, at: now)
         let isPausing = commands.stragglers.isPausing
         for kind in CommandLane.Kind.allCases { commands[kind].pausesHeavyCallers = isPausing }
     }

@@ -18,8 +18,7 @@ extension SimulatedCluster {
         trace.fault(
             now, "links carry \(speed) bytes a second, and one user writes twice that at \(place), \(bytes) at a time")
         if servers.count > 2, faultRandom.chance(percent: 50) {
-            // With shares that are much more uneven, commits stay on time. The leader then takes the straggler's own link for the cause.
-            let weights = servers.map { _ in UInt64(faultRandom.within(3...5)) }
+            let weights = servers.map { _ in UInt64(faultRandom.within(1...4)) }
             sharedUplinks = SharedUplinks(bytesPerSecond: speed * UInt64(servers.count - 1), weights: weights)
             trace.fault(now, "each server's links share one uplink, in the proportion \(weights)")
         }
