@@ -100,7 +100,8 @@ class LastingFaults:
         for name in self.servers.names:
             self.network.speed_up(name)
             self.servers.set_sync_delay(name, 0)
-        self.servers.wait_ready()
+        # A few entries of a flood hold megabytes, which would take a minute on the next slow link.
+        self.servers.wait_ready(lag=0)
 
     def new_volumes(self, token: str) -> None:
         """Gives each server in turn an empty volume, as soon as all are ready."""

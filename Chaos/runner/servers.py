@@ -272,14 +272,14 @@ class Servers:
                 return name
         return None
 
-    def wait_ready(self, seconds: float = 60) -> float:
-        """Until all follow one leader and none trails; how long that took."""
+    def wait_ready(self, seconds: float = 60, lag: int = 50) -> float:
+        """Waits until all follow one leader, and none lacks more than `lag` entries. Returns the seconds that this took."""
         began = time.monotonic()
         while time.monotonic() - began < seconds:
             statuses = [status for name in self.names if (status := self.status(name))]
             if len(statuses) == len(self.names) and len({status["leader"] for status in statuses}) == 1 and statuses[0]["leader"]:
                 own = [next(m for m in status["members"] if m["name"] == status["server"]) for status in statuses]
-                if max(m["commit_index"] for m in own) - min(m["applied_index"] for m in own) <= 50:
+                if max(m["commit_index"] for m in own) - min(m["applied_index"] for m in own) <= lag:
                     return time.monotonic() - began
             time.sleep(0.1)
             self.check()
