@@ -39,6 +39,21 @@ struct OverloadTests {
         #expect(outcome(cluster) == nil)
     }
 
+    @Test("A follower passes on long commands no faster than its link carries them")
+    func longCommandsFollowTheLink() throws {
+        let cluster = loaded(bytes: 200)
+        let follower = (try #require(cluster.leader) + 1) % 3
+        cluster.slowLinks(bytesPerSecond: 250_000)
+        cluster.burst(100, bytes: 100_000, at: follower)
+        var backlog = 0
+        for _ in 0..<100 {
+            cluster.run(milliseconds: 100)
+            backlog = max(backlog, cluster.largestBacklog)
+        }
+        // The window of long commands lasts for five seconds.
+        #expect((100_000...1_500_000).contains(backlog))
+    }
+
     @Test("After a burst of 10 MB, all writes succeed again", arguments: [50_000, 100_000], 0...2)
     func burst(bytes: Int, server: Int) {
         let cluster = loaded(bytes: 2_000)

@@ -99,7 +99,7 @@ extension Replica {
         }
         // Reading `isLeader` within the closure would copy the replica.
         let (replies, leads) = (applied.bytes.bytes, isLeader)
-        var latest = (short: MonotonicTime.zero, long: MonotonicTime.zero)
+        var latestShort = MonotonicTime.zero
         replies.withUnsafeBytes { bytes in
             for outcome in outcomes {
                 let key = CommandKey(session: outcome.session, sequence: outcome.sequence)
@@ -108,9 +108,9 @@ extension Replica {
                     continue
                 }
                 if pending.command.count < LongCommands.length {
-                    latest.short = max(latest.short, pending.sentAt ?? .zero)
-                } else {
-                    latest.long = max(latest.long, pending.sentAt ?? .zero)
+                    latestShort = max(latestShort, pending.sentAt ?? .zero)
+                } else if let sentAt = pending.sentAt {
+                    confirmForwarded(key, ofBytes: pending.command.count, sentAt: sentAt)
                 }
                 if !commands.refusals.isEmpty, let refusal = commands.refusals.removeValue(forKey: key) {
                     effects.reply(.failed(refusal), to: pending.token)
@@ -122,8 +122,7 @@ extension Replica {
             }
         }
         guard !leads else { return }
-        confirmForwarded(.short, through: latest.short)
-        confirmForwarded(.long, through: latest.long)
+        confirmForwarded(.short, through: latestShort)
     }
 
     // MARK: - Periodic tasks

@@ -38,7 +38,9 @@ extension Replica {
     /// Adds one of this server's commands to the next log entry, or to the next message for the leader.
     mutating func passOn(_ command: [UInt8], _ key: CommandKey) {
         guard raft.role == .leader else {
-            commands[.init(ofBytes: command.count)].window.collect(command.count, key)
+            let kind = CommandLane.Kind(ofBytes: command.count)
+            commands[kind].window.collect(command.count, key)
+            if kind == .long { commands[kind].window.dispatch(as: now.nanoseconds, at: now) }
             return commands.forwarding.append(command)
         }
         command.withUnsafeBytes { gather($0, key) }
@@ -148,7 +150,7 @@ extension Replica {
         for key in keys {
             if key.session == commands.probeSession { confirmProbe(key, isApplied: false) }
             guard let pending = commands.pending[key], let sentAt = pending.sentAt else { continue }
-            confirmForwarded(.init(ofBytes: pending.command.count), through: sentAt)
+            confirmForwarded(key, ofBytes: pending.command.count, sentAt: sentAt)
             guard pending.timesSent <= 1 else {
                 // A long command is not sent again unless the connection breaks. Its client must not wait for minutes.
                 if pending.command.count >= LongCommands.length { fail(key, .unconfirmed) }

@@ -6,9 +6,9 @@ import Raft
 /// A command in the log or on a link cannot be taken back, and delays all later ones. So this limit is also the longest backlog that the cluster has to
 /// work off after an overload.
 struct CommandWindow: Sendable {
-    /// The commands of one log entry at the leader, or of one pass at a follower.
+    /// The commands of one log entry at the leader, or the short ones of one pass at a follower. There, each long command is a flight.
     struct Flight: Sendable {
-        /// Ascends from flight to flight.
+        /// Never descends from flight to flight.
         var number: UInt64
         var lastKey: CommandKey?
         var bytes: Int
@@ -104,9 +104,20 @@ struct CommandWindow: Sendable {
 
     /// Ends all flights up to this number, and adapts the room to the time that the last one took.
     mutating func confirm(through number: UInt64, at now: MonotonicTime) {
+        confirmFirst(flights.firstIndex { $0.number > number } ?? flights.count, at: now)
+    }
+
+    /// Ends all flights up to that of a long command. Those after it may have the same number, and still be on the link.
+    mutating func confirm(through number: UInt64, endingWith key: CommandKey, at now: MonotonicTime) {
+        let own = flights.firstIndex { $0.number == number && $0.lastKey == key }
+        confirmFirst(own.map { $0 + 1 } ?? flights.firstIndex { $0.number >= number } ?? flights.count, at: now)
+    }
+
+    private mutating func confirmFirst(_ count: Int, at now: MonotonicTime) {
         var last: Flight?
-        while let first = flights.first, first.number <= number {
-            last = flights.removeFirst()
+        for _ in 0..<count {
+            let first = flights.removeFirst()
+            last = first
             bytes -= first.bytes
             release(reserved: first.reserved)
             confirmedBytes &+= first.bytes

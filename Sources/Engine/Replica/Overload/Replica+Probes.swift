@@ -14,12 +14,19 @@ extension Replica {
         commands[kind].window.confirm(through: sentAt.nanoseconds, at: now)
     }
 
+    /// Notes that a command has left the link, because the leader has answered it.
+    mutating func confirmForwarded(_ key: CommandKey, ofBytes count: Int, sentAt: MonotonicTime) {
+        guard CommandLane.Kind(ofBytes: count) == .long else { return confirmForwarded(.short, through: sentAt) }
+        guard raft.role != .leader else { return }
+        commands[.long].window.confirm(through: sentAt.nanoseconds, endingWith: key, at: now)
+    }
+
     /// Confirms the flights that end with a waiting take. Such a take is applied without an answer.
     mutating func confirmWaiting(_ kind: CommandLane.Kind) {
         while let flight = commands[kind].window.oldest, let key = flight.lastKey,
             machine.isWaiting(key.session, key.sequence)
         {
-            commands[kind].window.confirm(through: flight.number, at: now)
+            commands[kind].window.confirm(through: flight.number, endingWith: key, at: now)
         }
     }
 
