@@ -1,5 +1,6 @@
 import ByteCoding
 import Testing
+import Waiting
 
 @testable import TupleSpace
 
@@ -102,7 +103,7 @@ struct ReservationTests {
         }
         #expect(next.map(\.stored.tuple) == [Tuple([.int(Int64(batches - 1))])])
         // Sorting all reservations for each page would take more than ten seconds.
-        let took = ContinuousClock().measure {
+        let took = processorTime {
             for _ in 0..<1_000 { _ = test.machine.answer(.hidden(space: "later", after: next[0].stored.id, limit: 1)) }
         }
         #expect(took < .seconds(2))

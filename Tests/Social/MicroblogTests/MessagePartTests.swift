@@ -1,5 +1,6 @@
 import Microblog
 import Testing
+import Waiting
 
 @Suite("Parts of a message")
 struct MessagePartTests {
@@ -85,8 +86,7 @@ struct MessagePartTests {
             ("#", "a"), ("", "@a@"), ("", "@a.b@c."), ("", "@a:b"), ("", "http://a/("), ("", "http://aあ"), ("@a@", "b"),
         ] {
             let message = start + String(repeating: repeated, count: 1_000_000 / repeated.utf8.count)
-            let clock = ContinuousClock()
-            let duration = clock.measure { _ = MessagePart.parts(of: message) }
+            let duration = processorTime { _ = MessagePart.parts(of: message) }
             // Read twice, it would be hours.
             #expect(duration < .seconds(20), "\(start)\(repeated)…")
         }

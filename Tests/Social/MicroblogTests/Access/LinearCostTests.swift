@@ -1,8 +1,8 @@
-import Glibc
 @testable import Microblog
 import RichText
 import Testing
 import TupleSpace
+import Waiting
 
 /// Fuzzers find crashes, but not work that grows with the square of a text's length. Add each new reader of foreign text to `consumers`.
 @Suite("The cost of foreign text")
@@ -45,21 +45,10 @@ struct LinearCostTests {
         "<a ", "&a", "\n", "> ", ":a", "http://a(", "a.", "語",
     ]
 
-    /// The processor time of this thread in nanoseconds, which other tests do not change. The least of three runs counts.
-    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int) -> Int {
-        func now() -> Int {
-            var time = timespec()
-            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-            return time.tv_sec * 1_000_000_000 + time.tv_nsec
-        }
+    /// The least processor time of three runs.
+    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int) -> Duration {
         let text = "x.y" + String(repeating: pattern, count: bytes / pattern.utf8.count)
-        var least = Int.max
-        for _ in 0..<3 {
-            let start = now()
-            _ = consume(text)
-            least = min(least, now() - start)
-        }
-        return least
+        return (0..<3).map { _ in processorTime { _ = consume(text) } }.min() ?? .zero
     }
 
     /// Quadratic work takes 16 times as long. Two milliseconds are allowed for noise.
@@ -68,7 +57,7 @@ struct LinearCostTests {
         let consume = try #require(Self.consumers[name])
         for pattern in Self.patterns {
             let (short, long) = (cost(consume, pattern, bytes: 4_000), cost(consume, pattern, bytes: 16_000))
-            #expect(long < 9 * short + 2_000_000, "\(pattern.debugDescription)")
+            #expect(long < short * 9 + .milliseconds(2), "\(pattern.debugDescription)")
         }
     }
 }

@@ -1,6 +1,6 @@
-import Glibc
 import Testing
 import TupleSpace
+import Waiting
 
 @testable import Microblog
 
@@ -86,18 +86,6 @@ struct PostFilterTests {
         }
     }
 
-    /// The processor time of this thread, whatever else the machine does.
-    private func cost(of body: () -> Void) -> Double {
-        func now() -> Double {
-            var time = timespec()
-            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-            return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
-        }
-        let start = now()
-        body()
-        return now() - start
-    }
-
     @Test("take far less than 100 times as long for 500 keywords as for 5, even if all nearly match everywhere")
     func manyWords() {
         let text = FilterText([String(repeating: "e", count: 100_000)])
@@ -107,7 +95,7 @@ struct PostFilterTests {
         }
         let (few, many) = (words(5), words(500))
         let costs = [few, many].map { words in
-            (0..<3).map { _ in cost { #expect(words.found(in: text).isEmpty) } }.min() ?? 0
+            (0..<3).map { _ in processorTime { #expect(words.found(in: text).isEmpty) } }.min() ?? .zero
         }
         #expect(costs[1] < costs[0] * 20, "\(costs)")
     }
