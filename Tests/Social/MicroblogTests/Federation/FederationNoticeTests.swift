@@ -1,4 +1,5 @@
 import Federation
+import Synchronization
 import Testing
 import TupleSpace
 
@@ -14,11 +15,19 @@ struct FederationNoticeTests {
         "Members with remote followers learn once that followers-only posts reach them, and older posts keep their readers"
     )
     func followersOnly() async throws {
-        try await FederatedMicroblog.use { site in
-            // A site of release 0.2.0 has no such tuple.
-            try await site.blog.database.takeAll(FollowersOnlyChange.layout.template(), BlogSpaces.settings)
+        let level = Mutex<UInt32>(9)
+        try await TestMicroblog.use({
+            $0.featureLevel = { level.withLock { $0 } }
+            $0.endpoint = { FederatedMicroblog.endpoint }
+        }) { test in
+            let site = FederatedMicroblog(
+                test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
+            try await site.prepare()
+            try await site.federationAdmin.turnOn(by: site.alice)
+            try await site.federationMaintenance.runMaintenance()
             await site.receive(.follow("bob"))
             let old = try await site.post("old", .private)
+            level.withLock { $0 = 10 }
             for _ in 0..<2 { try await site.federationMaintenance.runMaintenance() }
             let new = try await site.post("new", .private)
             #expect([old, new].map(site.outbox.reachesRemoteFollowers) == [false, true])
