@@ -40,9 +40,10 @@ class LastingFaults:
         self.slow_leader("downlink")
         self.servers.begin_anew_as_listed()
         light, heavy = self.create_account("ada", "admin"), self.create_account("eve", "user")
-        self.flood(light, heavy, megabits=10, size=30_000)
         # These writes are as small as the others, so only their account tells them apart.
         self.flood(light, heavy, megabits=1, size=3_000, settling=SETTLING_SECONDS)
+        # The last requests of this flood may still arrive after it. They hold megabytes, so no very slow link may follow.
+        self.flood(light, heavy, megabits=10, size=30_000)
         self.new_volumes(light)
         return self.problems
 
@@ -100,7 +101,6 @@ class LastingFaults:
         for name in self.servers.names:
             self.network.speed_up(name)
             self.servers.set_sync_delay(name, 0)
-        # A few entries of a flood hold megabytes, which would take a minute on the next slow link.
         self.servers.wait_ready(lag=0)
 
     def new_volumes(self, token: str) -> None:
