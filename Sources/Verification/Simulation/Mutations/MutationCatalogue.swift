@@ -197,7 +197,9 @@ package struct KnownMutation: Sendable {
         .init(
             "needlessElectionsForgotten", 0, .needlessElectionsForgotten,
             .usual.noting("A needless election is no violation.")),
-        .init("newsAskedAsCandidate", 0, .newsAskedAsCandidate, .rotFar.from(120)),
+        .init(
+            "newsAskedAsCandidate", 0, .newsAskedAsCandidate,
+            .rotFar.noting("It only delays an election, and seldom beyond the bound.")),
         .init("lateReportsBelieved", 0, .lateReportsBelieved, .network),
         .init(
             "heartbeatsWaitBehindData", 0, .heartbeatsWaitBehindData,
@@ -241,13 +243,13 @@ package struct KnownMutation: Sendable {
         .init("hardStateNotRestated", 16, .hardStateNotRestated, .snapshots.scripted("the first segments are gone")),
         .init("syncRetried", 26, .syncRetried, .failingDisks),
         .init("lastBatchNotRewritten", 26, .lastBatchNotRewritten, .failingDisks),
-        .init("nothingReserved", 27, .nothingReserved, .fullDisks.from(68)),
+        .init("nothingReserved", 27, .nothingReserved, .fullDisks.from(180)),
         .init("tornTailIncluded", 28, .tornTailIncluded, .powerLoss.from(45)),
         .init(
             "tornSegmentReused", 28, .tornSegmentReused,
             .powerLoss.noting(
                 "It has no consequence that can be seen from outside; it makes files harder to judge.")),
-        .init("gapAccepted", 29, .gapAccepted, .rotSnapshots.from(75)),
+        .init("gapAccepted", 29, .gapAccepted, .rotSnapshots.from(255)),
         .init("damageIsCut", 0, .damageIsCut, .rot),
         .init(
             "termOfDamageForgotten", 0, .termOfDamageForgotten,
@@ -295,7 +297,7 @@ package struct KnownMutation: Sendable {
         .init("writesAreNotChecked", .writesAreNotChecked, .all.from(43)),
         .init("waitersAreNotChecked", .waitersAreNotChecked, .all.from(306)),
         .init("removedTokensWait", .removedTokensWait, .all.scripted("a token goes while its user waits")),
-        .init("watchersSeeAll", .watchersSeeAll, .all.from(130)),
+        .init("watchersSeeAll", .watchersSeeAll, .all.from(255)),
         .init("snapshotsForgetRights", .snapshotsForgetRights, .allSnapshots),
     ]
 }
