@@ -124,6 +124,17 @@ struct ClusterRequestTests {
         return member
     }
 
+    @Test("A leader that is cut off confirms no change from its own log, which may be outdated")
+    func nothingToDoWithoutMajority() {
+        var world = World(3)
+        let leader = world.elect()
+        world.run(milliseconds: 200)
+        world.isolate(leader)
+        let token = world.ask(leader, .change([.remove(NodeID(9))]))
+        world.run(milliseconds: 30_000, step: 50)
+        #expect(isUnknown(world.outcome(leader, token)))
+    }
+
     @Test("A change that is already in effect succeeds")
     func nothingToDo() {
         var world = World(3)

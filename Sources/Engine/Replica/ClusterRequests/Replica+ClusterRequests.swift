@@ -163,13 +163,13 @@ extension Replica {
         var wanted = changes
         // Consensus refuses to remove a server that is not a member. Here the removal was probably made before.
         if served.question.isRepeat { wanted.removeAll { raft.configuration.alreadyHas($0) } }
-        guard !wanted.isEmpty else { return awaitLast(served) }
+        guard !wanted.isEmpty else { return awaitConfirmation(served) }
         do throws(ChangeRefusal) {
             let position = try raft.change(wanted, into: &raftEffects)
             setState(served, .change(position.index, position.term))
         } catch {
             switch error {
-            case .nothingToDo: awaitLast(served)
+            case .nothingToDo: awaitConfirmation(served)
             case .notReady, .transferring: setState(served, .waiting(error.refusal(names)))
             case .noMajority where isFresh(served):
                 // A new cluster or a new leader may not have heard all members yet.
@@ -190,9 +190,10 @@ extension Replica {
         now < served.begunAt.advanced(byMilliseconds: 1_000)
     }
 
-    /// Waits for the last entry of the log. The members are already as requested, but this may not be committed yet.
-    private mutating func awaitLast(_ served: ClusterRequestQueue.Task) {
-        setState(served, .change(raft.lastIndex, raft.term(at: raft.lastIndex) ?? raft.term))
+    /// Waits for a new entry. The members are already as requested, but this may not be committed yet, or a newer leader may have changed them.
+    private mutating func awaitConfirmation(_ served: ClusterRequestQueue.Task) {
+        setState(served, .change(raft.lastIndex.next, raft.term))
+        gatherProbe()
     }
 
     private mutating func reviewChange(_ served: ClusterRequestQueue.Task, _ index: LogIndex, _ term: Term) {

@@ -45,12 +45,21 @@ extension Replica {
 
     private mutating func probe(_ kind: CommandLane.Kind, _ leader: NodeID) {
         commands[kind].probedAt = now
-        var writer = ByteWriter()
         // The sequence number is the time, with the lane in its lowest bit.
-        let sequence = now.nanoseconds << 1 | UInt64(kind.rawValue)
+        let probe = encodedProbe(sequence: now.nanoseconds << 1 | UInt64(kind.rawValue))
+        effects.send(.forward([probe]), to: leader, haste: haste(of: kind))
+    }
+
+    /// Makes the leader append an entry that changes nothing. Its commit shows that this server is still the leader.
+    mutating func gatherProbe() {
+        encodedProbe(sequence: 0).withUnsafeBytes { commands.batch.append(command: $0) }
+    }
+
+    private func encodedProbe(sequence: UInt64) -> [UInt8] {
+        var writer = ByteWriter()
         CommandHeader(session: commands.probeSession, sequence: sequence).encode(into: &writer)
         Operation.acknowledge.encode(into: &writer)
-        effects.send(.forward([writer.take()]), to: leader, haste: haste(of: kind))
+        return writer.take()
     }
 
     /// Begins to forward to a new leader. If it has led before, its link counts as occupied until a probe has passed. Otherwise every election would
