@@ -50,9 +50,11 @@ extension Replica {
         effects.send(.forward([probe]), to: leader, haste: haste(of: kind))
     }
 
-    /// Makes the leader append an entry that changes nothing. Its commit shows that this server is still the leader.
+    /// Makes the leader append an entry, unless one is due anyway. Its commit shows that this server is still the leader.
     mutating func gatherProbe() {
-        encodedProbe(sequence: 0).withUnsafeBytes { commands.batch.append(command: $0) }
+        guard commands.batch.isEmpty, commands.postponed == nil else { return }
+        // As a time, this number lies before all flights, so it confirms none.
+        encodedProbe(sequence: raft.lastIndex.rawValue << 1).withUnsafeBytes { commands.batch.append(command: $0) }
     }
 
     private func encodedProbe(sequence: UInt64) -> [UInt8] {
