@@ -179,7 +179,7 @@ public struct Node: Sendable {
         disk.finished(sequence, of: durability, at: now)
         guard durability.complete(through: sequence) else { return }
         durability.release(into: &effects.messages)
-        if role == .candidate, wasStoringVote, !isStoringVote { awaitVotes() }
+        if leader == nil, hardState.vote != nil, wasStoringVote, !isStoringVote { awaitVotes() }
         if role == .candidate { countOwnVote(into: &effects) }
         if role == .leader { lead(into: &effects) }
         considerRepaired()

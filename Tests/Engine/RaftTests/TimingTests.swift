@@ -191,6 +191,21 @@ struct TimingTests {
 
     // MARK: Disks
 
+    @Test("A voter with a slow disk gives its candidate time after the vote has left")
+    func slowVoterWaits() {
+        var bench = Bench(term: 1)
+        bench.hear(.voteRequest(lastIndex: .zero, lastTerm: .zero), from: 2, term: 2)
+        let vote = bench.last.write?.sequence ?? .zero
+        func role(atMilliseconds time: UInt64) -> Role {
+            bench.step(.tick(MonotonicTime(nanoseconds: time * 1_000_000)))
+            return bench.node.role
+        }
+        #expect(role(atMilliseconds: 2_400) == .follower)
+        bench.step(.stored(vote))
+        #expect(bench.votes == [true])
+        #expect([3_400, 6_000].map(role) == [.follower, .preCandidate])
+    }
+
     @Test("A server does not campaign while its disk hangs")
     func hangingDiskDoesNotStand() {
         func role(_ mutations: Mutations) -> Role {

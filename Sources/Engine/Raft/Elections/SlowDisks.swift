@@ -42,7 +42,7 @@ extension Node {
         return age >= max(diskTimeout, OutrunEntry.slowerByFactor * (outrun?.committedAfter ?? age))
     }
 
-    /// Gives the voters' disks time, now that the candidate's own vote is durable and its requests leave.
+    /// Gives the other voters' disks time, now that this server's vote is durable. A candidate's requests leave only now, and so does a voter's answer.
     mutating func awaitVotes() {
         let extra = max(2 * syncTime / 1_000_000, slowElections.extraWait)
         guard extra > 0, !isPlanted(.electionsIgnoreDisks) else { return }
