@@ -2,12 +2,17 @@ import { now, since } from "./clock.js";
 
 /** @typedef {import("./servers.js").Servers} Servers */
 
+/** Seconds after an outage in which no other is logged. Servers that return often answer one request, and not yet the next. */
+const SETTLING = 60;
+
 /** The time in which the cluster does not answer one worker. Its requests wait for as long as that takes, and it is logged once. */
 export class Outage {
     #log;
     /** @type {import("./clock.js").Moment | undefined} */
     #began;
     #isLogged = false;
+    /** @type {import("./clock.js").Moment | undefined} */
+    #ended;
     /** False once the worker stops. Its requests then have their usual timeout. */
     isAwaited = true;
 
@@ -23,13 +28,14 @@ export class Outage {
      */
     goesOn(problem, seconds) {
         this.#began ??= now();
-        if (this.#isLogged || since(this.#began) < seconds) return;
+        if (this.#isLogged || since(this.#began) < seconds || (this.#ended && since(this.#ended) < SETTLING)) return;
         this.#isLogged = true;
         this.#log(problem);
     }
 
     /** Notes that the cluster has answered. */
     ends() {
+        if (this.#isLogged) this.#ended = now();
         [this.#began, this.#isLogged] = [undefined, false];
     }
 

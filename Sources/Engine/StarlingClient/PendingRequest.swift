@@ -90,7 +90,7 @@ struct PendingRequest {
         case .caller, .opened: break
         }
         guard let start = waitEnd ?? troubleSince, now >= start + timeout else { return false }
-        return request.outage?.goesOn(since: start) != true
+        return request.outage?.goesOn(at: now) != true
     }
 }
 

@@ -13,11 +13,11 @@ struct OutageTests {
     func loggedOnce() {
         let lines = Lines()
         let outage = Outage(queue: "mail", logger: QueueWorker.logger { _ in lines.count.add(1, ordering: .relaxed) })
-        #expect(outage.goesOn(since: 1_000) && outage.goesOn(since: 2_000))
+        #expect(outage.goesOn(at: 1_000) && outage.goesOn(at: 2_000))
         outage.end(at: 60_000)
-        #expect(outage.goesOn(since: 2_000))
+        #expect(outage.goesOn(at: 70_000))
         #expect(lines.count.load(ordering: .relaxed) == 1)
-        #expect(outage.goesOn(since: 70_000))
+        #expect(outage.goesOn(at: 120_000))
         #expect(lines.count.load(ordering: .relaxed) == 2)
     }
 }

@@ -7,9 +7,12 @@ final class Outage: Sendable {
     /// The requests that the current task makes have no time limit while this is set, and its worker runs.
     @TaskLocal static var current: Outage?
 
+    /// The milliseconds after an outage in which no other is logged. Servers that return often answer one request, and not yet the next.
+    private static let settling: UInt64 = 60_000
+
     private let queue: String
     private let logger: Logger
-    private let state = Mutex((isAwaited: true, isLogged: false, lastEnd: UInt64(0)))
+    private let state = Mutex((isAwaited: true, isLogged: false, quietUntil: UInt64(0)))
 
     init(queue: String, logger: Logger) {
         self.queue = queue
@@ -17,11 +20,10 @@ final class Outage: Sendable {
     }
 
     /// Call this when a request's time is over.
-    /// - Parameter start: when that time began, by the client's clock. Requests from the last outage may still be waiting, and are no new one.
     /// - Returns: whether the request goes on.
-    func goesOn(since start: UInt64) -> Bool {
+    func goesOn(at now: UInt64) -> Bool {
         let (isAwaited, isNew) = state.withLock { state in
-            let isNew = state.isAwaited && !state.isLogged && start >= state.lastEnd
+            let isNew = state.isAwaited && !state.isLogged && now >= state.quietUntil
             if isNew { state.isLogged = true }
             return (state.isAwaited, isNew)
         }
@@ -32,7 +34,7 @@ final class Outage: Sendable {
     /// Call this when the cluster has answered.
     func end(at now: UInt64) {
         state.withLock { state in
-            if state.isLogged { (state.isLogged, state.lastEnd) = (false, now) }
+            if state.isLogged { (state.isLogged, state.quietUntil) = (false, now + Self.settling) }
         }
     }
 
