@@ -10,6 +10,7 @@ extension TakenJob {
         let first = min(limit ?? Self.pauseBetweenChecks, Self.pauseBetweenChecks)
         if let result = await running.result(within: first) { return result }
         // A check may take as long as an outage, and must hold up neither the result nor the time limit.
+        // The first task that ends wins. The others are cancelled, and their sleeps then throw before they yield.
         let (ends, source) = AsyncStream.makeStream(of: Result<String, any Error>.self)
         let rivals = [
             Task<Void, any Error> { source.yield(await running.result) },

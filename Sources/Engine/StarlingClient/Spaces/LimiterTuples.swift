@@ -43,7 +43,7 @@ struct LimiterTuples: Sendable {
             .take(space: Self.space, template("permit", .any, .any)), [limit, absent("debt"), again])
         let due = Transaction.Alternative(.read(space: Self.space, .init(Self.due.map { .plain($0) })))
         let outcome = try await run(Transaction(sweeps ? [due, use] : [use], timeout: timeout))
-        // Only the check has no steps.
+        // The alternative `due` has no steps, so a single result means that it was chosen.
         guard case .done(let results) = outcome, results.count == 1 else { return outcome }
         try await sweep()
         return .failed
