@@ -195,6 +195,6 @@ package final class Microblog: Sendable {
         await index
     }
 
-    /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind.
+    /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the index is rebuilt.
     package func changes() -> AsyncStream<[BlogChange]> { index.changeFeed.listen() }
 }

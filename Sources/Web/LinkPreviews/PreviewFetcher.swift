@@ -59,7 +59,7 @@ package final class PreviewFetcher: Sendable {
                 let feed = microblog.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could make these.
                 for post in microblog.previews.latestPosts { look(at: post) }
-                // The stream ends if this server is too busy to read all changes.
+                // The stream ends if this server misses changes.
                 for await changes in feed {
                     for change in changes {
                         switch change {

@@ -134,6 +134,25 @@ struct FollowingTests {
         }
     }
 
+    @Test("ends the streams of changes after a rebuild, because they lack what happened meanwhile")
+    func gapInChanges() async throws {
+        let store = InterruptingStore(InMemoryTupleStore())
+        let blog = Microblog(store: store)
+        let following = Task { await blog.index.follow(store) }
+        defer { following.cancel() }
+        try await eventually("the index is there") { blog.index.isCurrent }
+        let changes = blog.changes()
+        let postsAtEnd = Mutex<Int?>(nil)
+        let listening = Task {
+            for await _ in changes { Issue.record("the feed lost this change") }
+            postsAtEnd.withLock { $0 = blog.accounts.counts(of: "a").posts }
+        }
+        defer { listening.cancel() }
+        store.counter.overflows.withLock { $0 = true }
+        _ = try await Self.post("missed", store)
+        #expect(try await eventually("the stream ends") { postsAtEnd.withLock { $0 } } == 1)
+    }
+
     @Test("is rebuilt after its feed overflows, with pauses, and reports the cause")
     func overflow() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
@@ -296,7 +315,6 @@ struct FollowingTests {
         settings.directory = directory.path
         for isDamaged in [false, true] {
             if isDamaged {
-                // With the mark of this very boot beside it, so that it is not thrown away for its age.
                 let file = directory.appendingPathComponent("search.sqlite")
                 try Data(repeating: 7, count: 9_000).write(to: file)
                 for ending in ["-wal", "-shm"] { try? FileManager.default.removeItem(atPath: file.path + ending) }

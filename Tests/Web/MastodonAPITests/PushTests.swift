@@ -194,6 +194,22 @@ struct PushTests {
         #expect(texts.count == 4 && !texts.contains { $0.contains("@alice one") }, "\(texts)")
     }
 
+    @Test("nor is a dropped notification pushed that arrived while no server was running")
+    func unwantedWhileDown() async throws {
+        let (receiver, store) = (try await Receiver.start(), InMemoryTupleStore())
+        try await withPhones(receiver, store: store) { alice, _ in
+            _ = try await subscribe(alice, PushDevice())
+            let policy = #"{"for_not_following":"drop"}"#
+            #expect(try await alice.ask("PATCH", "/api/v2/notifications/policy", policy).status == 200)
+        }
+        let post = Tuple(["bob", "general", "@alice one"].map { Value.string($0) })
+        _ = try await store.acting(as: .user("bob")).write(post, to: "blog", lease: nil)
+        try await withServer(store: store, configured: { Self.configure(&$0, receiver) }) { _ in
+            try await waitUntilDone(1, store)
+        }
+        #expect(receiver.requests.isEmpty)
+    }
+
     @Test("a notification is pushed once, although the cluster is too busy at first to record that")
     func busyCluster() async throws {
         let (receiver, store) = (try await Receiver.start { _, _ in .init(201) }, BusyStore())

@@ -46,7 +46,12 @@ final class BlogChanges: Sendable {
         }
     }
 
-    /// Streams all changes until the task is cancelled, or until it has fallen too far behind.
+    /// Ends all streams, because there are changes that they will not get.
+    func interrupt() {
+        for listener in listeners.withLock({ Array($0.values) }) { listener.finish() }
+    }
+
+    /// Streams all changes until the task is cancelled, or until it has missed some.
     func listen() -> AsyncStream<[BlogChange]> {
         AsyncStream(bufferingPolicy: .bufferingOldest(Self.unheard)) { continuation in
             let number = lastNumber.withLock { last in

@@ -93,6 +93,8 @@ extension BlogIndex {
             }
         }
         adopt(loader.finish(at: clock.certainNow), isComplete: isComplete)
+        // What happened since the last feed ended is in the new index, but in no stream of changes.
+        if progress.isComplete { changeFeed.interrupt() }
         progress.begin(at: tuples.lastPosition, following: feed, isComplete: isComplete)
         return feed
     }

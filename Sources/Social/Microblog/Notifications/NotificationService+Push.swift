@@ -74,12 +74,15 @@ extension NotificationService {
     /// How long servers remember that a notification was sent. Stop trying to send it before then. Otherwise it could be sent twice.
     package static let sentPushMilliseconds: UInt64 = 600_000
 
-    /// Recent notifications that may still have to be sent, for users with a push subscription.
+    /// Recent notifications that may still have to be sent, for users with a push subscription. Like `BlogChange.notified`, it includes those that
+    /// the user does not want, so that the caller can record that they are not to be sent.
     package func notificationsToPush(now: UInt64) -> [(name: AccountName, notification: BlogIndex.Notification)] {
         let earliest = clock.firstID(at: now - min(now, Self.sentPushMilliseconds / 2)).rawValue
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
-                state.notifications(of: .addressee(person.name), above: earliest).map { (person.name, $0) }
+                person.notifications[person.notifications.position(of: earliest + 1)...].map {
+                    (person.name, state.notification($0))
+                }
             }
         }
     }

@@ -78,7 +78,7 @@ package final class PushDelivery: Sendable {
                 for (name, notification) in notifications.notificationsToPush(now: microblog.clock.now) {
                     push(notification, to: name)
                 }
-                // The stream ends if this server is too busy to read all changes.
+                // The stream ends if this server misses changes.
                 for await changes in feed {
                     for case .notified(let name, let notification) in changes { push(notification, to: name) }
                 }
