@@ -183,6 +183,21 @@ struct ClockTests {
             })
     }
 
+    @Test("A new leader that knows all clocks does not wait for them, even if no majority agrees")
+    func evenSplit() throws {
+        var world = World(4)
+        for i in [0, 1] { world.servers[i].wallOffset += Self.hour }
+        let first = world.elect()
+        world.run(milliseconds: 2_000)
+        world.crash(first)
+        let leader = world.elect()
+        try #require(!world.servers[leader].replica.hasSettledTime)
+        let began = world.milliseconds
+        let token = world.command(leader, .openSession(timeoutMilliseconds: 60_000), 0)
+        world.settle()
+        #expect(world.reply(leader, token) == .done && world.milliseconds - began < 100)
+    }
+
     @Test("Earlier releases are sent no clock messages, and writes do not wait for their clocks")
     func earlierReleases() {
         let old = FeatureLevels.shares

@@ -78,8 +78,10 @@ extension Replica {
             return false
         }
         let voters = raft.configuration.voters
+        // If all clocks are known and still disagree, waiting changes nothing.
+        guard voters.contains(where: { $0 != id && !clocks.isKnown($0) }) else { return false }
         let telling = voters.count { $0 == id || peers.featureLevel(of: $0) ?? .max >= FeatureLevels.clocks }
-        return voters != [id] && telling > voters.count / 2
+        return telling > voters.count / 2
     }
 
     // MARK: - Reports
