@@ -21,7 +21,8 @@ struct BackgroundThreadTests {
             getpriority(__priority_which_t(PRIO_PROCESS.rawValue), thread)
         }
         let usual = niceness(of: UInt32(getpid()))
-        #expect(try await thread.run { niceness(of: 0) } == 19)
+        // Only root may raise a priority.
+        #expect([10, max(10, usual)].contains(try await thread.run { niceness(of: 0) }))
         let later = try await withThrowingTaskGroup(of: Int32.self) { group in
             for _ in 0..<50 {
                 group.addTask {

@@ -37,10 +37,11 @@ final class BackgroundThread: Sendable {
     private let limit: Int
 
     /// - Parameter limit: the number of jobs that may wait.
-    /// - Parameter niceness: 19 is the lowest priority. While other threads use all cores, such a thread gets only a hundredth of one.
+    /// - Parameter niceness: while other threads use all cores, 10 gives this one a tenth of their share. The lowest priority, 19, would give
+    ///   it a hundredth, so that a busy server would stop indexing posts.
     /// - Parameter rest: the pause after each job, as a multiple of the job's time, up to two seconds. A low priority alone is not enough, because
     ///   processor cores share caches, memory and execution units.
-    init(named name: String, limit: Int, niceness: Int32 = 19, rest: Double = 0) {
+    init(named name: String, limit: Int, niceness: Int32 = 10, rest: Double = 0) {
         self.limit = limit
         let worker = Thread { [queue, results] in
             // 0 stands for this thread.
