@@ -81,6 +81,7 @@ let engine = folder(
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
+        module("Storage", ["CSQLite", "ByteCoding", "WriteAheadLog"]),
         module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", "StarlingCollections"]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", "StarlingCollections"]),
         module("Queues", ["WebBasics", "TupleSpace"]),
@@ -276,6 +277,7 @@ let engineTests = folder(
         tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
         tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
         tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
+        tests("StorageTests", ["Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
         tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
         tests(
             "PeerTransportTests",
@@ -371,7 +373,7 @@ let webTests = folder(
             [
                 "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
                 "Federation", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium",
-                "WebBasics",
+                "WebBasics", "Pictures", "InputFiles",
             ]),
         tests(
             "LegacyClientsTests",
