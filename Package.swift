@@ -124,7 +124,8 @@ let social = folder(
         module(
             "Microblog",
             [
-                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Semaphores",
+                "WebResources", "ByteCoding", "WriteAheadLog", "Storage", "InputFiles", "Localization", "Timeouts",
+                "Semaphores",
                 "WebBasics", "Sodium", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP",
                 "StarlingCollections", "StarlingCrypto",
             ]),
@@ -277,7 +278,7 @@ let engineTests = folder(
         tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
         tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
         tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
-        tests("StorageTests", ["Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
+        tests("StorageTests", ["TestPlan", "Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
         tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
         tests(
             "PeerTransportTests",
@@ -319,6 +320,7 @@ let socialTests = folder(
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
                 "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium", "StarlingCrypto",
+                "WriteAheadLog", "Storage", "Simulation",
             ]),
         tests(
             "FederationTests",

@@ -63,8 +63,8 @@ package final class DatabaseFile: Sendable {
                     guard error.code == .notFound else { throw error }
                     continue
                 }
-                // A power cut must not bring the database back without its log.
-                try files.syncDirectory(directory(of: path))
+                // A power cut must not bring the database back without its log. The other files do no harm without it.
+                if suffix.isEmpty { try files.syncDirectory(directory(of: path)) }
             }
         }
     }

@@ -101,7 +101,8 @@ package final class Microblog: Sendable {
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
-        let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory, log: log))
+        let words = SearchIndex(directory: settings.directory, restored: settings.restored?.time, log: log)
+        let timelines = TimelineService(database: database, words: words)
         let federation = FederationService(database: database, endpoint: settings.endpoint)
         let posts = PostService(
             database: database, pictures: pictures, timelines: timelines, federation: federation,

@@ -1,4 +1,5 @@
 import Simulation
+import TestPlan
 import Testing
 import WriteAheadLog
 
@@ -51,9 +52,15 @@ struct PowerCutTests {
         }
     }
 
-    @Test("keeps exactly a committed prefix, at whichever operation the power fails", arguments: UInt64(1)...4)
+    @Test("keeps exactly a committed prefix, at whichever operation the power fails", arguments: UInt64(1)...2)
     func prefix(seed: UInt64) throws {
         #expect(try firstBadCut(seed: seed) == nil)
+    }
+
+    @Test("does so for many seeds", .thorough, arguments: UInt64(3)...40)
+    func manySeeds(seed: UInt64) throws {
+        try prefix(seed: seed)
+        try repeated(seed: seed)
     }
 
     @Test("a missing sync is found", arguments: [DatabaseFile.Mutation.skipsLogSync, .skipsDatabaseSync])
@@ -77,7 +84,7 @@ struct PowerCutTests {
         return ledger
     }
 
-    @Test("goes on after each of many power cuts, and equal seeds give equal files", arguments: UInt64(1)...10)
+    @Test("goes on after each of many power cuts, and equal seeds give equal files", arguments: UInt64(1)...4)
     func repeated(seed: UInt64) throws {
         let (one, other) = (try crashOften(seed: seed), try crashOften(seed: seed))
         for path in [Ledger.path, Ledger.lengthsPath] { #expect(try one.bytes(of: path) == other.bytes(of: path)) }
@@ -102,8 +109,8 @@ struct PowerCutTests {
             let progress = write(ledger)
             ledger.disk.endProcess(after: cut)
             try? DatabaseFile.remove(path: Ledger.path, in: ledger.disk)
-            ledger.disk.crash()
             if cut == 6 { #expect(try ledger.disk.list("data").isEmpty) }
+            ledger.disk.crash()
             let kept = try #require(try ledger.transactions())
             #expect(kept == 0 || kept >= progress.durable)
         }

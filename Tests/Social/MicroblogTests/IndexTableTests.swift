@@ -1,4 +1,5 @@
 @testable import Microblog
+import Storage
 import Testing
 import TupleSpace
 
@@ -169,7 +170,8 @@ struct LongListShareTests {
 
     @Test("a search does not wait for another one")
     func searches() throws {
-        let words = SearchIndex(directory: nil)
+        let words = SearchIndex(directory: nil).file
+        #expect(try !words.open())
         let found = try words.read { _ in try words.read { try $0.run("SELECT 7") } }
         #expect(found == [7])
     }

@@ -1,4 +1,5 @@
 import Localization
+import Storage
 import Testing
 import TupleSpace
 

@@ -1,121 +1,40 @@
-import Foundation
-import Localization
+import Storage
 import Synchronization
 import TupleSpace
+import WriteAheadLog
 
 /// The full-text index of all posts, in a file that each server keeps for itself (SQLite's FTS5). It follows the tuplespace in the background,
 /// with a lower priority than requests. Each result is looked up before it is shown, so it does no harm if the index is behind.
+///
+/// Rows and their position in the log are written in one transaction. So after any crash, the index continues from the position that the file has.
 package final class SearchIndex: Sendable {
-    private let path: String
-    private let isTemporary: Bool
+    let file: SearchFile
+    /// Opens, writes and closes `file`.
+    let thread = BackgroundThread(named: "search", limit: 16)
+    let nextCompaction = Mutex(ContinuousClock.now + SearchIndex.firstCompaction)
     private let log: FailureLog
-    private let thread = BackgroundThread(named: "search", limit: 16)
-    /// The connection for writing, which is used on `thread` alone.
-    private let writing = Connection()
-    /// A search for a rare word between common ones takes long, and others need not wait for it.
-    private let reading = (0..<3).map { _ in Connection() }
-    private let nextReader = Atomic<Int>(0)
     private let ready = Mutex(false)
+    /// Tells `follow` that a search has found the file to be unusable.
+    private let alarm = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
-    /// A connection that opens on first use. One caller uses it at a time.
-    private final class Connection: Sendable {
-        private final class Open {
-            let database: SQLiteDatabase
-
-            init(_ path: String) throws {
-                database = try SQLiteDatabase(path: path)
-                try database.execute(SQLiteDatabase.searchTables)
-            }
-        }
-
-        private let open = Mutex<Open?>(nil)
-
-        func use<Result: Sendable>(
-            _ path: String, _ body: @Sendable (borrowing SQLiteDatabase) throws -> Result
-        ) throws -> Result {
-            try open.withLock { try Self.use(&$0, path, body) }
-        }
-
-        /// - Returns: nil if somebody else uses the connection.
-        func useIfFree<Result: Sendable>(
-            _ path: String, _ body: @Sendable (borrowing SQLiteDatabase) throws -> Result
-        ) throws -> Result? {
-            try open.withLockIfAvailable { try Self.use(&$0, path, body) }
-        }
-
-        private static func use<Result: Sendable>(
-            _ open: inout Open?, _ path: String, _ body: @Sendable (borrowing SQLiteDatabase) throws -> Result
-        ) throws -> Result {
-            let connection = try open ?? Open(path)
-            open = connection
-            return try body(connection.database)
-        }
-
-        func close() { open.withLock { $0 = nil } }
+    private struct OtherHistory: Error, CustomStringConvertible {
+        let description = "it has changes that the cluster does not have"
     }
 
     /// The memory of the search indexes in this process, in bytes.
     package static var memory: Int { SQLiteDatabase.memory }
 
-    /// - Parameter directory: the directory for the file; nil for a temporary file.
-    init(directory: String?, log: FailureLog = FailureLog()) {
+    /// See `SearchFile.init` for the parameters. By default only the owner can read the file, because it has the words of private posts.
+    init(
+        directory: String?, restored: UInt64? = nil, in files: any FileSystem = OwnerOnlyFileSystem(),
+        log: FailureLog = FailureLog()
+    ) {
         self.log = log
-        isTemporary = directory == nil
-        path =
-            directory.map { "\($0)/search.sqlite" }
-            ?? "\(NSTemporaryDirectory())/starling-search-\(UInt64.random(in: 1 ... .max)).sqlite"
+        file = SearchFile(directory: directory, restored: restored, in: files)
     }
 
-    deinit { if isTemporary { removeFiles() } }
-
-    private func discard() {
-        for connection in [writing] + reading { connection.close() }
-        removeFiles()
-    }
-
-    private func removeFiles() {
-        for file in [path, path + "-wal", path + "-shm"] where FileManager.default.fileExists(atPath: file) {
-            do {
-                try FileManager.default.removeItem(atPath: file)
-            } catch {
-                log.record(error, failingTo: "delete the search index")
-            }
-        }
-    }
-
-    /// Deletes a file that may be damaged or outdated, so that it is rebuilt. The index never waits for the disk, which the log needs. So the
-    /// file survives a crash of this process, but perhaps not one of the machine. It is outdated if another release wrote words in another form.
-    private func discardFormer() {
-        // If either file cannot be read, the index is rebuilt, which is always safe.
-        let boot = (try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)) ?? ""
-        let note = path + ".boot"
-        let mark = "\(boot)\(SearchWords.version)"
-        if let known = try? String(contentsOfFile: note, encoding: .utf8), known == mark, !boot.isEmpty { return }
-        discard()
-        do {
-            try mark.write(toFile: note, atomically: true, encoding: .utf8)
-        } catch {
-            log.record(error, failingTo: "write the version of the search index")
-        }
-    }
-
-    private func write<Result: Sendable>(
-        _ body: @escaping @Sendable (borrowing SQLiteDatabase) throws -> Result
-    ) async throws -> Result {
-        try await thread.run { [self] in
-            try writing.use(path) { database in
-                try database.execute("BEGIN")
-                do {
-                    let result = try body(database)
-                    try database.execute("COMMIT")
-                    return result
-                } catch {
-                    // This fails if SQLite has rolled back by itself. The caller gets the first error.
-                    try? database.execute("ROLLBACK")
-                    throw error
-                }
-            }
-        }
+    func write<Result: Sendable>(_ body: @escaping @Sendable (SQLiteDatabase) throws -> Result) async throws -> Result {
+        try await thread.run { [file] in try file.write(body) }
     }
 
     // MARK: - Following
@@ -123,53 +42,79 @@ package final class SearchIndex: Sendable {
     /// Keeps the search index up to date until the task is cancelled.
     /// - Parameter index: tells which posts exist.
     func follow(_ store: any SharedTupleStore, _ index: BlogIndex) async {
-        let store = store.acting(as: .user(BlogSpaces.server))
-        if !isTemporary { discardFormer() }
         while !Task.isCancelled {
             do {
-                for source in SearchSource.allCases where try await position(in: source) == nil {
-                    try await catchUp(source, store, index)
-                }
-                ready.withLock { $0 = true }
-                try await withThrowingTaskGroup(of: Void.self) { group in
-                    for source in SearchSource.allCases {
-                        group.addTask { [self] in try await listen(to: source, store) }
-                    }
-                    group.addTask { [self] in try await keepCompacting() }
-                    defer { group.cancelAll() }
-                    try await group.next()
-                }
+                try await followUntilFailure(store, index)
             } catch let failure as Failure where failure.code == .positionGone {
                 // The events after the saved position are no longer available.
-                await log.attempt(to: "reset the search index") {
-                    try await write { try $0.run("DELETE FROM progress") }
-                }
-            } catch let problem as SQLiteDatabase.Problem {
-                log.record(problem, failingTo: "write the search index")
-                // The disk is full, or the file is damaged. The index can always be rebuilt from the tuplespace.
-                ready.withLock { $0 = false }
-                discard()
+                await log.attempt(to: "reset the search index") { try await write { try $0.forgetPositions() } }
             } catch {
-                log.record(error, failingTo: "update the search index")
+                await recover(from: error)
             }
             // Without a cluster, each attempt fails at once. Two a second cost little, and searches work soon after it is back.
             await Task.pause(for: .milliseconds(500))
         }
     }
 
-    /// Merges the index daily. FTS5 keeps the words of deleted posts until then, and SQLite's log keeps their pages.
-    private func keepCompacting() async throws {
-        // The first pause is short, because a server may be restarted every day.
-        for hours in sequence(first: 1, next: { _ in 24 }) {
-            try await Task.sleep(for: .seconds(hours * 3_600))
-            try await thread.run { [self] in
-                try writing.use(path) { database in
-                    for table in SearchSource.allCases.compactMap(\.table) {
-                        try database.execute("INSERT INTO \(table) (\(table)) VALUES ('optimize')")
-                    }
-                    try database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-                }
+    private func followUntilFailure(_ shared: any SharedTupleStore, _ index: BlogIndex) async throws {
+        let store = shared.acting(as: .user(BlogSpaces.server))
+        if try await thread.run({ [file] in try file.open() }) {
+            nextCompaction.withLock { $0 = min($0, .now + Self.earlyCompaction) }
+        }
+        var saved: [Position] = []
+        for source in SearchSource.allCases {
+            if let position = try await position(in: source) {
+                saved.append(position)
+            } else {
+                try await catchUp(source, store, index)
             }
+        }
+        ready.withLock { $0 = true }
+        if let newest = saved.max(), try await !hasReached(newest, store, index) { return }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { [self] in try await watchSearches() }
+            group.addTask { [self] in try await keepCompacting(shared) }
+            for source in SearchSource.allCases {
+                group.addTask { [self] in try await listen(to: source, store) }
+            }
+            defer { group.cancelAll() }
+            try await group.next()
+        }
+    }
+
+    /// Whether this server has come as far as the file. After a start, it may need a leader for that.
+    /// - Throws: `OtherHistory` if the whole cluster has not, as when a single server starts from an older copy of its log.
+    private func hasReached(_ saved: Position, _ store: any TupleStore, _ index: BlogIndex) async throws -> Bool {
+        if try await index.position(of: store, .local).index >= saved.index { return true }
+        do throws(Failure) {
+            if try await index.position(of: store, .linearizable).index >= saved.index { return true }
+        } catch {
+            guard error.code == .noLeader else { throw error }
+            return false
+        }
+        throw OtherHistory()
+    }
+
+    /// Throws when a search has met a damaged page. On a quiet site, no write would notice that.
+    private func watchSearches() async throws {
+        let (alarms, new) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        alarm.withLock { $0 = new }
+        new.yield()
+        for await _ in alarms { if let failure = file.failure { throw failure } }
+    }
+
+    private func recover(from error: any Error) async {
+        var cause = error as? FileSystemError
+        if case .fileSystem(let inner)? = (error as? StorageError)?.cause { cause = inner }
+        guard cause != nil || error is StorageError || error is OtherHistory else {
+            return log.record(error, failingTo: "update the search index")
+        }
+        ready.withLock { $0 = false }
+        // The index can always be rebuilt from the tuplespace, and on a full disk the log needs its space.
+        let isKept = cause?.isTooManyOpen == true
+        log.record(error, failingTo: isKept ? "open the search index" : "use the search index, which is now rebuilt")
+        await log.attempt(to: "delete the search index") {
+            try await thread.run { [file] in if isKept { file.close() } else { try file.discard() } }
         }
     }
 
@@ -178,7 +123,9 @@ package final class SearchIndex: Sendable {
         // A search for newer ids misses imported posts, and those that were fetched from other instances. They are all
         // limited posts, so all of these are read again. If there are many, that takes a while, but searches go on
         // meanwhile.
-        if source.space == BlogSpaces.limited { _ = try await write { try $0.run("DELETE FROM limited") } }
+        if source.space == BlogSpaces.limited {
+            while try await write({ try $0.forgetSomeLimitedPosts() }) { try Task.checkCancellation() }
+        }
         let (newest, newestBefore) = try await write { database in
             let newest = try database.newest(of: source)
             // If an earlier run was interrupted, this one continues with the posts where that one ended. It reads all edits since that run
@@ -255,8 +202,8 @@ package final class SearchIndex: Sendable {
     }
 
     private func position(in source: SearchSource) async throws -> Position? {
-        try await write { try $0.text("SELECT position FROM progress WHERE number = \(source.rawValue)") }
-            .flatMap(Position.init)
+        try await write { try $0.rows("SELECT position FROM progress WHERE number = ?", .int(source.rawValue)) }
+            .first.flatMap { Position($0[0]) }
     }
 
     /// Writes events in batches, a few times per second. To wake up and run a transaction for each event would cost more than all other work for
@@ -305,7 +252,7 @@ package final class SearchIndex: Sendable {
         }
     }
 
-    private static func note(_ position: Position, of source: SearchSource, in database: borrowing SQLiteDatabase)
+    private static func note(_ position: Position, of source: SearchSource, in database: SQLiteDatabase)
         throws
     {
         try database.run(
@@ -316,11 +263,10 @@ package final class SearchIndex: Sendable {
 
     /// The words of posts that begin with this one; nil if a search must find them itself.
     func completions(of beginning: String) -> [String]? {
-        guard ready.withLock({ $0 }) else { return nil }
         do {
             return try read { try $0.completions(of: beginning) }
         } catch {
-            log.record(error, failingTo: "read the search index")
+            if !(error is BlogError) { log.record(error, failingTo: "read the search index") }
             return nil
         }
     }
@@ -328,9 +274,6 @@ package final class SearchIndex: Sendable {
     /// The newest posts between two ids that match an expression: see `PostQuery.expression`.
     /// - Throws: `notReady` while the index is being built.
     func search(_ expression: String, above: UInt64, below: UInt64, limit: Int) throws -> [TupleID] {
-        guard ready.withLock({ $0 }) else {
-            throw BlogError(.notReady, "The posts are still being indexed. Try again in a moment.")
-        }
         let found = try read { database in
             // Each table has its own limit, so that none is read further than necessary.
             let tables = SearchSource.allCases.compactMap(\.table).map { table in
@@ -346,12 +289,17 @@ package final class SearchIndex: Sendable {
         return found.map { TupleID(UInt64($0)) }
     }
 
-    func read<Result: Sendable>(
-        _ body: @Sendable (borrowing SQLiteDatabase) throws -> Result
-    ) throws -> Result {
-        // The first connections are preferred, because their caches have what was read last.
-        for connection in reading { if let result = try connection.useIfFree(path, body) { return result } }
-        let next = nextReader.wrappingAdd(1, ordering: .relaxed).newValue
-        return try reading[Int(next.magnitude % UInt(reading.count))].use(path, body)
+    private func read<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
+        guard ready.withLock({ $0 }) else { throw SearchFile.notReady }
+        do {
+            let result = try file.read(body)
+            // The file may have been replaced by an empty one since the check above.
+            guard ready.withLock({ $0 }) else { throw SearchFile.notReady }
+            return result
+        } catch let error as StorageError {
+            if file.failure == nil, ready.withLock({ $0 }) { throw error }
+            alarm.withLock { _ = $0?.yield() }
+            throw SearchFile.notReady
+        }
     }
 }

@@ -1,3 +1,5 @@
+import Storage
+
 /// Finds the words of posts that begin with the last word of a search.
 ///
 /// For a beginning of more than three letters, FTS5 first merges the lists of all posts with such words, even if only the newest are wanted. For whole
@@ -9,14 +11,15 @@ extension SQLiteDatabase {
     private static let longestCompletion = 256
 
     /// - Returns: all words in the index that begin with this one. Nil if they are too many or too long, or if FTS5 is as fast by itself.
-    func completions(of beginning: String) throws(Problem) -> [String]? {
+    func completions(of beginning: String) throws(StorageError) -> [String]? {
         // For other letters, only SQLite knows the form that they have in the index.
         guard beginning.utf8.count > 3, beginning.allSatisfy(\.isPlainLetterOrDigit) else { return nil }
         let beginning = beginning.lowercased()
         var found: [String] = []
         for table in SearchSource.allCases.compactMap(\.table) {
             var least = beginning
-            while let word = try texts("SELECT term FROM \(table)_words WHERE term >= ? LIMIT 1", .text(least))?.first,
+            while let word = try rows("SELECT term FROM \(table)_words WHERE term >= ? LIMIT 1", .text(least)).first?[
+                0],
                 word.utf8.starts(with: beginning.utf8)
             {
                 // FTS5 cuts very long words, even within a character. The loop would find a cut word for ever.

@@ -1,4 +1,5 @@
 import Federation
+import Storage
 import TupleSpace
 
 /// The tables of the search index. Each post has a row in `posts` or `limited`, with these columns:
@@ -11,11 +12,10 @@ import TupleSpace
 /// - claimed: the same from the facts about a public post, and the author of the parent post.
 ///
 /// Facts and posts arrive in any order. So the table `claims` keeps the facts, and either side completes the row.
+///
+/// `origin` has the row by which `SearchFile` knows an outdated file. `gap` has a row from when events were missed until all rows have been checked.
 extension SQLiteDatabase {
     static let searchTables = """
-        PRAGMA journal_mode = WAL;
-        PRAGMA synchronous = OFF;
-        PRAGMA secure_delete = ON;
         \(SearchSource.allCases.compactMap(\.table).map { table in
             """
             CREATE VIRTUAL TABLE IF NOT EXISTS \(table) USING fts5(
@@ -29,10 +29,12 @@ extension SQLiteDatabase {
             PRIMARY KEY (post, user, kind)) WITHOUT ROWID;
         CREATE TABLE IF NOT EXISTS progress (number INTEGER PRIMARY KEY, position TEXT NOT NULL);
         CREATE TABLE IF NOT EXISTS catching_up (number INTEGER PRIMARY KEY, newest INTEGER NOT NULL);
+        CREATE TABLE IF NOT EXISTS origin (origin TEXT NOT NULL);
+        CREATE TABLE IF NOT EXISTS gap (number INTEGER PRIMARY KEY);
         """
 
     /// The id of the newest tuple of this kind in the index, or 0.
-    func newest(of source: SearchSource) throws(Problem) -> Int64 {
+    func newest(of source: SearchSource) throws(StorageError) -> Int64 {
         let found =
             if let table = source.table {
                 try run("SELECT max(rowid) FROM \(table)")
@@ -44,7 +46,7 @@ extension SQLiteDatabase {
 
     /// Brings the index up to date with a tuple.
     /// - Parameter isPresent: false if the tuple was removed.
-    func index(_ tuple: StoredTuple, from source: SearchSource, isPresent: Bool = true) throws(Problem) {
+    func index(_ tuple: StoredTuple, from source: SearchSource, isPresent: Bool = true) throws(StorageError) {
         if let table = source.table {
             let post = Post(tuple, in: source.space)
             if isPresent, let post { return try insert(post) }
@@ -55,12 +57,39 @@ extension SQLiteDatabase {
     }
 
     /// Removes a public post that is gone, and all facts about it.
-    func forget(post: Int64) throws(Problem) {
+    func forget(post: Int64) throws(StorageError) {
         try run("DELETE FROM posts WHERE rowid = ?", .int(post))
         try run("DELETE FROM claims WHERE post = ?", .int(post))
     }
 
+    /// Makes the index catch up with the tuples, because it has missed events.
+    func forgetPositions() throws(StorageError) {
+        try execute("DELETE FROM progress; INSERT OR IGNORE INTO gap VALUES (1)")
+    }
+
+    /// One statement for all posts would keep all their pages in memory.
+    /// - Returns: false if there were none.
+    func forgetSomeLimitedPosts() throws(StorageError) -> Bool {
+        let ids = try run("SELECT rowid FROM limited ORDER BY rowid LIMIT \(Limits.pageTuples)")
+        for id in ids { try run("DELETE FROM limited WHERE rowid = ?", .int(id)) }
+        return !ids.isEmpty
+    }
+
     // MARK: - Posts
+
+    /// Makes the row of a public post agree with its tuple, which is nil if it is gone.
+    /// - Returns: whether that was a change.
+    func correct(post id: TupleID, by tuple: StoredTuple?) throws(StorageError) -> Bool {
+        guard let post = tuple.flatMap({ Post($0, in: BlogSpaces.posts) }) else {
+            guard try !run("SELECT 1 FROM posts WHERE rowid = ?", .id(id)).isEmpty else { return false }
+            try run("DELETE FROM posts WHERE rowid = ?", .id(id))
+            return true
+        }
+        let new = try row(for: post)
+        guard try new != row(of: id, by: post.user, in: "posts") else { return false }
+        try write(new, of: id, to: "posts")
+        return true
+    }
 
     /// The columns of a post's row.
     private struct PostRow: Equatable {
@@ -72,7 +101,11 @@ extension SQLiteDatabase {
         var claimed: String
     }
 
-    private func insert(_ post: Post) throws(Problem) {
+    private func insert(_ post: Post) throws(StorageError) {
+        try write(row(for: post), of: post.id, to: post.limited == nil ? "posts" : "limited")
+    }
+
+    private func row(for post: Post) throws(StorageError) -> PostRow {
         let topic = post.topic == Post.noTopic ? "" : post.topic
         let (words, address) = QuotedAddress.divide(post.message)
         let hasLink = MessagePart.parts(of: words).contains { if case .link = $0 { true } else { false } }
@@ -84,17 +117,16 @@ extension SQLiteDatabase {
             let link = [SearchWords.end, SearchWords.indexed(String(address)), SearchWords.sign(of: .link)]
             message += " " + link.joined(separator: " ")
         }
-        let row = PostRow(
+        return PostRow(
             message: message, topic: SearchWords.indexed(topic),
             // The tuple of a limited post has all its details. Facts from the time when the post was public are outdated.
             beside: post.limited == nil ? claims.words : details.searchWords, user: post.user.text,
             traits: traits.joined(separator: " "), claimed: claims.traits)
-        try write(row, of: post.id, to: post.limited == nil ? "posts" : "limited")
     }
 
     /// Writes a row. Before any statement that might change several rows, FTS5 writes all that it has gathered to its file, and merges it. So there are
     /// only statements for one row, which take a quarter of the time.
-    private func write(_ row: PostRow, of post: TupleID, to table: String) throws(Problem) {
+    private func write(_ row: PostRow, of post: TupleID, to table: String) throws(StorageError) {
         try run(
             """
             INSERT OR REPLACE INTO \(table) (rowid, message, topic, beside, user, traits, claimed)
@@ -103,9 +135,9 @@ extension SQLiteDatabase {
             .text(row.traits), .text(row.claimed))
     }
 
-    private func row(of post: TupleID, by user: AccountName, in table: String) throws(Problem) -> PostRow? {
+    private func row(of post: TupleID, by user: AccountName, in table: String) throws(StorageError) -> PostRow? {
         let columns = "message, topic, beside, user, traits, claimed"
-        let found = try texts("SELECT \(columns) FROM \(table) WHERE rowid = ?", .id(post))
+        let found = try rows("SELECT \(columns) FROM \(table) WHERE rowid = ?", .id(post)).first
         guard let found, found[3] == user.text else { return nil }
         return PostRow(
             message: found[0], topic: found[1], beside: found[2], user: found[3], traits: found[4], claimed: found[5])
@@ -113,19 +145,46 @@ extension SQLiteDatabase {
 
     // MARK: - Facts
 
+    /// The rows of `claims`, in the order of their keys.
+    func storedClaims(after last: StoredClaim?, limit: Int) throws(StorageError) -> [StoredClaim] {
+        try rows(
+            """
+            SELECT post, user, kind, tuple, words, traits FROM claims WHERE (post, user, kind) > (?, ?, ?)
+            ORDER BY post, user, kind LIMIT ?
+            """, last.map { .id($0.claim.post) } ?? .int(-1), .text(last?.claim.user.text ?? ""),
+            .int(last?.source.rawValue ?? 0), .int(Int64(limit))
+        ).compactMap { row in
+            guard let post = UInt64(row[0]), let source = Int64(row[2]).flatMap(SearchSource.init),
+                let id = UInt64(row[3])
+            else { return nil }
+            let claim = SearchClaim(
+                id: TupleID(id), post: TupleID(post), user: AccountName(row[1]), words: row[4], traits: row[5])
+            return StoredClaim(source: source, claim: claim)
+        }
+    }
+
+    /// Makes a row of `claims` agree with its tuple, which is nil if it is gone.
+    func correct(_ stored: StoredClaim, by tuple: StoredTuple?) throws(StorageError) {
+        let claim = tuple.flatMap { SearchClaim($0) }
+        guard claim != stored.claim else { return }
+        try index(stored.claim, of: stored.source, isPresent: false)
+        if let claim { try index(claim, of: stored.source, isPresent: true) }
+    }
+
     /// The words and traits that a user's facts give a post, and whether they call it a quote.
     private func claims(
         about post: TupleID, by user: AccountName
-    ) throws(Problem) -> (words: String, traits: String, sayQuote: Bool) {
-        let found = try texts(
+    ) throws(StorageError) -> (words: String, traits: String, sayQuote: Bool) {
+        let found = try rows(
             """
             SELECT group_concat(words, ' '), group_concat(traits, ' '), max(kind = \(SearchSource.quotes.rawValue))
             FROM claims WHERE post = ? AND user = ?
-            """, .id(post), .text(user.text))
+            """, .id(post), .text(user.text)
+        ).first
         return (found?[0] ?? "", found?[1] ?? "", found?[2] == "1")
     }
 
-    private func index(_ claim: SearchClaim, of source: SearchSource, isPresent: Bool) throws(Problem) {
+    private func index(_ claim: SearchClaim, of source: SearchSource, isPresent: Bool) throws(StorageError) {
         let (post, user) = (Parameter.id(claim.post), Parameter.text(claim.user.text))
         if isPresent, !claim.isBlank {
             try run(
@@ -156,8 +215,14 @@ extension SQLiteDatabase.Parameter {
     fileprivate static func id(_ id: TupleID) -> Self { .int(Int64(clamping: id.rawValue)) }
 }
 
+/// A row of the table `claims`.
+struct StoredClaim: Sendable {
+    var source: SearchSource
+    var claim: SearchClaim
+}
+
 /// A fact about a post that searches use. Anybody can write such tuples about any post.
-private struct SearchClaim {
+struct SearchClaim: Equatable, Sendable {
     var id: TupleID
     var post: TupleID
     var user: AccountName
@@ -165,8 +230,10 @@ private struct SearchClaim {
     var traits = ""
 
     var isBlank: Bool { words.isEmpty && traits.isEmpty }
+}
 
-    init?(_ tuple: StoredTuple) {
+extension SearchClaim {
+    fileprivate init?(_ tuple: StoredTuple) {
         id = tuple.id
         switch Fact(tuple.tuple.fields) {
         case .quote(let name, let post, _)?:

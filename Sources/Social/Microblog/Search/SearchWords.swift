@@ -3,7 +3,7 @@ import Foundation
 /// Brings texts and searches into the form of the index of posts. SQLite itself ignores case and accents.
 enum SearchWords {
     /// The version of this form. An index file with another version is rebuilt.
-    static let version = " 7"
+    static let version = 7
 
     /// A text in the form of the index. In scripts without spaces, each letter becomes a word, so that 花見 is found in 東京で花見をした. Wide and joined
     /// letters become plain ones, ß becomes ss, and ı becomes i. Invisible characters are removed, and signs that most people leave out.
