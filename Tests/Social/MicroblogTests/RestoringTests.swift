@@ -290,7 +290,7 @@ struct RestoringTests {
                 later.sessions[carol.session.digest] = nil
                 later.accounts["mallory"]?.standing = .suspended
                 later.accounts["dora"]?.role = .user
-                later.posts.removeAll { $0 == post.rawValue }
+                later.packedPosts.apply([(post.rawValue, false)])
                 later.passwords["carol"] = [.string("carol")] + newer.fields
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
@@ -326,7 +326,7 @@ struct RestoringTests {
             _ = try await test.microblog.posts.post(.init(message: "buy this"), as: carol)
             try await restore(test) { later in
                 later.accounts["carol"]?.standing = .suspended
-                later.posts = []
+                later.packedPosts = PackedIDs()
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
                 #expect(actions.map(\.kind) == [.suspension, .deletedPosts], "\(actions)")

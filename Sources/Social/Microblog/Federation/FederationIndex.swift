@@ -229,11 +229,13 @@ struct FederationIndex: Sendable {
     }
 
     /// Notes whether a local user follows a remote user, or wants to.
-    mutating func want(_ name: AccountName, _ isWanted: Bool) {
-        guard isWanted != wanted.contains(name) else { return }
+    /// - Returns: whether that is a change.
+    mutating func want(_ name: AccountName, _ isWanted: Bool) -> Bool {
+        guard isWanted != wanted.contains(name) else { return false }
         let wasLinked = isLinked(name)
         if isWanted { wanted.insert(name) } else { wanted.remove(name) }
         noteLink(of: name, wasLinked)
+        return true
     }
 
     /// Notes that a follow between a remote user and a local user has begun or ended.

@@ -7,6 +7,7 @@ extension BlogIndex.State {
     mutating func change(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
         let person = number(of: fact.by)
         if isPresent { keep(fact, id, by: Int32(person)) }
+        noteChange(by: fact)
         switch fact {
         case .boost(let name, let post, let author):
             if isPresent { people[person].boosts.insert(id) } else { people[person].boosts.remove(id) }
@@ -41,6 +42,7 @@ extension BlogIndex.State {
         case .withdrawnQuote(_, let post, _):
             marks.set(.withdrawal, id, by: Int32(person), on: post, isPresent: isPresent)
         case .bookmark(_, let post):
+            bookmarks.set(post, by: Int32(person), isPresent: isPresent)
             if isPresent {
                 people[person].bookmarks.insert(id)
                 people[person].bookmarked.insert(post)
@@ -157,6 +159,7 @@ extension BlogIndex.State {
         answer post: UInt64, by name: AccountName, to parent: (post: UInt64, author: AccountName)
     ) {
         marks.set(answer: post, to: parent.post, isPresent: true)
+        noteChange(of: parent.post)
         allReplies.insert(post)
         if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
@@ -165,6 +168,7 @@ extension BlogIndex.State {
 
     private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {
         marks.set(answer: post, to: parent.post, isPresent: false)
+        noteChange(of: parent.post)
         allReplies.remove(post)
         retract(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
     }

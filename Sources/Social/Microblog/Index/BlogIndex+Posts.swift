@@ -56,6 +56,7 @@ extension BlogIndex.State {
         if isPublic { everything.insert(id) }
         let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
         posts[id] = PostTable.Place(author: Int32(person), topic: topic)
+        noteArrivalOrRemoval(of: id)
         let references = references(in: post.message, post.limited?.details)
         if let link = previewedLink(among: references.links) { previews.set(link, of: id) }
         let words = references.hashtags.prefix(Self.wordsPerPost)
@@ -94,6 +95,7 @@ extension BlogIndex.State {
 
     private mutating func remove(post id: UInt64) {
         guard let header = posts.remove(id) else { return }
+        noteArrivalOrRemoval(of: id)
         previews.remove(post: id)
         let isRemote = federation.posts[id] != nil
         federation.remove(post: id)

@@ -108,6 +108,7 @@ extension BlogIndex.State {
 
     mutating func connect(quote post: UInt64, by name: AccountName, to quoted: UInt64) {
         quotes[quoted, default: IDList()].insert(post)
+        noteChange(of: quoted)
         if let author = author(ofPost: quoted), !(limited[post]?.isBackfilled ?? false) {
             notify(author, .init(id: post, kind: .quote, from: name, post: post))
         }
@@ -115,6 +116,7 @@ extension BlogIndex.State {
 
     mutating func disconnect(quote post: UInt64, from quoted: UInt64) {
         quotes[quoted]?.remove(post)
+        noteChange(of: quoted)
         if quotes[quoted]?.isEmpty ?? false { quotes[quoted] = nil }
         if let author = author(ofPost: quoted) { retract(author, post, only: .quote) }
     }

@@ -26,6 +26,7 @@ package final class BlogIndex: Sendable {
         var members = MembersTable()
         /// Favourites, boosts, replies and what else is said about posts.
         var marks = MarkTable()
+        var bookmarks = BookmarkTable()
         /// By post, the posts that quote it, as their authors claim. Posts without quotes have no entry.
         var quotes: [UInt64: IDList] = [:]
         /// All posts that reply to another one.
@@ -59,6 +60,9 @@ package final class BlogIndex: Sendable {
         let knownConversations = KnownConversations()
         /// Tuples of scheduled posts, by the time of the post.
         var scheduledPosts = Agenda()
+        /// For `LocalPosts`, and for `RetentionLedger`.
+        var changedLocalPosts = ChangedPosts()
+        var changedRemotePosts = ChangedPosts()
         /// The notifications that the current event causes; nil while the index is being built.
         var notified: [(name: AccountName, notification: Notification)]?
     }
@@ -145,6 +149,11 @@ package final class BlogIndex: Sendable {
     /// Like `read`, for code that commands run, too. Returns nil in a program without an index.
     func readIfPresent<Result>(_ body: (State) -> Result?) -> Result? {
         onAbsentRead == nil ? state.withLock { body($0) } : nil
+    }
+
+    /// Empties a list of changed posts. See `ChangedPosts.take`.
+    func take(_ list: WritableKeyPath<State, ChangedPosts>) -> Set<UInt64>? {
+        state.withLock { $0[keyPath: list].take() }
     }
 
     /// False until the index has been built for the first time. Until then, it is incomplete.

@@ -272,14 +272,6 @@ struct IDTable<Value: BitwiseCopyable & Sendable>: Sendable {
 
     mutating func removeValue(forKey id: UInt64) -> Value? { rows.remove(id)?.value }
 
-    /// The values in the order of their ids.
-    var values: [Value] {
-        var values: [Value] = []
-        values.reserveCapacity(count)
-        rows.forEach { values.append($0.value) }
-        return values
-    }
-
     /// The entries with the highest ids between the bounds, which are excluded. The highest comes first.
     func newest(_ limit: Int, above: UInt64?, below: UInt64?) -> [(id: UInt64, value: Value)] {
         guard above != .max, below != 0 else { return [] }

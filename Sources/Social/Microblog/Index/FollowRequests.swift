@@ -137,7 +137,9 @@ extension BlogIndex.State {
         }
         setFollow(pair, counting, isNews: isNews)
         setRequest(pair, counting == nil ? latest : nil, isNews: isNews)
-        if pair.followed.isRemote { federation.want(pair.followed, isWanted(pair.followed)) }
+        if pair.followed.isRemote, federation.want(pair.followed, isWanted(pair.followed)) {
+            noteChanges(of: person(pair.followed)?.posts)
+        }
     }
 
     /// Decides again about a follow, because somebody has agreed to it or no longer does.

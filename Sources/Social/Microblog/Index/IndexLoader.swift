@@ -134,6 +134,7 @@ struct IndexLoader {
         state.facts.add(bookmark: id, of: post, by: person)
         state.people[Int(person)].bookmarks.insert(id)
         state.people[Int(person)].bookmarked.insert(post)
+        state.bookmarks.set(post, by: person, isPresent: true)
         return true
     }
 

@@ -17,6 +17,8 @@ struct LimitedTable: Sendable {
     private var details = SharedValues<PostDetails>()
     /// Posts without an audience have no entry.
     private(set) var audiences: [UInt64: Set<AccountName>] = [:]
+    /// The number of audiences that name each user.
+    private(set) var addressees: [AccountName: Int] = [:]
 
     var isEmpty: Bool { rows.isEmpty }
 
@@ -33,6 +35,8 @@ struct LimitedTable: Sendable {
                 topics.remove(old.topic)
                 details.remove(old.details)
             }
+            for name in audiences[id] ?? [] { addressees.add(-1, to: name) }
+            for name in newValue?.audience ?? [] { addressees.add(1, to: name) }
             audiences[id] = newValue.flatMap { $0.audience.isEmpty ? nil : $0.audience }
             guard let newValue else { return }
             let visibility = Self.visibilities.firstIndex(of: newValue.visibility) ?? 0

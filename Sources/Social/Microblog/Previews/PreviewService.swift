@@ -125,9 +125,8 @@ package struct PreviewService: BlogService {
             if !previews.cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return
         }
-        let used = Set(previews.links.values)
         let before = clock.firstID(at: now - min(now, Self.looseMilliseconds)).rawValue
-        let loose = previews.cards.filter { !used.contains($0.key) && $0.value.id < before }.map(\.value.id)
+        let loose = previews.cards.filter { !previews.isUsed($0.key) && $0.value.id < before }.map(\.value.id)
         let others = Set(previews.cards.values.map(\.id)).subtracting(loose).sorted()
         for id in loose + others.dropLast(BlogLimits.previews) {
             _ = try await server.take(TupleID(id), from: BlogSpaces.media)

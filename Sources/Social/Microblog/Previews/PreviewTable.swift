@@ -12,6 +12,8 @@ struct PreviewTable: Sendable {
 
     /// The digest of the link whose preview a post shows, by post.
     private(set) var links = IDTable<UInt64>()
+    /// The number of posts with each digest.
+    private var uses = IDTable<Int>()
     /// By the digest of the link.
     private(set) var cards: [UInt64: Entry] = [:]
     /// The links of the latest posts, oldest first. Their previews may come a moment later.
@@ -19,12 +21,20 @@ struct PreviewTable: Sendable {
     private(set) var choice = Latest<PreviewChoice>()
 
     mutating func set(_ link: PreviewedLink, of post: UInt64) {
+        remove(post: post)
         links[post] = link.digest
+        uses[link.digest] = (uses[link.digest] ?? 0) + 1
         latest.append((post, link))
         if latest.count > Self.latestLimit { latest.removeFirst(Self.latestLimit / 2) }
     }
 
-    mutating func remove(post: UInt64) { links[post] = nil }
+    mutating func remove(post: UInt64) {
+        guard let digest = links.removeValue(forKey: post) else { return }
+        uses[digest] = uses[digest].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+
+    /// Whether any post shows the preview of the link with this digest.
+    func isUsed(_ digest: UInt64) -> Bool { uses[digest] != nil }
 
     /// The id of the card's tuple.
     func id(of card: PreviewCard) -> UInt64? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }

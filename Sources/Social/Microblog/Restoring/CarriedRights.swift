@@ -19,13 +19,13 @@ struct CarriedRights: Equatable, Sendable {
     var federation: FederationSetting?
     /// The names of accounts that differ from their keys.
     var names: Set<AccountName> = []
-    /// By post, the id of its last edit.
+    /// By local post, the id of its last edit.
     var edits: [UInt64: UInt64] = [:]
 
     /// The tuples of the encoded state. The first one says that the state has this part at all.
     var tuples: [[Value]] {
         var tuples: [[Value]] = [[.string("rights")]]
-        tuples += LatestState.packed(grants).map { [.string("grants"), $0] }
+        tuples += PackedIDs(grants).values.map { [.string("grants"), $0] }
         tuples += records.map { [.string("record"), .string($0.space)] + $0.fields }
         for (space, policy) in policies {
             var writer = ByteWriter()
@@ -41,7 +41,7 @@ struct CarriedRights: Equatable, Sendable {
     /// - Returns: false if the tuple is none of `tuples`.
     mutating func read(_ fields: [Value]) -> Bool {
         switch (fields[0].text, fields.count) {
-        case ("grants", 2): return LatestState.unpack(fields[1], into: &grants)
+        case ("grants", 2): return PackedIDs.unpack(fields[1], into: &grants)
         case ("record", 3...): records.append(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
         case ("policy", 3):
             let policy = (fields[2].bytes ?? []).withUnsafeBytes { bytes -> Policy? in

@@ -24,8 +24,8 @@ struct LatestState: Equatable, Sendable {
     var factors: [String: SecondFactors] = [:]
     /// The digests of all tokens, also of those that belong to sessions.
     var tokens: Set<TokenDigest> = []
-    /// In ascending order.
-    var posts: [UInt64] = []
+    /// The ids of all local posts.
+    var packedPosts = PackedIDs()
     var lastBackup: Backup?
     var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
@@ -49,38 +49,12 @@ struct LatestState: Equatable, Sendable {
 
     init(time: UInt64) { self.time = time }
 
+    /// In ascending order. Each use unpacks all ids, so only a restore should read this.
+    var posts: [UInt64] { packedPosts.ids }
+
     // MARK: - As bytes
 
     private static let kind = "latest state 1"
-    /// The maximum number of ids in one tuple of the encoded form.
-    private static let idsPerTuple = 50_000
-
-    /// Ids grow with time, so their distances take few bytes.
-    /// - Parameter ids: in ascending order.
-    static func packed(_ ids: [UInt64]) -> [Value] {
-        var last: UInt64 = 0
-        return stride(from: 0, to: ids.count, by: idsPerTuple).map { start in
-            var distances = ByteWriter()
-            for id in ids[start..<min(start + idsPerTuple, ids.count)] {
-                distances.writeVarint(id - last)
-                last = id
-            }
-            return .bytes(distances.take())
-        }
-    }
-
-    /// Adds the ids of one value of `packed`.
-    /// - Returns: false if the value is damaged.
-    static func unpack(_ value: Value, into ids: inout [UInt64]) -> Bool {
-        (value.bytes ?? []).withUnsafeBytes { bytes -> Bool in
-            var reader = ByteReader(bytes)
-            while !reader.isAtEnd {
-                guard let distance = try? reader.readVarint() else { return false }
-                ids.append((ids.last ?? 0) &+ distance)
-            }
-            return true
-        }
-    }
 
     /// Encodes the state as tuples, each with its length before it. The last one is a signature.
     /// - Parameter secret: the cluster's secret, which a restored site has, too.
@@ -108,7 +82,7 @@ struct LatestState: Equatable, Sendable {
         for fields in safeguards { add([.string("safeguard")] + fields) }
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
-        for ids in Self.packed(posts) { add([.string("posts"), ids]) }
+        for ids in packedPosts.values { add([.string("posts"), ids]) }
         for fields in rights?.tuples ?? [] { add(fields) }
         for fields in follows?.tuples ?? [] { add(fields) }
         let signature = SHA256.authenticationCode(of: writer.bytes, key: secret)
@@ -119,6 +93,7 @@ struct LatestState: Equatable, Sendable {
     /// Returns nil if the bytes are damaged, or if another site wrote them.
     init?(_ bytes: [UInt8], _ secret: [UInt8]) {
         self.init(time: 0)
+        var posts: [UInt64] = []
         let isWhole = bytes.withUnsafeBytes { raw -> Bool in
             var reader = ByteReader(raw)
             do throws(MalformedBytes) {
@@ -127,7 +102,7 @@ struct LatestState: Equatable, Sendable {
                     var tuple = ByteReader(try reader.readPrefixed("tuple"))
                     let fields = try Tuple(from: &tuple).fields
                     guard fields[0].text == "signature", fields.count == 2 else {
-                        guard read(fields) else { return false }
+                        guard read(fields, posts: &posts) else { return false }
                         continue
                     }
                     let signature = SHA256.authenticationCode(of: Array(bytes[..<start]), key: secret)
@@ -139,10 +114,11 @@ struct LatestState: Equatable, Sendable {
             return false
         }
         guard isWhole, time > 0 else { return nil }
+        packedPosts = PackedIDs(posts)
     }
 
     /// - Returns: false if a later program wrote the tuple, and it cannot be read.
-    private mutating func read(_ fields: [Value]) -> Bool {
+    private mutating func read(_ fields: [Value], posts: inout [UInt64]) -> Bool {
         switch (fields[0].text, fields.count) {
         case (Self.kind, 2): time = fields[1].id ?? 0
         case ("session", 8):
@@ -174,7 +150,7 @@ struct LatestState: Equatable, Sendable {
         case ("safeguard", 3): safeguards.append(Array(fields[1...]))
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
-        case ("posts", 2): return Self.unpack(fields[1], into: &posts)
+        case ("posts", 2): return PackedIDs.unpack(fields[1], into: &posts)
         case ("rights", 1): rights = CarriedRights()
         case ("follows", 1): follows = CarriedFollows()
         default: return rights?.read(fields) == true || follows?.read(fields) == true
@@ -184,14 +160,11 @@ struct LatestState: Equatable, Sendable {
 }
 
 extension LatestState {
-    /// Replaces everything that the index has, too.
+    /// Replaces the sessions, the accounts and the access by those of the index.
     mutating func update(from index: BlogIndex.State) {
         sessions = index.accounts.sessions
         access = index.members.access
         accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
             .mapValues { Standing(role: $0.role, standing: $0.standing) }
-        // Posts from other instances expire by themselves. A restore must not take that for deletions.
-        let remote = index.federation.posts
-        posts = remote.isEmpty ? index.posts.ids : index.posts.ids.filter { remote[$0] == nil }
     }
 }

@@ -5,9 +5,10 @@ import TupleSpace
 
 /// Keeps the `LatestState` in the data directory and beside the backups.
 extension RestoreService {
-    /// The state that this server wrote last.
+    /// The state that this server wrote last, and the posts for the next one.
     final class SavedState: Sendable {
         fileprivate let last = Mutex<LatestState?>(nil)
+        let posts = Mutex(LocalPosts())
     }
 
     /// The path of the latest state of a server with this data directory.
@@ -32,6 +33,7 @@ extension RestoreService {
         // the passwords and tokens.
         guard var latest = saved.last.withLock({ $0 }) else { return }
         index.read { latest.update(from: $0) }
+        latest.packedPosts = updatedPosts().ids
         await save(latest)
     }
 
@@ -74,12 +76,20 @@ extension RestoreService {
         if isNew { await backups.copyLatestState() }
     }
 
+    func updatedPosts() -> LocalPosts {
+        saved.posts.withLock { posts in
+            posts.update(from: index)
+            return posts
+        }
+    }
+
     /// The latest state as it is now.
     func latestState() async throws -> LatestState {
         var latest = LatestState(time: clock.now)
         // After a restore, a session that is missing in the latest state counts as ended.
         try await database.catchUp(.local)
         index.read { latest.update(from: $0) }
+        latest.packedPosts = updatedPosts().ids
         for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
             latest.passwords[PasswordRecord.layout.row(stored)?[.key].text ?? ""] = stored.tuple.fields
         }

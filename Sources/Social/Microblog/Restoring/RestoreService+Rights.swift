@@ -39,9 +39,7 @@ extension RestoreService {
         rights.records += try await tuples(of: programs.restrictions).map(\.record)
         rights.federation = index.read { $0.federation.setting?.setting }
         rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
-        for stored in try await database.readAll(FactKind.edit.template(), from: BlogSpaces.relations) {
-            if case .edit(_, let post, _, _)? = Fact(stored.tuple.fields) { rights.edits[post] = stored.id.rawValue }
-        }
+        rights.edits = updatedPosts().edits
         return rights
     }
 

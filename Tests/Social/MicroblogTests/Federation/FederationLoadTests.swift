@@ -71,7 +71,7 @@ struct FederationLoadTests {
             let (number, isPresent) = (Int.random(in: 0..<6, using: &random), Bool.random(using: &random))
             let name = people[number].name
             switch Int.random(in: 0..<3, using: &random) {
-            case 0: index.want(AccountName(name), isPresent)
+            case 0: _ = index.want(AccountName(name), isPresent)
             case 1: change(&index, people[number].fields, UInt64(number) + 1, isPresent: isPresent)
             default:
                 let follow = RemoteFollow(of: "ada", by: name, id: "1")

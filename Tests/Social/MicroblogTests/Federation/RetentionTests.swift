@@ -40,17 +40,6 @@ struct RetentionTests {
         }
     }
 
-    @Test("a flood from many domains displaces no message, and leaves room for followed accounts")
-    func flood() {
-        var posts = (1...1_000).map { (id: UInt64) in
-            RetentionPlan.Post(id: id, tuple: id, bytes: 100, host: "\(id).example", active: 0, isAddressed: true)
-        }
-        posts[999].isFollowed = true
-        let plan = RetentionPlan(
-            posts, .init(quota: 10_000, count: 10, bytes: .max), now: FederationLimits.postMilliseconds)
-        #expect(plan.doomed == Array(50...999) && plan.overQuota.count == 950)
-    }
-
     @Test("a message that was kept stays when the quota shrinks")
     func smallerQuota() async throws {
         try await Site.use { site in
@@ -77,17 +66,6 @@ struct RetentionTests {
             }
             #expect(try await site.notifications(of: site.alice).isEmpty)
         }
-    }
-
-    @Test("a chosen post keeps 20 ancestors")
-    func ancestors() {
-        var posts = (1...30).map { (id: UInt64) in
-            RetentionPlan.Post(id: id, tuple: id, bytes: 100, host: "b.example", active: 0, parent: id - 1)
-        }
-        posts[28].choosers = ["bob"]
-        let plan = RetentionPlan(
-            posts, .init(quota: .max, count: 99, bytes: .max), now: FederationLimits.postMilliseconds)
-        #expect(plan.doomed == Array(1...8) + [30])
     }
 
     @Test("a relayed post expires early, and a pinned one stays until it is unpinned")

@@ -41,7 +41,7 @@ extension FederationMaintenance {
 
     /// The names in the blocks, mutes, notes and messages of local users, and in open reports.
     private func namesInLocalData() async -> Set<AccountName> {
-        var names = Set(index.read(\.limited.audiences).values.joined())
+        var names = Set(index.read(\.limited.addressees).keys)
         names.formUnion(index.read { $0.openReports.values.map(\.about) })
         for user in index.read({ $0.accounts.values.map(\.name) }) {
             guard let person = index.read({ $0.person(user) }) else { continue }
