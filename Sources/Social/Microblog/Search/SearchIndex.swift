@@ -26,10 +26,11 @@ package final class SearchIndex: Sendable {
 
     /// See `SearchFile.init` for the parameters. By default only the owner can read the file, because it has the words of private posts.
     init(
-        directory: String?, restored: UInt64? = nil, in files: any FileSystem = OwnerOnlyFileSystem(),
+        directory: String?, restored: UInt64? = nil, in files: (any FileSystem)? = nil,
         log: FailureLog = FailureLog()
     ) {
         self.log = log
+        let files = files ?? OwnerOnlyFileSystem(syncs: directory != nil)
         file = SearchFile(directory: directory, restored: restored, in: files)
     }
 
