@@ -1,28 +1,27 @@
 """script/bench mix: what posts cost with their usual details, pictures, edits, replies and likes: memory, restarts and snapshots."""
 
 import argparse
-import base64
 import datetime
-import hashlib
 import http.client
 import json
-import random
 import shlex
 import statistics
 import sys
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import TypedDict
 
 import bars
 import machine
-import mix_content
+import mix_site
 import report
 from cluster import Cluster, Requests
 from failure import Failure
+from mix_site import Site
+from mix_steps import PEOPLE, RICH_SHARES, SHARES, STEPS, TEXT, Step, accounts, block, blocks, elsewhere, rich_block, with_pictures
 from options import add_usual, positive
 from paired import fingerprint
 from peer_starling import NAMES
@@ -35,28 +34,13 @@ DESCRIPTION = """Fills three servers with posts of 150 bytes by 1,000 people. Fo
 0.3 boosts, 0.1 bookmarks, 0.2 pictures and 0.05 edits. Prints the memory of a server by component, the time of a restart of all servers
 after a kill, and the size of a snapshot. With --before, a second program does the same. A million posts take a quarter of an hour. With
 --elsewhere, it measures only the memory of remote posts, with mentions, links, hashtags, formatting, emoji, pictures and edits. With
---elsewhere --plain, it fails if 200,000 posts use more than 250 MB."""
-# How many of these tuples there are for each post.
-SHARES = {"details": 0.8, "reply": 0.4, "favourite": 1.5, "boost": 0.3, "bookmark": 0.1}
-# --plain leaves these out. Each post with a picture must also have details.
-RICH_SHARES = {"picture": 0.2, "edit": 0.05}
-PEOPLE, TEXT, STEPS = 1000, 150, 1000
-# Posts from other servers, the bytes of their texts and addresses, and the memory that all of them may use.
-ELSEWHERE, ELSEWHERE_TEXT, ELSEWHERE_ADDRESS, ELSEWHERE_BYTES = 200_000, 250, 80, 250 * 10**6
+--elsewhere --plain, it fails if 200,000 posts use more than 250 MB. The memory of follows, remote posts and picture files is divided among
+the local posts."""
+# The number of posts from other servers, and the memory that all of them may use.
+ELSEWHERE, ELSEWHERE_BYTES = 200_000, 250 * 10**6
 # Servers would delete some of 200,000 rich posts, because those exceed the quota for remote posts.
 RICH_ELSEWHERE = 100_000
-WORDS = """about after again always another around because before begins better between bicycle bread breakfast bridge bring building
-city cloud coffee come could country dance deep different door dream early evening every fast feeling finally flower forest
-found friend garden good great green half happy hear history home house idea island journey just keep kitchen lake language
-large late learn letter light listen little long made many market maybe meet minute moment month morning mountain music near
-never night nobody noise north often open other over paint paper people perhaps picture place plan poem possible question
-quiet rain read really remember river road room running school season second share ship short silence simple sing slowly
-small snow something song south spring station still stone story street strong summer sunday table take talk tell thing think
-thought through today together tomorrow town train travel tree turn under until village voice walk warm water weather week
-west while wind window winter without woman wonder word work world write year yellow yesterday young""".split()
 BEFORE, AFTER = "before", "after"
-
-Step = dict[str, Any]
 
 
 class Measured(TypedDict):
@@ -78,132 +62,39 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--posts", type=positive(int), help="how many (1000000; with --elsewhere 100000, or 200000 plain ones)")
     add("--plain", action="store_true", help="no pictures, edits or rich remote posts")
     add("--elsewhere", action="store_true", help="measure posts from other servers instead")
+    mix_site.add_options(parser)
     add_usual(add, "mix")
     options = parser.parse_args(arguments)
+    if options.follows >= PEOPLE:
+        parser.error(f"there are only {PEOPLE} people to follow")
+    if (options.picture_files and options.plain) or (options.elsewhere and mix_site.site_of(options) != Site()):
+        parser.error("--plain has no pictures, and --elsewhere has nothing but remote posts")
     remote = ELSEWHERE if options.plain else RICH_ELSEWHERE
     options.posts = options.posts or (remote if options.elsewhere else 1_000_000)
     return options
 
 
-# ---- What is written
-
-
-def count(share: float, number: int) -> int:
-    """How many tuples of a kind come with a post. Over all posts, their number is exact."""
-    return int((number + 1) * share + 1e-6) - int(number * share + 1e-6)
-
-
-def text(source: random.Random, number: int, size: int = TEXT) -> str:
-    words = [f"{number:x}"]
-    while sum(map(len, words)) + len(words) <= size:
-        words.append(source.choice(WORDS))
-    return " ".join(words)[:size]
-
-
-def block(first: int, size: int, prefix: str = "") -> list[Step]:
-    """The steps that write some posts, and all that belongs to them.
-    `prefix` comes before the name of each space. The microblog does not know spaces with other names."""
-    source = random.Random(first)
-    steps: list[Step] = []
-    authors = [f"user{source.randrange(PEOPLE)}" for _ in range(size)]
-
-    def write(space: str, *fields: Any) -> None:
-        steps.append({"write": {"space": prefix + space, "tuple": list(fields)}})
-
-    for place, author in enumerate(authors):
-        write("blog", author, "general", text(source, first + place))
-    marked: set[tuple[str, int, str]] = set()
-    for place in range(size):
-        post, author = {"id-of": place + 1}, authors[place]
-        for kind, share in SHARES.items():
-            for _ in range(count(share, first + place)):
-                if kind == "details":
-                    write("relations", kind, author, post, {"map": {"application": "Starling", "language": "en"}})
-                    continue
-                if kind == "reply":
-                    other = source.randrange(place) if place else size - 1
-                    write("relations", kind, author, post, {"id-of": other + 1}, authors[other])
-                    continue
-                while (key := (kind, source.randrange(size), f"user{source.randrange(PEOPLE)}")) in marked:
-                    pass
-                marked.add(key)
-                _, other, name = key
-                if kind == "bookmark":
-                    write("own", kind, name, {"id-of": other + 1})
-                else:
-                    write("relations", kind, name, {"id-of": other + 1}, authors[other])
-    return steps
-
-
-def rich_block(first: int, size: int, prefix: str, store: Callable[[list[Step]], list[int]]) -> list[Step]:
-    """The steps of `block`, with pictures and edits.
-    `store` writes the pictures first and returns their ids, because a map cannot contain an `id-of`."""
-    source = random.Random(first)
-    steps = block(first, size, prefix)
-    tuples = [step["write"]["tuple"] for step in steps]
-    details = {fields[2]["id-of"] - 1: fields[3] for fields in tuples[size:] if fields[0] == "details"}
-    pictured = [place for place in range(size) if count(RICH_SHARES["picture"], first + place)]
-    records = [mix_content.picture_record(tuples[place][0]) for place in pictured]
-    ids = store([{"write": {"space": f"{prefix}media", "tuple": record}} for record in records]) if records else []
-    for place, picture in zip(pictured, ids, strict=True):
-        details[place]["map"]["images"] = [mix_content.attachment(picture)]
-    for place in source.sample(range(size), sum(count(RICH_SHARES["edit"], first + place) for place in range(size))):
-        edit = ["edit", tuples[place][0], {"id-of": place + 1}, text(source, first + place), details.get(place, {"map": {}})]
-        steps.append({"write": {"space": f"{prefix}relations", "tuple": edit}})
-    return steps
-
-
-def elsewhere(first: int, size: int, plain: bool = True) -> list[Step]:
-    """The steps that write some posts from other servers, each with the mark that keeps it from being stored twice."""
-    source = random.Random(first)
-    steps: list[Step] = []
-    for number in range(first, first + size):
-        host = f"b{number % PEOPLE}.example"
-        uri = f"https://{host}/users/bea/statuses/{number}/".ljust(ELSEWHERE_ADDRESS, "0")
-        author, message = f"bea@{host}", text(source, number, ELSEWHERE_TEXT)
-        details: dict[str, Any] = {"language": "en"}
-        origin: dict[str, Any] = {"uri": uri}
-        features = set() if plain else mix_content.remote_features(source)
-        if not plain:
-            message, content = mix_content.remote_content(message, host, number, features)
-            details |= content
-            origin["url"] = f"https://{host}/@bea/{number:018}"
-        if "edit" in features:
-            origin["updated"] = 1_800_000_000_000
-        fields = [author, "general", message, 0, {"map": details | origin}]
-        mark = base64.b64encode(hashlib.sha256(uri.encode()).digest()).decode()
-        steps.append({"write": {"space": "limited", "tuple": fields, "lease": 14 * 86_400}})
-        if "edit" in features:
-            steps.append({"write": {"space": "relations", "tuple": ["edit", author, {"id-of": len(steps)}, message, {"map": details}]}})
-        steps.append({"write": {"space": "federation marks", "tuple": [{"bytes": mark}], "lease": 7 * 86_400}})
-    return steps
-
-
-def accounts(prefix: str = "") -> list[Step]:
-    """Only people with an account are notified."""
-    names = [f"user{number}" for number in range(PEOPLE)]
-    return [{"write": {"space": f"{prefix}accounts", "tuple": [name, name, "user", "active", {"map": {}}]}} for name in names]
-
-
-def blocks(posts: int, plain: bool = True) -> Iterator[tuple[int, int]]:
-    """The first post and the size of each transaction."""
-    size = int(STEPS / (1 + sum(SHARES.values()) + (0 if plain else RICH_SHARES["edit"]))) - 1
-    for first in range(0, posts, size):
-        yield first, min(size, posts - first)
-
-
 # ---- The servers
 
 
-def fill(cluster: Cluster, posts: int, prefix: str = "", plain: bool = True) -> None:
+def fill_elsewhere(cluster: Cluster, posts: int, plain: bool, prefix: str = "") -> None:
+    """Call this before there are accounts. With accounts, only servers could write such posts."""
+    size = STEPS // (2 if plain else 3)
+    write_all(cluster, (partial(elsewhere, first, min(size, posts - first), plain, prefix) for first in range(0, posts, size)))
+
+
+def fill(cluster: Cluster, posts: int, prefix: str = "", plain: bool = True, site: Site | None = None) -> None:
+    site = site or Site()
+    fill_elsewhere(cluster, site.remote, plain, prefix)
     write_all(cluster, [partial(accounts, prefix)])
+    write_all(cluster, (partial(mix_site.follows, person, site.follows, PEOPLE, prefix) for person in range(PEOPLE) if site.follows))
     port = cluster.http_port(cluster.leader())
 
     def store(steps: list[Step]) -> list[int]:
         return [int(result["id"]) for result in json.loads(send(port, steps))["results"] if result]
 
     def steps(first: int, size: int) -> list[Step]:
-        return block(first, size, prefix) if plain else rich_block(first, size, prefix, store)
+        return block(first, size, prefix) if plain else rich_block(first, size, prefix, store, site.picture_files)
 
     write_all(cluster, (partial(steps, first, size) for first, size in blocks(posts, plain)))
 
@@ -266,10 +157,15 @@ def counted(cluster: Cluster) -> float:
     return cluster.metrics(cluster.leader()).get("starling_memory_bytes", 0)
 
 
-def restart(cluster: Cluster, posts: int) -> dict[str, float]:
+def check_memory(cluster: Cluster, site: Site) -> None:
+    for name, server in cluster.servers.items():
+        site.check_memory(name, Path(f"/proc/{server.pid}/status").read_text())
+
+
+def restart(cluster: Cluster, posts: int, site: Site) -> dict[str, float]:
     """Seconds after the start until a write succeeds, and until every page has all posts."""
     cluster.kill()
-    began = cluster.start(flags=["--no-request-limits"])
+    began = cluster.start(flags=site.flags())
     doors = [Requests(cluster.http_port(name)) for name in NAMES]
     number = 0
 
@@ -287,20 +183,22 @@ def restart(cluster: Cluster, posts: int) -> dict[str, float]:
     return {**seconds, "all posts": time.monotonic() - began}
 
 
-def measure(program: str, posts: int, plain: bool, processes: Processes, work: Path, say: Say) -> Measured:
+def measure(program: str, posts: int, plain: bool, site: Site, processes: Processes, work: Path, say: Say) -> Measured:
     memory: dict[str, float] = {}
     cluster = Cluster(program, processes, work / "tuples", say)
-    cluster.start(flags=["--no-request-limits"])
+    cluster.start(flags=site.flags())
     cluster.wait_ready()
     empty = settled(cluster)
-    fill(cluster, posts, "mix-", plain)
+    fill(cluster, posts, "mix-", plain, site)
     memory["tuplespace"] = (settled(cluster) - empty) / posts
     cluster.discard()
 
     cluster = Cluster(program, processes, work / "posts", say)
-    cluster.start(flags=["--no-request-limits"])
-    cluster.wait_ready()
-    fill(cluster, posts, plain=plain)
+    for name in NAMES if site.picture_files else ():
+        mix_site.write_picture_files(cluster.data(name), with_pictures(0, posts))
+    cluster.start(flags=site.flags())
+    cluster.wait_ready(300)
+    fill(cluster, posts, plain=plain, site=site)
     for name in NAMES:
         cluster.wait(partial(has_all, cluster, name, posts), f"server {name} has all posts", 600)
     everything = (settled(cluster) - empty) / posts
@@ -309,9 +207,11 @@ def measure(program: str, posts: int, plain: bool, processes: Processes, work: P
     memory |= {"index": everything - memory["tuplespace"] - search, "search": search, "everything": everything}
     cluster.take_snapshots(NAMES)
     snapshot = max(file.stat().st_size for file in cluster.data(NAMES[0]).rglob("snapshot*") if file.is_file())
-    seconds = restart(cluster, posts)
+    check_memory(cluster, site)
+    seconds = restart(cluster, posts, site)
     memory["everything, restarted"] = (settled(cluster) - empty) / posts
     memory["counted towards the limit"] = counted(cluster) / posts
+    check_memory(cluster, site)
     cluster.discard()
     return {"memory": memory, "restart": seconds, "snapshot": snapshot}
 
@@ -319,14 +219,12 @@ def measure(program: str, posts: int, plain: bool, processes: Processes, work: P
 def measure_elsewhere(program: str, posts: int, plain: bool, processes: Processes, work: Path, say: Say) -> dict[str, float]:
     """The memory of the posts from other servers, after they were written and after a restart.
 
-    Until the restart, servers also remember the last events and a part of the log. There are no accounts: with accounts, only servers
-    could write such posts."""
+    Until the restart, servers also remember the last events and a part of the log."""
     cluster = Cluster(program, processes, work / "elsewhere", say)
     cluster.start(flags=["--no-request-limits"])
     cluster.wait_ready()
     empty = settled(cluster)
-    size = STEPS // (2 if plain else 3)
-    write_all(cluster, (partial(elsewhere, first, min(size, posts - first), plain) for first in range(0, posts, size)))
+    fill_elsewhere(cluster, posts, plain)
     written = settled(cluster) - empty
     cluster.take_snapshots(NAMES)
     cluster.kill()
@@ -364,7 +262,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     results: dict[str, Measured] = {}
     for name, program in programs.items():
         say(f"posting {options.posts:,} times, with all that belongs to it: {name}")
-        results[name] = measure(program, options.posts, options.plain, processes, work / name, say)
+        results[name] = measure(program, options.posts, options.plain, mix_site.site_of(options), processes, work / name, say)
         for what, figure in rows(results[name], options.posts):
             say(f"  {what:45} {figure}")
     page: Page = {

@@ -17,11 +17,17 @@ def digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def picture_record(owner: str) -> list[Any]:
-    """A local picture's tuple. Its files do not exist: script/bench pictures measures those.
-    All pictures name the same two files, because servers keep asking each other for every missing file."""
-    small = {"blob": digest("small"), "bytes": 40_000, "width": 640, "height": 480}
-    files = {"blob": digest("full"), "bytes": 400_000, "blurhash": BLURHASH, "small": {"map": small}}
+def picture_contents(post: int | None) -> tuple[str, str]:
+    """The contents of the small and the full file of a post's picture. They are no images: script/bench pictures measures those."""
+    return ("small", "full") if post is None else (f"small {post}", f"full {post}")
+
+
+def picture_record(owner: str, post: int | None = None) -> list[Any]:
+    """A local picture's tuple. Without a post, it names two files that all pictures share, and that do not exist.
+    Servers keep asking each other for every missing file."""
+    small_file, full_file = map(digest, picture_contents(post))
+    small = {"blob": small_file, "bytes": 40_000, "width": 640, "height": 480}
+    files = {"blob": full_file, "bytes": 400_000, "blurhash": BLURHASH, "small": {"map": small}}
     return [owner, "image/jpeg", DESCRIPTION, WIDTH, HEIGHT, {"map": files}]
 
 

@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import itertools
 import random
+import shutil
 import sqlite3
 import statistics
 import time
@@ -13,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 import mix
+import mix_steps
 import wrk
 from cluster import Cluster
 from failure import Failure
@@ -21,10 +23,12 @@ from options import add_usual, positive
 from processes import Processes, Say, pin
 
 DESCRIPTION = """Fills three servers with 100,000 posts of `script/bench mix`. Then 16 clients search the leader, which has a core of its
-own, for one or two words. In turn, one thread asks SQLite for the ids of the same posts, in the leader's own file. Takes a minute."""
+own, for one or two words. In turn, one thread asks SQLite for the ids of the same posts, in a copy of the leader's file. Takes a minute."""
 SCRIPT = "Benchmarks/pages/search.lua"
 CONNECTIONS, PAGE = 16, 20
 STATEMENT = "SELECT rowid FROM posts WHERE posts MATCH ? ORDER BY rowid DESC LIMIT ?"
+# The bytes of a page of the search file and of its checksum, and those of the headers of the log and of a frame: docs/formats/databases.md.
+FILE_PAGE, CHECKSUM, LOG_HEADER, FRAME_HEADER = 4096, 4, 32, 24
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -40,7 +44,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 def queries() -> list[str]:
     """Texts of one word and of two, in turn."""
     source = random.Random(1)
-    return [" ".join(source.sample(mix.WORDS, 1 + number % 2)) for number in range(100)]
+    return [" ".join(source.sample(mix_steps.WORDS, 1 + number % 2)) for number in range(100)]
 
 
 def found_by_sqlite(database: sqlite3.Connection, text: str) -> list[int]:
@@ -64,13 +68,31 @@ def rate_of_sqlite(database: sqlite3.Connection, texts: Sequence[str], seconds: 
     return done / (time.monotonic() - began)
 
 
+def without_checksums(log: bytes) -> bytes:
+    """The log as SQLite wrote it. SQLite's own sums over the frames are right only without Starling's checksums."""
+    plain, frame = bytearray(log), FRAME_HEADER + FILE_PAGE
+    for end in range(LOG_HEADER + frame, len(log) + 1, frame):
+        plain[end - CHECKSUM : end] = bytes(CHECKSUM)
+    return bytes(plain)
+
+
 def search_file(cluster: Cluster, name: str) -> sqlite3.Connection:
-    return sqlite3.connect(f"file:{next(cluster.data(name).rglob('search.sqlite'))}?mode=ro", uri=True)
+    """A copy of a server's file. No other program may open the file itself."""
+    file, copy = cluster.data(name) / "search.sqlite", cluster.directory / "search-copy.sqlite"
+    log = Path(f"{file}-wal").read_bytes()
+    # Earlier programs write no checksums, and have no such file.
+    Path(f"{copy}-wal").write_bytes(without_checksums(log) if Path(f"{file}-synced").exists() else log)
+    shutil.copyfile(file, copy)
+    return sqlite3.connect(copy)
 
 
 def is_indexed(cluster: Cluster, name: str, posts: int) -> bool:
     with contextlib.closing(search_file(cluster, name)) as database:
-        return bool(database.execute("SELECT count(*) FROM posts_docsize").fetchone()[0] >= posts)
+        try:
+            return bool(database.execute("SELECT count(*) FROM posts_docsize").fetchone()[0] >= posts)
+        except sqlite3.DatabaseError:
+            # The server has written while the files were copied.
+            return False
 
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
