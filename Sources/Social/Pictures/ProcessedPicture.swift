@@ -64,7 +64,7 @@ public struct ProcessedPicture: Equatable, Sendable {
     /// The maximum pixels of a file that somebody sends.
     public static let pixelLimit = 1 << 27
     /// The maximum pixels of the version that fills a screen, and of the one for lists.
-    static let (fullArea, smallArea) = (3_840 * 2_160, 640 * 360)
+    public static let (fullArea, smallArea) = (3_840 * 2_160, 640 * 360)
 
     /// The large version. It has no bytes if the request keeps the file's own.
     public var full: PictureVersion

@@ -12,6 +12,8 @@ package struct HTMLRenderer {
     package var isForApps = false
     /// Whether the reader sees the quoted post, and needs no link to it.
     package var hidesQuoteLink = false
+    /// Whether addresses are shown without `https://`.
+    package var hidesScheme = false
     /// The emoji that become pictures. Apps do that themselves.
     package var emoji: [CustomEmoji] = []
     /// The level of headings, from 1 to 6; nil for posts, whose headings must not become part of the page's outline.
@@ -168,8 +170,9 @@ package struct HTMLRenderer {
             // A long address would take several lines on a phone. The host always stays.
             let shown = max(45, address.prefix(8).count + address.dropFirst(8).prefix { $0 != "/" }.count)
             let isLong = span.target.isEmpty && address.count > shown + 15
-            return outer.isInLink
-                ? html : link(to: address, isLong ? HTMLText.escaped(address.prefix(shown)) + "…" : html)
+            let words = isLong ? HTMLText.escaped(address.prefix(shown)) + "…" : html
+            let isBare = hidesScheme && span.target.isEmpty && words.hasPrefix("https://")
+            return outer.isInLink ? html : link(to: address, isBare ? String(words.dropFirst(8)) : words)
         case .mention, .hashtag: return outer.isInLink ? html : reference(span, text[span.range]) ?? html
         case .quoteLink:
             return !hidesQuoteLink ? html : layout == .preserved ? "" : "<span class=\"quote-inline\">\(html)</span>"

@@ -13,8 +13,10 @@ package enum HTMLText {
 
     /// Escapes text for elements and for quoted attributes. Control characters become U+FFFD, because some have a meaning in HTML.
     package static func escaped(_ text: some StringProtocol) -> String {
+        // Other modules call this function unspecialized, where each byte of `text` would cost several calls.
+        var text = String(text)
         // Most texts need no change.
-        if text.utf8.allSatisfy({ isPlain($0) }) { return String(text) }
+        if text.withUTF8({ $0.allSatisfy(isPlain) }) { return text }
         var escaped = ""
         for scalar in text.unicodeScalars {
             switch scalar {

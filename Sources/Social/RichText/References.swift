@@ -23,9 +23,6 @@ package struct CustomEmoji: Hashable, Sendable {
         self.url = url
     }
 
-    /// The same emoji without its animation. Only those of this site have such a version.
-    package var still: CustomEmoji { url.hasPrefix("/media/") ? CustomEmoji(code, url: url + "/small") : self }
-
     package static func isCode(_ code: some StringProtocol) -> Bool {
         codeLength.contains(code.utf8.count)
             && code.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_" || $0 == "-") }

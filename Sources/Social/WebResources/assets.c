@@ -4,6 +4,12 @@
 static const unsigned char starling_css[] = {
 #embed "Assets/starling.css"
 };
+static const unsigned char menus_css[] = {
+#embed "Assets/menus.css"
+};
+static const unsigned char menu_svg[] = {
+#embed "Assets/menu.svg"
+};
 static const unsigned char composer_css[] = {
 #embed "Assets/composer.css"
 };
@@ -184,6 +190,8 @@ static const unsigned char sample_posts_json[] = {
 
 const struct web_resource web_assets[] = {
     {"starling.css", starling_css, sizeof starling_css},
+    {"menus.css", menus_css, sizeof menus_css},
+    {"menu.svg", menu_svg, sizeof menu_svg},
     {"composer.css", composer_css, sizeof composer_css},
     {"starling.png", starling_png, sizeof starling_png},
     {"starling.svg", starling_svg, sizeof starling_svg},

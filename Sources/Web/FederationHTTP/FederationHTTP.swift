@@ -63,6 +63,7 @@ package final class FederationHTTP: Sendable {
     let deliveryTurns = HostTurns(
         perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.tasks)
     let media: RemoteMedia
+    private let stills: RemoteStills
 
     /// - Parameters:
     ///   - hosts: hosts in private networks that may be reached, too.
@@ -91,6 +92,7 @@ package final class FederationHTTP: Sendable {
         media = RemoteMedia(hosts: hosts, directory: directory) { [federation = microblog.federation] in
             !federation.refusesPictures(from: $0)
         }
+        stills = RemoteStills(media: media, pictures: microblog.pictures)
         var answers = OutgoingHTTP.Limits()
         // Only the status of an inbox's response matters.
         answers.replyBytes = 4 << 10
@@ -112,7 +114,7 @@ package final class FederationHTTP: Sendable {
         var routes = Routes(.information)
         addInboxes(to: &routes)
         addCollections(to: &routes)
-        let proxy = MediaProxy(microblog: microblog, media: media)
+        let proxy = MediaProxy(microblog: microblog, media: media, stills: stills)
         routes.on(.get, "/proxy/:url/:signature", .page) { try await proxy.respond(to: $0) }
         routes.on(.get, "/posters/:name", .page, by: .readers) { context in
             Response(

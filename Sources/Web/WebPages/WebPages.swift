@@ -22,6 +22,8 @@ package struct WebPages: Sendable {
     /// Streams tuplespace events, and limits the number of open requests.
     let tuples: TupleRoutes
     let pageCache = ResponseCache<CachedPage>()
+    let homeCache = ResponseCache<CachedHome>()
+    let renderedPosts = RenderedPosts()
 
     package init(
         microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,

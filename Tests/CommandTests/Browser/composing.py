@@ -89,11 +89,22 @@ def post_thread(page):
     page.get_by_label("Write a thread").press("Enter")
     page.keyboard.type("Part 2")
     page.keyboard.press("Tab")
+    button = page.get_by_role("button", name="Add a file to post 2")
+    expect(button).to_be_focused()
+    with page.expect_file_chooser() as chooser:
+        button.click()
+    chooser.value.set_files([photo(1), photo(2)])
+    for number in (1, 2):
+        page.locator(f"[name=description{number}-2]").fill(f"Cup {number}")
+    check_access(page, "a thread with pictures", within="#compose")
+    page.locator("[name=part3]").focus()
     page.keyboard.type("Part 3")
     page.goto(f"{HERE}/")
     expect(page.locator("#topic")).to_be_visible()
+    expect(page.locator(".files .attached:visible")).to_have_count(2)
     press(page, "Post all")
     expect(page.locator("article", has_text="Part 3")).to_have_count(1)
+    expect(page.locator("article", has_text="Part 2").get_by_alt_text("Cup")).to_have_count(2)
     expect(page.locator("[name=part2]")).to_have_value("")
 
 

@@ -601,7 +601,9 @@ def journey(browser):
     # The offline page links to the same page on another server.
     alice.goto(f"{HERE}/@bob")
     with alice.expect_popup() as other:
-        alice.get_by_role("link", name="b", exact=True).first.click()
+        alice.locator("#offline").get_by_role("link", name="Continue on another server").click()
+    # The next press tries the third server.
+    assert not alice.locator("#offline").get_by_role("link").get_attribute("href").startswith(THERE)
     alice = other.value
     expect(alice).to_have_url(f"{THERE}/@bob")
     # A server is not given up at once.

@@ -91,6 +91,27 @@ def watch_an_animation(page):
     expect(page.locator("video")).to_have_js_property("paused", True)
 
 
+def recognize_a_remote_animation(page):
+    """Only the poster's response tells a remote GIF from a video."""
+    page.context.route(lambda url: url.endswith("/gif?as=still"), lambda route: route.fulfill(headers={"Starling-Loops": "?1"}, body=""))
+    page.goto(f"{HERE}/")
+    page.evaluate("""() => {
+        const video = Object.assign(document.createElement("video"), { poster: "/gif?as=still" });
+        video.srcObject = document.createElement("canvas").captureStream();
+        document.querySelector("h1").after(video);
+    }""")
+    page.locator("video").scroll_into_view_if_needed()
+    expect(page.locator("video")).to_have_js_property("loop", True)
+    expect(page.locator("video")).to_have_js_property("paused", False)
+
+
+def see_icons_in_menus(page):
+    """The stylesheet chooses each icon by the item's address. An item that it does not know gets the icon of conversations."""
+    page.goto(f"{HERE}/@bob")
+    plain = "items => items.filter(item => !getComputedStyle(item).getPropertyValue('--icon')).map(item => item.textContent)"
+    assert set(page.locator(".menu li :is(a, button)").evaluate_all(plain)) == {"Open the conversation"}
+
+
 def reach_everything(page):
     for size in (DESKTOP, PHONE):
         page.set_viewport_size(size)
@@ -125,6 +146,8 @@ with sync_playwright() as playwright:
     answer_in_place(plain, app, "Coffee?")
     answer_in_place(alice, app, "Tea?")
     watch_an_animation(alice)
+    recognize_a_remote_animation(alice)
+    see_icons_in_menus(alice)
     reach_everything(alice)
     browser.close()
 print("all is well")

@@ -1,5 +1,6 @@
 import Gateways
 import Testing
+import TupleSpace
 
 @testable import TestGateway
 
@@ -27,8 +28,10 @@ struct Club {
     let visitor: RawClient
     let alice, bob, carol: Member
 
-    static func use(_ body: @escaping @Sendable (Club) async throws -> Void) async throws {
-        try await withServer(configured: { $0.limitsRequests = false }) { client in
+    static func use(
+        store: InMemoryTupleStore = InMemoryTupleStore(), _ body: @escaping @Sendable (Club) async throws -> Void
+    ) async throws {
+        try await withServer(store: store, configured: { $0.limitsRequests = false }) { client in
             var members: [Member] = []
             for name in ["alice", "bob", "carol"] {
                 let browser = TestBrowser(client, name)

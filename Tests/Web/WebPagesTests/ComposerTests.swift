@@ -20,13 +20,14 @@ struct ComposerTests {
         }
     }
 
-    @Test("threads and times are offered only if every server understands them", arguments: [8, 9] as [UInt32])
+    @Test("threads and times are offered only if every server understands them", arguments: [8, 9, 10] as [UInt32])
     func upgrading(level: UInt32) async throws {
         try await withServer(configured: { $0.microblog.featureLevel = { level } }) { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             let page = try await alice.get("/compose").body
-            for field in ["part2", "time"] { #expect(page.contains("name=\"\(field)\"") == (level == 9)) }
+            for field in ["part2", "time"] { #expect(page.contains("name=\"\(field)\"") == (level >= 9)) }
+            #expect(page.contains("name=\"picture1-2\"") == (level == 10))
         }
     }
 
@@ -75,6 +76,28 @@ struct ComposerTests {
             try #require(ids.count == 3)
             let last = try await alice.client.get("/api/v1/statuses/\(ids[2])").body
             #expect(last.contains(#""in_reply_to_id":"\#(ids[1])""#) && last.contains(#""spoiler_text":"Numbers""#))
+        }
+    }
+
+    @Test("each post of a thread has its own files, which a refused form keeps")
+    func filesOfThread() async throws {
+        try await withPeople { alice, _ in
+            let form = [key, ("message", "one"), ("part2", "two")]
+            let wrong = try await send(form, file: ("picture1-2", "words"), by: alice)
+            #expect(wrong.status == 422 && wrong.body.contains("Post 2: Picture 1: "))
+            let long = [("part3", String(repeating: "x", count: 501)), ("description1-5", "Dot one")]
+            let refused = try await send(form + long, file: ("picture1-5", smallGIF()), by: alice)
+            let kept = String(try #require(refused.body.firstMatch(of: #/name="media-4" value="(\d+)"/#)?.1))
+            #expect(refused.body.contains("\nDot one<"))
+            #expect(try await posts(of: alice).isEmpty)
+            let again = form + [("media-4", kept), ("description1-2", "Dot two")]
+            for _ in 1...2 { #expect(try await send(again, file: ("picture1-2", smallGIF()), by: alice).status == 303) }
+            var descriptions: [[Substring]] = []
+            for id in try await posts(of: alice) {
+                let post = try await alice.client.get("/api/v1/statuses/\(id)").body
+                descriptions.append(post.matches(of: #/"description":"(Dot \w+)"/#).map(\.1))
+            }
+            #expect(descriptions == [[], ["Dot two"], ["Dot one"]])
         }
     }
 
@@ -180,7 +203,11 @@ struct ComposerTests {
     func assets() async throws {
         try await withPeople { alice, _ in
             let (own, visitor) = (try await alice.get("/").body, try await alice.client.get("/").body)
-            for part in [Asset.composerScript.url, ".dock{"] { #expect(own.contains(part) && !visitor.contains(part)) }
+            for part in [Asset.composerScript.url, Asset.styleFile.url] {
+                #expect(own.contains(part) && !visitor.contains(part))
+            }
+            #expect(try await alice.get(Asset.styleFile.url).body.contains(".dock{"))
+            #expect(!visitor.contains(".dock{"))
             let packed = try await alice.get(Asset.composerScript.url).body
             for module in PageScript.composerModules {
                 let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)

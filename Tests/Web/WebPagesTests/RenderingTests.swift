@@ -13,7 +13,7 @@ import WebBasics
 @Suite("Rendering")
 struct RenderingTests {
     private func link(_ address: String) -> String {
-        "<a href=\"\(address)\" rel=\"nofollow noopener noreferrer\">\(address)</a>"
+        "<a href=\"\(address)\" rel=\"nofollow noopener noreferrer\">\(address.trimmingPrefix("https://"))</a>"
     }
 
     @Test("http and https addresses become links, without the punctuation around them")

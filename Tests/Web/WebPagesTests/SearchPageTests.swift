@@ -28,7 +28,9 @@ struct SearchPageTests {
             try await post("no tea", by: apps.1)
             func found(_ query: String) async throws -> (page: [String], app: [String]) {
                 let query = RawClient.encode(query)
-                let page = try await alice.get("/search?q=\(query)").body.matches(of: #/>(\w+) tea</#).map {
+                let page = try await alice.get("/search?q=\(query)").body.matches(
+                    of: #/>(\w+)(?:</mark>)? (?:<mark>)?tea</#
+                ).map {
                     String($0.1)
                 }
                 let app = try await apps.0.ask("GET", "/api/v2/search?type=statuses&q=\(query)").body

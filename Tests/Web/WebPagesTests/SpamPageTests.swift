@@ -1,4 +1,5 @@
 import Federation
+import Gateways
 import Testing
 import TestReceiver
 import TupleJSON
@@ -46,6 +47,21 @@ struct SpamPageTests {
             #expect(
                 try await alice.send("/admin/spam/restore", [("names", String(undone)), token]).body.contains(
                     "Suspensions lifted: 2"))
+        }
+    }
+
+    @Test("Undo lifts more suspensions than a cookie could name")
+    func undoingMany() async throws {
+        let peer = try await TestPeer.start()
+        try await FederatedSite.use(peer, configured: { $0.limitsRequests = false }) { site in
+            let names = (1...48).map { String(repeating: "x", count: 55) + "\($0)" }
+            for name in names { try await peer.follow("ada", by: name, site.client) }
+            let token = ("token", try await site.ada.token())
+            let form = names.map { ("name", "\($0)@b.example") } + [("confirmed", "yes"), token]
+            let page = try await site.ada.send("/admin/spam/suspend", form).body
+            #expect(page.contains("Accounts suspended: 48"))
+            let undo = page.matches(of: #/name="names" value="([^"]*)"/#).map { ("names", String($0.1)) }
+            #expect(try await site.ada.send("/admin/spam/restore", undo + [token]).body.contains("lifted: 48"))
         }
     }
 

@@ -98,7 +98,7 @@ package struct Preferences: Equatable, Sendable {
             exportKey: "hide_replies", label: (.reading, Phrase("Hide replies to other people on Home"))),
         PreferenceFlag(
             \.stopsEmoji, storedAs: "stop-emoji", in: .furtherPreferences, parameter: "pages[stop_emoji]",
-            exportKey: "stop_emoji", label: (.reading, Phrase("Stop this site’s animated emoji"))),
+            exportKey: "stop_emoji", label: (.reading, Phrase("Stop animated emoji"))),
         PreferenceFlag(
             \.hidesNewLikes, storedAs: "hide-new-likes", in: .furtherPreferences, parameter: "pages[hide_new_likes]",
             exportKey: "hide_new_likes", label: (.notifying, Phrase("Do not tell me of likes"))),

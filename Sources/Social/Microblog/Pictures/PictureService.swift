@@ -22,6 +22,8 @@ package final class PictureService: BlogService {
     let turns = FairSemaphore.forPictures(permits: 2, waiting: 64)
     /// The same for video and audio, which take seconds to store.
     let videoTurns = FairSemaphore.forPictures(permits: 2, waiting: 64)
+    /// The same for remote files, which must not keep members' uploads waiting.
+    let remoteTurns = FairSemaphore.forPictures(permits: 1, waiting: 64)
 
     init(
         database: BlogDatabase, blobs: any BlobStore, processor: PictureProcessor, videos: VideoProcessor?,

@@ -123,6 +123,22 @@ public struct VideoProcessor: Sendable {
         throw VideoError.unreadable
     }
 
+    /// Takes a frame from the beginning of a video. Complaints about its missing end do not count.
+    /// - Returns: the frame as a JPEG, and whether the video has sound.
+    public func frame(ofBeginning file: TemporaryFile, in directory: String) async throws
+        -> (frame: TemporaryFile, hasSound: Bool)
+    {
+        let report = try await launch("ffprobe", input + VideoProbe.arguments, file, in: directory).output
+        let probe = try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
+        guard probe.hasVideo else { throw VideoError.unreadable }
+        for isFirstFrame in [false, true] {
+            let arguments = ffmpegArguments(probe.poster(isFirstFrame: isFirstFrame))
+            let frame = try await launch("ffmpeg", arguments, file, in: directory).output
+            if frame.byteCount > 0 { return (frame, probe.hasSound) }
+        }
+        throw VideoError.unreadable
+    }
+
     func ffmpegArguments(_ options: [String]) -> [String] {
         ["-nostdin", "-filter_threads", threads] + input + options + Self.output
     }

@@ -12,6 +12,7 @@ struct MediaFile: Hashable, Sendable {
     var validator: String
 
     var isPicture: Bool { type.hasPrefix("image/") }
+    var isVideo: Bool { type.hasPrefix("video/") }
     /// The form in the cache.
     var record: String { "\(type) \(length) \(validator)" }
 

@@ -3,23 +3,53 @@ import Federation
 import HTTPServer
 import HTTPMessages
 import Microblog
+import Pictures
 
 /// Serves remote pictures, video and audio under our own addresses, so that other instances do not learn who looks at them.
 struct MediaProxy: Sendable {
-
     let microblog: Microblog
     let media: RemoteMedia
+    let stills: RemoteStills
 
     func respond(to context: RequestContext) async throws -> Response {
         guard let wanted = try await picture(namedBy: context),
             let visibility = try await microblog.federation.visibility(of: wanted)
         else { throw APIError(.notFound, "not-found", "there is no such picture") }
-        guard let file = await media.file(at: wanted.url) else { return Self.unavailable }
+        let query = Parameters(context.query)
+        let version = query[ProxiedVersion.parameter].flatMap(ProxiedVersion.init)
+        let blur = query[ProxiedVersion.blurParameter]
+        let (brief, long) = (60, 86_400)
+        func headers(keptFor seconds: Int) -> HTTPFields {
+            [
+                .cacheControl: "\(visibility.isClosed ? "private" : "public"), max-age=\(seconds)",
+                .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
+            ]
+        }
+        guard let file = await media.file(at: wanted.url) else {
+            return blur.map { Self.picture(BlurredPoster.png(named: $0), headers(keptFor: brief)) } ?? Self.unavailable
+        }
+        guard let version else { return await whole(file, headers(keptFor: long), context) }
+        let still = await stills.still(of: file)
+        var fields = headers(keptFor: still == nil ? brief : long)
+        if let still, !still.bytes.isEmpty, version == .still || still.source != .animation {
+            if still.source == .silentVideo { fields[.loops] = "?1" }
+            return Self.picture(still.bytes, fields)
+        }
+        guard file.isPicture else { return Self.picture(BlurredPoster.png(named: blur ?? ""), fields) }
+        return await whole(file, fields, context)
+    }
+
+    private static func picture(_ bytes: [UInt8], _ headers: HTTPFields) -> Response {
+        guard let format = PictureFile.format(beginning: bytes) else { return unavailable }
+        var headers = headers
+        headers[.contentType] = format.rawValue
+        return Response(status: .ok, headers: headers, body: ResponseBody(bytes: bytes))
+    }
+
+    private func whole(_ file: MediaFile, _ headers: HTTPFields, _ context: RequestContext) async -> Response {
         let tag = "\"\(file.name(ofPiece: 0).prefix(24))\""
-        var headers: HTTPFields = [
-            .cacheControl: "\(visibility.isClosed ? "private" : "public"), max-age=86400", .eTag: tag,
-            .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
-        ]
+        var headers = headers
+        headers[.eTag] = tag
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
         let first =
             if case .part(let part) = context.range(ofLength: file.length, tag: tag) { part.prefix(1) } else { 0..<1 }
@@ -44,5 +74,9 @@ struct MediaProxy: Sendable {
     private static var unavailable: Response {
         Response(status: .notFound, headers: [.cacheControl: "public, max-age=60"])
     }
+}
 
+extension HTTPField.Name {
+    /// Tells the page's script that a poster's video has no sound. Mastodon sends GIFs as such videos, and does not mark them.
+    fileprivate static let loops = HTTPField.Name("Starling-Loops")!
 }

@@ -14,7 +14,7 @@ final class RemoteMedia: Sendable {
     private let http: OutgoingHTTP
     private let isAllowed: @Sendable (_ host: String) -> Bool
     /// Video has a cache of its own, so that one film does not evict all avatars.
-    private let pictures: MediaCache
+    let pictures: MediaCache
     private let videos: MediaCache
     private let turns = HostTurns(inAll: 32)
     /// Whole files take much memory while they arrive.

@@ -10,7 +10,7 @@ package struct MultipartReader {
         case before, head, content, after
     }
 
-    private static let partLimit = 64
+    private static let partLimit = 160
     private static let headBytes = 16 << 10
     private static let lineEnd = Array("\r\n".utf8)
 

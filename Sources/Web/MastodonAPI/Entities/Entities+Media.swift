@@ -18,10 +18,10 @@ extension Entities {
         let image = shown.image
         let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
         let original = shown.kind == .audio ? duration : Self.size(image.width, image.height).adding(duration)
-        let preview =
-            shown.small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
+        let small = shown.preview
+        let preview = small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
         var meta: JSON = [
-            "original": original, "small": shown.small.map { Self.size($0.width, $0.height) } ?? original,
+            "original": original, "small": small.map { Self.size($0.width, $0.height) } ?? original,
         ]
         if let focus = shown.focus { meta = meta.adding(["focus": ["x": .double(focus.x), "y": .double(focus.y)]]) }
         return [

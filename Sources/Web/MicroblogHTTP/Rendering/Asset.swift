@@ -48,16 +48,21 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
-    /// The stylesheet for members, whose browsers keep it.
-    package static let styleFile = Asset("starling.css", "text/css; charset=utf-8", Array(style.utf8))
+    /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form and of their menus.
+    package static let styleFile = Asset(
+        "starling.css", "text/css; charset=utf-8", Array((style + composerStyle + menuStyle).utf8))
+    private static let menuIcons = Asset("menu.svg", "image/svg+xml", Resource.bytes("menu.svg"))
+    private static let menuStyle = PageStyle.packed(String(decoding: Resource.bytes("menus.css"), as: UTF8.self))
+        .replacing("url(menu.svg)", with: "url(\(menuIcons.url))")
     package static let all = [
         styleFile, script, composerScript, pushScript, passkeyScript, bird, manifest, icon, smallIcon, thumbnail,
+        menuIcons,
     ]
 
     /// The stylesheet. Every visitor's page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(
         String(decoding: Resource.bytes("starling.css"), as: UTF8.self))
-    /// The stylesheet of the post form, which contains it.
+    /// The stylesheet of the post form, which contains it on a site without accounts.
     package static let composerStyle = PageStyle.packed(String(decoding: Resource.bytes("composer.css"), as: UTF8.self))
     package static let composerStyleDigest = Base64.encode(SHA256.hash(Array(composerStyle.utf8)))
     /// The stylesheet's digest for the content security policy.

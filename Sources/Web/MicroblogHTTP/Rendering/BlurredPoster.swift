@@ -1,16 +1,16 @@
 import Foundation
 
-/// Draws a poster for a remote video that has none, from its blurhash (https://blurha.sh). Remote video is never decoded.
+/// Draws a poster from a blurhash (https://blurha.sh), for sensitive pictures and for videos of which no frame can be taken.
 package enum BlurredPoster {
     private static let digits = Array(
         "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz#$%*+,-.:;=?@[]^_{|}~".utf8)
     private static let width = 32
     private static let height = 20
 
-    /// The hash is in hexadecimal, because apps treat some of its signs in different ways.
-    package static func path(_ hash: String?) -> String {
-        "/posters/\((hash ?? "0").utf8.map { String($0, radix: 16) }.joined()).png"
-    }
+    package static func path(_ hash: String?) -> String { "/posters/\(name(hash)).png" }
+
+    /// The hash in hexadecimal, because apps treat some of its signs in different ways.
+    static func name(_ hash: String?) -> String { (hash ?? "0").utf8.map { String($0, radix: 16) }.joined() }
 
     /// - Parameter name: the last part of a `path`. The picture is grey if it has no valid hash.
     package static func png(named name: String) -> [UInt8] {

@@ -43,6 +43,7 @@ package struct TextHTML {
             return span.kind == .hashtag ? hashtag(name) : mention(name, id: span.target)
         }
         renderer.isForApps = origin != nil
+        renderer.hidesScheme = origin == nil
         return renderer
     }
 

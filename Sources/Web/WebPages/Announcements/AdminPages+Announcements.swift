@@ -47,7 +47,7 @@ extension AdminPages {
             durations: [1, 3, 7, 14, 30, 90].map { (days: Int) in
                 Choice(value: String(days), label: say("\(days) days"))
             },
-            items: microblog.announcements.current(for: nil).reversed().map { pages.view(of: $0, say) })
+            items: microblog.announcements.current(for: nil).reversed().map { pages.view(of: $0, viewer) })
         return pages.page(all, template: "adminannouncements", status: outcome.status)
     }
 }

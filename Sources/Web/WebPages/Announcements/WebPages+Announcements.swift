@@ -3,6 +3,7 @@ import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP
+import RichText
 import TupleSpace
 
 /// Announcements as members see them: the newest unread one above their timelines, and all on a page.
@@ -32,19 +33,21 @@ extension WebPages {
         let (all, unread) = microblog.announcements.counts(for: name)
         guard unread > 0 else { return all > 0 ? Frame.Announcements() : nil }
         let newest = onTimeline ? microblog.announcements.current(for: .member(name)).last { !$0.isRead } : nil
-        return Frame.Announcements(unread: viewer.say.number(unread), newest: newest.map { view(of: $0, viewer.say) })
+        return Frame.Announcements(unread: viewer.say.number(unread), newest: newest.map { view(of: $0, viewer) })
     }
 
-    func view(of shown: ShownAnnouncement, _ say: Language) -> AnnouncementView {
-        let announcement = shown.announcement
-        let used = shown.reactions.map {
-            AnnouncementView.Reaction(name: $0.name, total: say.number($0.count), isOwn: $0.isOwn, picture: $0.picture)
+    func view(of shown: ShownAnnouncement, _ viewer: Viewer) -> AnnouncementView {
+        let (announcement, say) = (shown.announcement, viewer.say)
+        let used = shown.reactions.map { reaction in
+            AnnouncementView.Reaction(
+                name: reaction.name, total: say.number(reaction.count), isOwn: reaction.isOwn,
+                picture: reaction.picture.flatMap { viewer.shown([CustomEmoji(reaction.name, url: $0)]).first?.url })
         }
         let unused = Self.suggestedReactions.filter { name in !used.contains { $0.name == name } }
         return AnnouncementView(
             id: announcement.id.description, source: announcement.text,
             html: renderer(of: announcement.text).html(
-                ofMarkdown: announcement.text, emoji: microblog.announcements.emoji(in: announcement)),
+                ofMarkdown: announcement.text, emoji: viewer.shown(microblog.announcements.emoji(in: announcement))),
             date: say.date(microblog.clock.time(of: announcement.id)),
             end: announcement.end.map { say("Ends on \(say.date($0))") }, isRead: shown.isRead,
             reactions: used + unused.prefix(BlogLimits.announcementReactions - used.count).map { .init(name: $0) })
@@ -53,7 +56,7 @@ extension WebPages {
     private func announcementsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let all = AnnouncementsView(
             frame: await frame(viewer.say("Announcements"), at: "/announcements", viewer), problem: outcome.problem,
-            items: microblog.announcements.current(for: user.reader).reversed().map { view(of: $0, viewer.say) })
+            items: microblog.announcements.current(for: user.reader).reversed().map { view(of: $0, viewer) })
         return page(all, template: "announcements", status: outcome.status)
     }
 }

@@ -48,6 +48,11 @@ struct FlashMessage: Encodable, Sendable {
     /// Bytes of the text, and of each field of the Undo form. Browsers drop cookies with more than 4,096 bytes, and the notice with them.
     private static let limit = 1_000
 
+    /// Whether a cookie can carry the whole Undo form.
+    var fitsIntoCookie: Bool {
+        (undo?.fields ?? []).allSatisfy { $0.value.utf8.count <= Self.limit } && encoded.utf8.count <= 3_700
+    }
+
     fileprivate var encoded: String {
         let undo = undo.map { [$0.action] + $0.fields.flatMap { [$0.name, Self.short($0)] } } ?? []
         let parts = [Self.short(text), secret ?? ""] + undo

@@ -47,6 +47,8 @@ struct Frame: Encodable, Sendable {
         var url: String
         var isReachable: Bool
         var isLast = false
+        /// Whether readers try this server first if theirs is gone.
+        var isOffered = false
     }
 
     /// The language's code.
@@ -114,7 +116,10 @@ extension WebPages {
                 Frame.Other(name: member.name, url: $0 + path, isReachable: member.isReachable)
             }
         }
-        if !others.isEmpty { others[others.count - 1].isLast = true }
+        if !others.isEmpty {
+            others[others.count - 1].isLast = true
+            others[others.firstIndex(where: \.isReachable) ?? 0].isOffered = true
+        }
         let tabs = await tabs(viewer, place)
         var frame = Frame(
             language: say.code, title: title, site: microblog.site.current.name,
@@ -202,7 +207,6 @@ extension WebPages {
         }
         return status.leader == nil ? Frame.staleBanner(say) : nil
     }
-
 }
 
 extension Frame {

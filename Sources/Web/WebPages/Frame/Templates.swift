@@ -60,7 +60,8 @@ final class Templates: Sendable {
             }.joined()
         case "style": Asset.style
         case "style file": Asset.styleFile.url
-        case "composer": PostFormView.assets(in: language)
+        case "composer style": Asset.composerStyle
+        case "composer": PostFormView.script(in: language)
         case "settings style": PageStyle.settings
         case "script": Asset.script.url
         case "script texts": MessageHTML.escape(ScriptTexts.json(in: language))

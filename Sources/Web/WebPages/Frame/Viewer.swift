@@ -4,6 +4,7 @@ import HTTPMessages
 import Localization
 import Microblog
 import Pictures
+import RichText
 import WebBasics
 
 /// The person who looks at a page.
@@ -38,6 +39,8 @@ struct Viewer: Sendable {
     var renewedCookie: String?
     /// The form that the viewer sent, for the page that says why it was refused.
     var sent: SentForm?
+    /// The index's revision before the user and their preferences were read.
+    var revision: UInt64 = 0
 
     /// The file types of pictures that the viewer may choose.
     var pictureTypes: String { microblog?.pictures.pictureTypes ?? "" }
@@ -48,11 +51,13 @@ struct Viewer: Sendable {
 
     /// Whether the viewer posts under any name that they type.
     var choosesName: Bool { !hasAccounts && user == nil }
+
+    func shown(_ emoji: [CustomEmoji]) -> [CustomEmoji] { preferences.stopsEmoji ? emoji.map(\.still) : emoji }
 }
 
 extension WebPages {
     func viewer(_ context: RequestContext) async throws -> Viewer {
-        let say = Self.language(context)
+        let (say, revision) = (Self.language(context), microblog.index.revision)
         let hasAccounts = try await microblog.accounts.hasAccounts()
         guard hasAccounts || sessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
         guard let user = try await sessions.user(context) else {
@@ -74,7 +79,7 @@ extension WebPages {
             approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await notice(context, for: user)
                 ?? (user.lacksSecondFactor ? FlashMessage(say(BlogError.staffNeedFactor)) : nil),
-            renewedCookie: await sessions.renewedCookie(of: user, context))
+            renewedCookie: await sessions.renewedCookie(of: user, context), revision: revision)
     }
 
     /// Adds a page for signed-in people.

@@ -69,6 +69,7 @@ extension ListPages {
         let say = viewer.say
         var view = try await pages.list(.list(list.id), list.title, at: Self.path(of: list), .lists, context, viewer)
         view.emptyText = say("Nothing yet. Posts of the people on this list appear here.")
+        view.scopes = pages.listTabs(of: user, at: Self.path(of: list), say)
         view.listURL = "\(Self.path(of: list))/edit"
         return pages.page(view, template: "timeline")
     }

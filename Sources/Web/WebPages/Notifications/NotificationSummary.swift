@@ -64,7 +64,7 @@ struct NotificationSummary: Encodable, Sendable {
         guard group.hasProfiles, let reader = viewer.user?.reader else { return }
         people = group.accounts.prefix(Self.shownFaces).map {
             let link = PostView.link(to: $0)
-            return Person(name: link.name, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
+            return Person(name: $0.plainName, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
         }
         if group.peopleCount > people.count {
             let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
@@ -92,7 +92,7 @@ extension ShownNotificationGroup {
     /// The line above a whole post. A reply needs none, because it names its parent.
     func cause(_ say: Language) -> (icon: String, html: String)? {
         if latest.kind == .mention, isReply, !isMessage { return nil }
-        let sentence = "\(PostView.name(PostView.link(to: account).name)) \(MessageHTML.escape(action(say)))"
+        let sentence = "\(PostView.name(account.plainName)) \(MessageHTML.escape(action(say)))"
         return isMessage ? ("message", PostView.anchor(url, "", sentence)) : (latest.kind.icon, sentence)
     }
 
@@ -112,7 +112,7 @@ extension ShownNotificationGroup {
         let link = PostView.link(to: account)
         let others = peopleCount - 1
         let hole = PostView.hole
-        let name = report?.isByFormerUser == true ? say("Somebody whose account is deleted") : link.name
+        let name = report?.isByFormerUser == true ? say("Somebody whose account is deleted") : account.plainName
         var html = PostView.anchor(hasProfiles ? link.url : nil, "", PostView.name(name))
         // A remote user may have the same display name as a local user.
         if account.name.isRemote, account.displayName != nil {

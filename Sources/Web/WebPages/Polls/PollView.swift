@@ -17,17 +17,18 @@ struct PollView {
     private let say: Language
     private let form: (action: String, token: String, back: String)?
 
+    /// - Parameter fields: nil if the reader is not signed in.
     init(
-        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: UInt64, back: String,
-        viewer: Viewer
+        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: UInt64,
+        fields: PostFormFields?, _ say: Language
     ) {
         self.emoji = emoji
         self.results = results
-        self.language = language == viewer.say.code ? nil : language
+        self.language = language == say.code ? nil : language
         self.now = now
-        say = viewer.say
-        let mayVote = viewer.user != nil && results.isOpenToReader && !results.isOver(at: now)
-        form = mayVote ? ("/posts/\(post)/vote", viewer.formToken, back) : nil
+        self.say = say
+        let mayVote = results.isOpenToReader && !results.isOver(at: now)
+        form = mayVote ? fields.map { ("/posts/\(post)/vote", $0.token, $0.back) } : nil
     }
 
     var html: String {

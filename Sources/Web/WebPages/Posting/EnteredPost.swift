@@ -8,13 +8,33 @@ struct EnteredPost: Sendable {
     /// The most posts that one form makes.
     static let threadLength = 10
 
+    /// A later post of a thread.
+    struct Part: Sendable {
+        /// The end of the names of its fields for files.
+        let suffix: String
+        var text: String
+        var pictures: [Picture] = []
+        var descriptions: [Int: String]
+
+        /// Nil if the form has neither a text nor a file for this post.
+        fileprivate init?(_ number: Int, _ form: Parameters) {
+            let suffix = "-\(number)"
+            self.suffix = suffix
+            text = PostRules.plain(message: form["part\(number)"] ?? "")
+            descriptions = WebPages.descriptions(form, suffix: suffix)
+            let hasFile =
+                form["media\(suffix)"] != nil
+                || form.uploads.contains { $0.key.hasSuffix(suffix) && !$0.value.fileName.isEmpty }
+            guard hasFile || !text.allSatisfy(\.isWhitespace) else { return nil }
+        }
+    }
+
     var key: String
     var back: String
     var user: String
     var topic: String
     var message: String
-    /// The texts of the following posts of a thread.
-    var parts: [String]
+    var parts: [Part]
     /// The number of earlier posts of the same form.
     private(set) var place = 0
     /// The post that it replies to, if any.
@@ -49,8 +69,7 @@ struct EnteredPost: Sendable {
             Self.trimmed(value("user")), Self.trimmed(value("topic")), Self.trimmed(value("warning"))
         )
         message = PostRules.plain(message: value("message"))
-        parts = (2...Self.threadLength).map { PostRules.plain(message: value("part\($0)")) }
-            .filter { !$0.allSatisfy(\.isWhitespace) }
+        parts = (2...Self.threadLength).compactMap { Part($0, form) }
         answers = UInt64(value("answers")).map(TupleID.init)
         let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
         visibility = audience.visibility
@@ -100,13 +119,14 @@ struct EnteredPost: Sendable {
     func rest(after id: TupleID) -> EnteredPost? {
         guard !parts.isEmpty else { return nil }
         var rest = self
-        rest.message = rest.parts.removeFirst()
+        let part = rest.parts.removeFirst()
+        rest.message = part.text
         rest.answers = id
         rest.place = place + 1
         rest.quotes = nil
         rest.quoted = nil
-        rest.pictures = []
-        rest.descriptions = [:]
+        rest.pictures = part.pictures
+        rest.descriptions = part.descriptions
         rest.poll = PollDraft()
         if WebPages.isKey(key) { rest.key = Asset.digest(of: Array(key.utf8)) }
         return rest

@@ -17,9 +17,21 @@ struct PostFormView: Encodable, Sendable {
     struct Part: Encodable, Sendable {
         var number: Int
         var text: String
+        var stored: [PictureView]
+        /// Whether the one field for a further file is shown. The page's script adds more.
+        var hasRoom: Bool
+        /// The description that the user typed before, for a file that was refused.
+        var description: String
 
-        static func all(_ texts: [String]) -> [Part] {
-            (2...EnteredPost.threadLength).map { Part(number: $0, text: texts.dropFirst($0 - 2).first ?? "") }
+        static func all(_ entered: [EnteredPost.Part]) -> [Part] {
+            (2...EnteredPost.threadLength).map { number in
+                let part = entered.dropFirst(number - 2).first
+                let stored = part?.pictures.map(\.view) ?? []
+                return Part(
+                    number: number, text: part?.text ?? "", stored: stored,
+                    hasRoom: stored.count < BlogLimits.picturesPerPost,
+                    description: part?.descriptions.min { $0.key < $1.key }?.value ?? "")
+            }
         }
     }
 
@@ -82,6 +94,8 @@ struct PostFormView: Encodable, Sendable {
     let takesVideo: Bool
     /// An earlier release would ignore a thread's later posts and the time, so the form does not offer them.
     let isUpgrading: Bool
+    /// The same holds for the files of a thread's later posts.
+    let partsTakeFiles: Bool
     let videoBytes = VideoLimits.bytes
     let videoLimit = "\(VideoLimits.bytes >> 20) MB"
     let attachmentLimit = BlogLimits.picturesPerPost
@@ -104,11 +118,10 @@ struct PostFormView: Encodable, Sendable {
     /// Whether the form asks for the author's name.
     var asksForName = true
 
-    /// The style and the script that only pages with this form need, as HTML.
-    static func assets(in language: Language) -> String {
+    /// The script that only pages with this form need, as HTML.
+    static func script(in language: Language) -> String {
         let texts = MessageHTML.escape(ScriptTexts.json(of: .composerScript, in: language))
-        return
-            "<style>\(Asset.composerStyle)</style><script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
+        return "<script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
     }
 
     /// A random key with 128 bits.
@@ -126,6 +139,7 @@ struct PostFormView: Encodable, Sendable {
         pictureFormats = viewer.pictureFormats
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
+        partsTakeFiles = viewer.microblog?.database.hasFeatureLevel10 ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken

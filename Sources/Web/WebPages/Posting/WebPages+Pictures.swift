@@ -34,14 +34,15 @@ extension WebPages {
 
     /// Stores each file for a while, so that a form that is shown again still has it.
     /// - Parameter isConfirmed: false if another site may have sent the form. It then changes no stored description.
+    /// - Parameter suffix: the end of the fields' names, for a later post of a thread.
     /// - Returns: the stored files, and the problems and descriptions of the others.
     func pictures(
-        _ form: Parameters, of user: SignedInUser, isConfirmed: Bool = true
+        _ form: Parameters, suffix: String = "", of user: SignedInUser, isConfirmed: Bool = true
     ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
-        var (pictures, problems) = try await uploadedEarlier(form, of: user, isConfirmed: isConfirmed)
-        var descriptions = Self.descriptions(form)
+        var (pictures, problems) = try await uploadedEarlier(form, suffix: suffix, of: user, isConfirmed: isConfirmed)
+        var descriptions = Self.descriptions(form, suffix: suffix)
         for index in 1...BlogLimits.picturesPerPost {
-            guard let sent = form.uploads["picture\(index)"], !sent.fileName.isEmpty else { continue }
+            guard let sent = form.uploads["picture\(index)\(suffix)"], !sent.fileName.isEmpty else { continue }
             do {
                 let description = descriptions[index] ?? ""
                 let image = try await microblog.pictures.upload(sent, description: description, as: user, limits)
@@ -56,25 +57,44 @@ extension WebPages {
         return (pictures, problems, descriptions)
     }
 
+    /// Stores the files of all posts of a form.
+    /// - Returns: their problems, in the user's language.
+    func addPictures(
+        to entered: inout EnteredPost, _ form: Parameters, of user: SignedInUser, isConfirmed: Bool = true,
+        _ say: Language
+    ) async throws -> [String] {
+        let first = try await pictures(form, of: user, isConfirmed: isConfirmed)
+        (entered.pictures, entered.descriptions) = (first.pictures, first.descriptions)
+        var problems = first.problems.map { say($0.sentence) }
+        for (index, part) in entered.parts.enumerated() {
+            let found = try await pictures(form, suffix: part.suffix, of: user, isConfirmed: isConfirmed)
+            (entered.parts[index].pictures, entered.parts[index].descriptions) = (found.pictures, found.descriptions)
+            problems += found.problems.map { say("Post \(index + 2): \(say($0.sentence))") }
+        }
+        return problems
+    }
+
     private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at index: Int) -> Phrase {
         let isPicture = file.fileName.lowercased().contains(#/\.(jpe?g|png|gif|webp|hei[cf]|avif)$/#)
         return isPicture ? Phrase("Picture \(index): \(phrase)") : Phrase("File \(index): \(phrase)")
     }
 
     /// The typed descriptions, by the numbers of their fields.
-    static func descriptions(_ form: Parameters) -> [Int: String] {
+    static func descriptions(_ form: Parameters, suffix: String = "") -> [Int: String] {
         (1...BlogLimits.picturesPerPost).reduce(into: [:]) { descriptions, index in
-            if let text = form["description\(index)"], !text.isEmpty { descriptions[index] = text }
+            if let text = form["description\(index)\(suffix)"], !text.isEmpty { descriptions[index] = text }
         }
     }
 
     /// Files that were uploaded before, with the descriptions that the form gives them.
-    private func uploadedEarlier(_ form: Parameters, of user: SignedInUser, isConfirmed: Bool) async throws -> (
-        [Picture], [Phrase]
-    ) {
+    private func uploadedEarlier(_ form: Parameters, suffix: String, of user: SignedInUser, isConfirmed: Bool)
+        async throws -> (
+            [Picture], [Phrase]
+        )
+    {
         var (pictures, problems): ([Picture], [Phrase]) = ([], [])
         // An edit may have a full set of old files and one of new files. The microblog then names the limit.
-        for text in form.all("media").prefix(2 * BlogLimits.picturesPerPost) {
+        for text in form.all("media\(suffix)").prefix(2 * BlogLimits.picturesPerPost) {
             do {
                 var picture = try await picture(TupleID(UInt64(text) ?? 0), of: user, waiting: Self.conversionWait)
                 if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {

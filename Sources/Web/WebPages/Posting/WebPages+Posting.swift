@@ -19,10 +19,7 @@ extension WebPages {
             let user = try await author(of: entered, form, context, viewer)
             entered.user = user.name.text
             do {
-                let found = try await pictures(form, of: user)
-                entered.pictures = found.pictures
-                entered.descriptions = found.descriptions
-                pictureProblems = found.problems.map { viewer.say($0.sentence) }
+                pictureProblems = try await addPictures(to: &entered, form, of: user, viewer.say)
             } catch let failure as Failure {
                 return await failed(entered, failure, viewer)
             }
@@ -72,7 +69,9 @@ extension WebPages {
         {
             names.insert(author.handle, at: 0)
         }
-        entered.parts = entered.parts.map { EnteredPost.mentioning(names, in: $0) }
+        for (index, part) in entered.parts.enumerated() {
+            entered.parts[index].text = EnteredPost.mentioning(names, in: part.text)
+        }
     }
 
     /// Checks all parts of a thread before the first one is posted.
@@ -82,9 +81,13 @@ extension WebPages {
         if entered.schedule.isSet {
             return [say("A thread cannot be scheduled. Remove the time or the further posts.")]
         }
-        if entered.isProcessing { return [say("Your file is still being converted. Press Post again in a moment.")] }
+        if entered.isProcessing || entered.parts.flatMap(\.pictures).contains(where: \.isProcessing) {
+            return [say("Your file is still being converted. Press Post again in a moment.")]
+        }
         return entered.parts.enumerated().flatMap { index, part in
-            PostRules.problems(user: entered.user, topic: Post.noTopic, message: part, limit: viewer.postLength)
+            // A post with files needs no text.
+            PostRules.problems(user: entered.user, topic: Post.noTopic, message: part.text, limit: viewer.postLength)
+                .filter { $0.field != .message || part.pictures.isEmpty || !part.text.allSatisfy(\.isWhitespace) }
                 .map { say("Post \(index + 2): \(say($0))") }
         }
     }
@@ -158,15 +161,12 @@ extension WebPages {
             // Another site's form may have led the user here. Show its content, and post it only when the user presses the button of our own form.
             var entered = entered
             entered.user = user.name.text
-            if let found = try? await pictures(form, of: user, isConfirmed: false) {
-                entered.pictures = found.pictures
-                entered.descriptions = found.descriptions
-            }
+            let problems = try? await addPictures(to: &entered, form, of: user, isConfirmed: false, viewer.say)
             throw ResponseInstead(
                 await refused(
                     entered, viewer.say("Press Post again"),
                     viewer.say("You have signed in as \(user.name) since this form was made."),
-                    losesPictures: hasNewPictures && entered.pictures.isEmpty, viewer))
+                    losesPictures: hasNewPictures && problems != [], viewer))
         }
         return user
     }

@@ -23,7 +23,7 @@ extension PostView {
     private func image(_ picture: Picture) -> String {
         let description = MessageHTML.escape(picture.description ?? say("Picture without a description"))
         return """
-            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.hasSize ? "" : " unsized")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
+            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.hasSize ? "" : " unsized")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(MessageHTML.escape(picture.smallURL))" alt="\(description)"\
             \(picture.description == nil ? pageLanguage : "") width="\(picture.width)" height="\(picture.height)" loading="lazy"></a>
             """
     }
@@ -36,7 +36,7 @@ extension PostView {
         let player =
             switch file.kind {
             case .video, .gifv:
-                "<video \(source)\(file.kind == .gifv ? " class=\"gifv\" muted loop" : "") playsinline poster=\"\(file.smallURL)\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
+                "<video \(source)\(file.kind == .gifv ? " class=\"gifv\" muted loop" : "") playsinline poster=\"\(MessageHTML.escape(file.smallURL))\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
             case .audio: "<audio \(source)></audio>"
             case .image, .unknown: ""
             }

@@ -162,15 +162,18 @@ extension PostView {
             let state = value.map { " name=\"set\" value=\"\($0)\"" } ?? ""
             return item("<button formaction=\"\(path)\"\(state)>\(MessageHTML.escape(text))</button>")
         }
-        var html = link(path, say("Open the conversation")) + press("/posts/\(id)/link", say("Copy link"))
-        html += link("\(path)/favourites", say("Likes and boosts"))
-        if let linkToOriginal { html += item(linkToOriginal) }
-        for (path, text) in quoteLinks { html += link(path, text) }
-        for mark in more { html += press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
-        if edited != nil { html += link("/posts/\(id)/history", say("Earlier versions")) }
+        let line = "<li class=\"apart\" aria-hidden=\"true\"></li>"
+        // The first group passes the post on, and the second tells more about it.
+        var html = mayQuote ? link("/compose?quote=\(id)", say("Quote")) : ""
+        html += press("/posts/\(id)/link", say("Copy link"))
         if isPublic, original == nil { html += link("/posts/\(id)/embedding", say("Embed")) }
-        // A line sets apart what changes the post, or the reader's relation to its author.
-        html += "<li class=\"apart\" aria-hidden=\"true\"></li>"
+        html += line + link(path, say("Open the conversation")) + link("\(path)/favourites", say("Likes and boosts"))
+        if let quotesLink { html += link(quotesLink.path, quotesLink.text) }
+        if edited != nil { html += link("/posts/\(id)/history", say("Earlier versions")) }
+        if let linkToOriginal { html += item(linkToOriginal) }
+        // The last group changes the post, or the reader's relation to it and its author.
+        html += line
+        for mark in more { html += press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
         if isOwn { html += link("/posts/\(id)/edit", say("Edit")) + press("/posts/\(id)/delete", say("Delete")) }
         if mayRemove { html += press("/moderation/posts/\(id)/delete", say("Delete as a moderator")) }
         let name = "@\(user)"

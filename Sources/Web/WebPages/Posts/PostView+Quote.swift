@@ -6,10 +6,7 @@ import TupleSpace
 
 /// The quoted post below a post, and the reader's actions on quotes.
 extension PostView {
-    /// - Parameter filters: the reader's filters for this place apply to the quoted post, too.
-    mutating func addQuote(
-        of post: PostContent, _ clock: ClusterClock, viewer: Viewer, in filters: PostFilter.Place?
-    ) {
+    mutating func addQuote(of post: PostContent, _ source: PostSource) {
         mayQuote = post.mayQuote
         quotes = post.quotes
         defer {
@@ -20,8 +17,8 @@ extension PostView {
             }
         }
         guard let quoted = post.quote else { return }
-        quote = Self.html(of: quoted, clock, back: back, viewer: viewer, in: filters)
-        if let user = viewer.user, user.name == quoted.author, [.accepted, .revoked].contains(quoted.state) {
+        quote = Self.html(of: quoted, source.quoted, say)
+        if source.reader.name == quoted.author, [.accepted, .revoked].contains(quoted.state) {
             let isWithdrawn = quoted.state == .revoked
             let label = isWithdrawn ? say("Show my post in this quote again") : say("Remove my post from this quote")
             more.append(Mark("withdraw", "", label, isSet: isWithdrawn))
@@ -29,10 +26,8 @@ extension PostView {
     }
 
     /// The quoted post as HTML, or a sentence that says why it is not shown.
-    static func html(
-        of quote: Quote, _ clock: ClusterClock, back: String, viewer: Viewer, in filters: PostFilter.Place?
-    ) -> String {
-        let say = viewer.say
+    /// - Parameter source: that of the quoted post, to which the reader's filters apply, too.
+    static func html(of quote: Quote, _ source: PostSource?, _ say: Language) -> String {
         func note(_ sentence: String) -> String { "<p class=\"quoted quiet\">\(MessageHTML.escape(sentence))</p>" }
         func link(_ text: String) -> String {
             let path = PagePath.post(quote.post, by: quote.author)
@@ -47,11 +42,12 @@ extension PostView {
         case .mutedAccount: return link(say("You mute the author of the quoted post. Show it"))
         case .accepted:
             // A quoted post may itself quote another one.
-            guard let status = quote.status else { return link(say("Quotes another post")) }
-            if let filter = filters.flatMap({ status.filter(.hide, in: $0) }) {
+            guard let source else { return link(say("Quotes another post")) }
+            if let filter = source.filters.flatMap({ source.status.filter(.hide, in: $0) }) {
                 return note(say("Filtered: \(filter.title)"))
             }
-            return PostView(status, clock, back: back, viewer: viewer, in: filters).quotedHTML
+            // A quoted post has no forms.
+            return PostView(source, PostFormFields(token: "", back: "")).quotedHTML
         }
     }
 
@@ -76,12 +72,7 @@ extension PostView {
     }
 
     /// The link to the posts that quote this one, if there are any.
-    private var quotesLink: (path: String, text: String)? {
+    var quotesLink: (path: String, text: String)? {
         quotes > 0 ? ("/posts/\(id)/quotes", say("\(quotes) quotes")) : nil
-    }
-
-    /// Links in the post's menu.
-    var quoteLinks: [(path: String, text: String)] {
-        (mayQuote ? [("/compose?quote=\(id)", say("Quote"))] : []) + [quotesLink].compactMap { $0 }
     }
 }

@@ -9,13 +9,15 @@ import WebBasics
 
 /// A post as a page shows it, with the actions that its reader can take.
 struct PostView: Sendable {
-    struct Link: Encodable, Sendable {
+    struct Link: Encodable, Equatable, Sendable {
         var name: String
         var url: String?
         /// The pictures for the codes in a person's name.
         var emoji: [CustomEmoji] = []
 
         var nameHTML: String { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
+
+        func shown(to reader: PostSource.Reader) -> Link { Link(name: name, url: url, emoji: reader.shown(emoji)) }
     }
 
     struct Picture: Encodable, Sendable {
@@ -36,7 +38,8 @@ struct PostView: Sendable {
 
         init(_ shown: ShownPicture) {
             url = shown.address
-            smallURL = shown.small?.address ?? shown.address
+            let preview = shown.preview
+            smallURL = preview?.address ?? shown.address
             description = shown.image.description.isEmpty ? nil : shown.image.description
             hasSize = shown.image.width > 0
             // Without a size, the page reserves the space of a usual photo, and fits the picture into it.
@@ -46,7 +49,7 @@ struct PostView: Sendable {
             kind = shown.kind
             origin = shown.origin
             blurredURL = BlurredPoster.path(shown.blurhash)
-            if kind != .image, shown.small == nil { smallURL = blurredURL }
+            if kind != .image, preview == nil { smallURL = blurredURL }
         }
     }
 
@@ -187,22 +190,29 @@ struct PostView: Sendable {
         _ status: Status, _ clock: ClusterClock, back: String, viewer: Viewer,
         in filters: PostFilter.Place? = .public, as place: Place = .list
     ) {
+        var fields = PostFormFields(token: viewer.formToken, back: back)
+        if case .thread = place { fields.next = status.original.post.parent?.post.description }
+        self.init(PostSource(status, clock, viewer: viewer, in: filters, as: place), fields)
+    }
+
+    init(_ source: PostSource, _ fields: PostFormFields) {
+        let (status, reader, filters, place) = (source.status, source.reader, source.filters, source.place)
         let (id, account, post) = status.original
-        let (words, say) = (post.ownText, viewer.say)
+        let (words, say) = (post.ownText, reader.say)
         let whole = post.details.body(of: words)
         let body = whole.shortened(toBytes: place.folds ? GatewayLimits.listedBytes : GatewayLimits.shownBytes)
         let shown = body.text
         self.id = id.description
         self.place = place
         self.say = say
-        self.back = back
+        (back, next) = (fields.back, fields.next)
         path = PagePath.post(id, by: account.handle)
         user = String(account.handle.text.prefix(64))
-        let shownEmoji = viewer.preferences.stopsEmoji ? post.emoji.map(\.still) : post.emoji
-        author = Self.link(to: account)
+        let shownEmoji = reader.shown(post.emoji)
+        author = Self.link(to: account).shown(to: reader)
         if post.remote == nil { author.emoji = shownEmoji }
-        opensWarning = viewer.preferences.opensWarnings
-        faceHTML = Self.face(of: account, isInline: viewer.user == nil)
+        opensWarning = reader.opensWarnings
+        faceHTML = Self.face(of: account, isInline: !reader.isSignedIn)
         // Most posts name their topic in the text, as in `#tea`.
         let isNamed =
             [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
@@ -228,20 +238,17 @@ struct PostView: Sendable {
             case .parent: lines > 3 || shown.count > 300
             case .thread, .own: false
             }
-        let now = clock.now
-        // Another instance may say any time.
-        let time = post.written.map { min($0, now) } ?? clock.time(of: id)
         // A remote post that is not public can be opened on its instance only by that instance's own users.
         let page = post.visibility.isClosed ? nil : post.remote?.page
         original = page.flatMap { $0.hasPrefix("https://") ? $0 : nil }
-        iso = Timestamp.iso8601(milliseconds: time)
-        readable = Timestamp.readable(milliseconds: time)
-        relative = say.time(time, now: now)
-        edited = post.edited.map { Timestamp.readable(milliseconds: clock.time(of: $0)) }
+        iso = Timestamp.iso8601(milliseconds: source.times.written)
+        readable = Timestamp.readable(milliseconds: source.times.written)
+        relative = source.times.age
+        edited = source.times.edited.map { Timestamp.readable(milliseconds: $0) }
         language = post.details.language
         let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
         // On a closed site, every post is for members.
-        let defaultAudience = PostAudience(.public, isMembersOnly: viewer.access == .closed)
+        let defaultAudience = PostAudience(.public, isMembersOnly: reader.isSiteClosed)
         isPublic = readers == PostAudience(.public)
         audience = isPublic || readers == defaultAudience ? nil : readers.label(say)
         audienceIcon = post.visibility.isClosed || readers.isMembersOnly ? "lock" : "everyone"
@@ -252,7 +259,8 @@ struct PostView: Sendable {
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
         poll = post.poll.map {
             PollView(
-                $0, of: id, language: post.details.language, emoji: post.emoji, now: now, back: back, viewer: viewer
+                $0, of: id, language: post.details.language, emoji: shownEmoji, now: source.times.pollTime,
+                fields: reader.isSignedIn ? fields : nil, say
             ).html
         }
         let hasCard = pictures.isEmpty && post.quote == nil
@@ -263,30 +271,38 @@ struct PostView: Sendable {
         parent = post.parent.map { parent in
             post.isParentGone
                 ? Link(name: say("a post that is gone"))
-                : Self.link(to: parent.account, at: PagePath.post(parent.post, by: parent.account.handle))
+                : Self.link(to: parent.account, at: PagePath.post(parent.post, by: parent.account.handle)).shown(
+                    to: reader)
         }
         if parent == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
             parent = Link(name: say("a post on another instance"), url: url)
         }
         if case .boost = status.content { (boosters, boost) = ([Self.link(to: status.account)], status.id.description) }
+        if !source.surroundings.boosters.isEmpty { boosters = source.surroundings.boosters }
+        boosters = boosters.map { $0.shown(to: reader) }
+        if source.surroundings.hidesParent { parent = nil }
         replies = post.replies
-        isOwn = viewer.user?.name == account.name
+        isOwn = reader.name == account.name
         otherPerson =
-            isOwn || viewer.user == nil || account.isStranger && account.remote == nil ? nil : account.name.text
+            isOwn || !reader.isSignedIn || account.isStranger && account.remote == nil ? nil : account.name.text
         isAuthorMuted = post.isAuthorMuted
-        if case .thread = place { next = post.parent?.post.description }
-        mayRemove = !isOwn && viewer.user.map { $0.role >= .moderator } ?? false
-        token = viewer.user == nil ? nil : viewer.formToken
+        mayRemove = !isOwn && reader.isModerator
+        token = reader.isSignedIn ? fields.token : nil
         marks = []
         figures = []
-        addQuote(of: post, clock, viewer: viewer, in: filters)
-        if viewer.user == nil || isMain {
+        showExcerpt(of: source.surroundings.parent)
+        addQuote(of: post, source)
+        addMarks(of: post, for: reader)
+    }
+
+    private mutating func addMarks(of post: PostContent, for reader: PostSource.Reader) {
+        if !reader.isSignedIn || isMain {
             if post.boosts > 0 { figures.append(("boost", say("Boosted \(post.boosts) times"), "\(path)/reblogs")) }
             if post.favourites > 0 {
                 figures.append(("like", say("Liked \(post.favourites) times"), "\(path)/favourites"))
             }
         }
-        guard viewer.user != nil else { return }
+        guard reader.isSignedIn else { return }
         marks = [
             Mark("boost", "boost", say("Boost"), post.boosts, isSet: post.isBoosted),
             Mark("favourite", "like", say("Like"), post.favourites, isSet: post.isFavourite),
@@ -299,7 +315,7 @@ struct PostView: Sendable {
             more.append(Mark("pin", "", label, isSet: post.isPinned))
         }
         // Only these conversations notify the reader.
-        if isOwn || post.isMuted || post.mentioned.contains(where: { $0.name == viewer.user?.name }) {
+        if isOwn || post.isMuted || post.mentioned.contains(where: { $0.name == reader.name }) {
             let label = post.isMuted ? say("Unmute the conversation") : say("Mute the conversation")
             more.append(Mark("mute", "", label, isSet: post.isMuted))
         }

@@ -37,11 +37,10 @@ extension WebPages {
     /// The same post as the form shows it.
     func quotedView(_ status: Status, _ viewer: Viewer) -> QuotedView {
         let (id, account, _) = status.original
-        var quote = Quote(.accepted, id, by: account.name)
-        quote.status = status
+        let source = PostSource(status, microblog.clock, viewer: viewer, in: nil)
         return QuotedView(
             id: id.description,
-            html: PostView.html(of: quote, microblog.clock, back: "/", viewer: viewer, in: nil))
+            html: PostView.html(of: Quote(.accepted, id, by: account.name), source, viewer.say))
     }
 }
 

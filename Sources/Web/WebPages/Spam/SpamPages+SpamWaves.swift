@@ -62,14 +62,11 @@ extension SpamPages {
             + (linked > 0 ? [say("Members who lose follows: \(linked)")] : [])
     }
 
-    /// Nil if the names do not fit into the message's cookie. The search for suspended accounts then lifts the suspensions.
     private static func undo(suspending names: [AccountName]) -> FlashMessage.Undo? {
         let lines = stride(from: 0, to: names.count, by: 10).map {
             names[$0...].prefix(10).map(\.text).joined(separator: " ")
         }
-        guard !lines.isEmpty, lines.allSatisfy({ $0.utf8.count <= 1_000 }), lines.joined().utf8.count <= 2_200 else {
-            return nil
-        }
+        guard !lines.isEmpty else { return nil }
         return .init(action: "\(SpamPage.find.rawValue)/restore", fields: lines.map { .init(name: "names", value: $0) })
     }
 
@@ -109,7 +106,12 @@ extension SpamPages {
             return try await pages.reply(
                 to: context, form, needs: .moderator, showing: { try await wavePage(search, $0, $1, $2) }
             ) { user, form in
-                try await body(form, pages.viewer(context), user)
+                var viewer = try await pages.viewer(context)
+                let message = try await body(form, viewer, user)
+                guard !message.fitsIntoCookie else { return message }
+                // A redirect would lose the Undo of a large selection.
+                viewer.notice = message
+                throw ResponseInstead(try await wavePage(search, viewer, user, .none))
             }
         }
     }

@@ -71,15 +71,13 @@ extension WebPages {
         let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in
             group.enumerated().map { index, entry in
-                var view = PostView(entry.status, microblog.clock, back: back, viewer: viewer, in: filters)
-                view.boosters = entry.boosters.map(PostView.link)
-                view.next = groups.next(after: number, notBy: entry.status.original.account.name)
-                if index > 0 {
-                    view.parent = nil
-                } else if let parent = entry.status.original.post.parent?.post {
-                    view.showExcerpt(of: parents[parent])
-                }
-                return view.html
+                let (_, author, post) = entry.status.original
+                var source = PostSource(entry.status, microblog.clock, viewer: viewer, in: filters)
+                source.surroundings = .init(
+                    boosters: entry.boosters.map(PostView.link), hidesParent: index > 0,
+                    parent: index > 0 ? nil : post.parent.flatMap { parents[$0.post] })
+                let next = groups.next(after: number, notBy: author.name)
+                return renderedPosts.html(of: source, PostFormFields(token: viewer.formToken, back: back, next: next))
             }.joined()
         }
     }

@@ -17,6 +17,8 @@ struct TimelineView: FramedView {
     var emptyText: String
     /// The site's introduction, for viewers who are not signed in.
     var welcome: WelcomeView?
+    /// Whether the site has neither accounts nor posts. Its operator is then the likely reader.
+    var offersSetup = false
     var form: PostFormView?
     /// The address that reports newer posts, or nil on older pages.
     var stream: String?

@@ -160,7 +160,9 @@ extension WebPages {
             ]
             if !known.isMuting {
                 let spans = [(1, say("Mute for a day")), (7, say("Mute for a week"))]
-                others += spans.map { .init("\(path)/mute/\($0)", ($1, $1), isSet: false, back: back, viewer) }
+                others.insert(
+                    contentsOf: spans.map { .init("\(path)/mute/\($0)", ($1, $1), isSet: false, back: back, viewer) },
+                    at: 1)
             }
             if known.isFollowing {
                 let options = microblog.relationships.followOptions(of: user.name, about: name)
@@ -178,7 +180,7 @@ extension WebPages {
             }
         }
         let profile = account.shownProfile
-        let emoji = microblog.pictures.emoji(of: account)
+        let emoji = viewer.shown(microblog.pictures.emoji(of: account))
         func html(_ text: FormattedText) -> String {
             TextHTML(people: microblog.accounts.people(mentionedIn: text.text)).html(of: text, emoji: emoji)
         }

@@ -41,12 +41,36 @@ extension WebPages {
     }
 
     private func home(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
+        // These parts of a page do not come from the index. Without a leader, the page has a warning.
+        guard viewer.notice == nil, viewer.renewedCookie == nil, await cluster.hasLeader() else {
+            return page(try await homeView(context, viewer, user), template: "timeline")
+        }
+        let address = AnswerAddress(
+            context, language: "\(viewer.say.code) \(viewer.writtenLanguage ?? "")", session: user.session.digest)
+        if let known = homeCache.answer(at: address, revision: viewer.revision) {
+            return known.response(token: viewer.formToken)
+        }
+        var anyRequest = viewer
+        anyRequest.formToken = HTMLWithGaps.Gap.token.placeholder
+        var view = try await homeView(context, anyRequest, user)
+        view.form?.key = HTMLWithGaps.Gap.key.placeholder
+        let made = CachedHome(
+            Templates.shared.render(view, "timeline", in: viewer.say),
+            of: Self.page([], in: viewer.say, colours: view.frame.colours))
+        if made.html.byteCount <= CachedHome.byteLimit { homeCache.keep(made, at: address, revision: viewer.revision) }
+        return made.response(token: viewer.formToken)
+    }
+
+    private func homeView(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws
+        -> TimelineView
+    {
         let say = viewer.say
         var view = try await list(.home, say("Home"), at: "/home", .home, context, viewer)
         view.emptyText =
             view.olderURL == nil
             ? say("Nothing yet. Follow people and topics to see their posts here.")
             : say("Nothing yet. Look at older posts.")
+        view.scopes = listTabs(of: user, at: "/home", say)
         let marker = microblog.notifications.markers(of: user)[.home]?.lastRead
         view.marker = String(marker ?? 0)
         if view.newerURL == nil {
@@ -57,7 +81,15 @@ extension WebPages {
             view.newcomer = await newcomer(viewer)
             addActivity(to: &view, nil, viewer.user?.reader)
         }
-        return page(view, template: "timeline")
+        return view
+    }
+
+    /// Home and the user's lists, each one press from the others; nil if the user has no list.
+    func listTabs(of user: SignedInUser, at current: String, _ say: Language) -> TimelineView.Scopes? {
+        let lists = microblog.relationships.lists(of: user.name).map { (ListPages.path(of: $0), $0.title) }
+        guard !lists.isEmpty else { return nil }
+        let tabs = [("/home", say("Home"))] + lists
+        return .init(tabs: tabs.map { PageTab(url: $0, label: $1, isCurrent: $0 == current) })
     }
 
     private func bookmarks(_ context: RequestContext, _ viewer: Viewer) async throws -> Response {

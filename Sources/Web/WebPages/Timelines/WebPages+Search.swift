@@ -55,9 +55,12 @@ extension WebPages {
             let found = try await microblog.timelines.search(
                 query, within: (below: before, above: nil), limit: GatewayLimits.postsPerPage, for: reader)
             view.olderURL = found.next.map { Self.address(ofSearch: text, "&before=\($0)") }
+            let highlight = SearchHighlight(query)
             // Results are not grouped into conversations.
             view.posts = found.statuses.filter { !$0.isHidden(in: .public) }.map {
-                PostView($0, microblog.clock, back: back, viewer: viewer).html
+                var post = PostView($0, microblog.clock, back: back, viewer: viewer)
+                post.messageHTML = highlight.marked(post.messageHTML)
+                return post.html
             }
         }
         if !hasProblem, view.people.isEmpty, view.topics.isEmpty, view.posts.isEmpty {

@@ -113,6 +113,7 @@ extension WebPages {
         case .everyone:
             view.scopes = Self.scopes(at: "/", viewer)
             if viewer.user == nil, page.isNewest { view.welcome = try await welcome(viewer) }
+            view.offersSetup = viewer.choosesName && page.isNewest && statuses.isEmpty
         case .user(let name):
             view.person = person(name, tab, back: back, viewer)
             if page.isNewest, tab == .posts {

@@ -5,11 +5,17 @@ import { upload } from "./uploads.js";
 // Shows a message above the form's buttons.
 export const tell = (form, ...words) => form.querySelector(".sending").replaceChildren(...words);
 
-const fileFields = (form) => all("[type=file]", form);
-const chosenFields = (form) => fileFields(form).filter((input) => input.files[0]);
-export const countAttached = (form) => chosenFields(form).length + all("[name=media]:checked", form).length;
+// Each post of a thread has its files in a tray.
+const trayOf = (element) => element.closest("[data-panel=parts] > div")?.querySelector(".files") || firstTray(element.closest("form"));
+export const firstTray = (form) => form.querySelector("[data-tray]");
+// The limits and types of files are on the first post's panel.
+const filesPanel = (form) => form.querySelector("[data-panel=files]");
+const fileFields = (within) => all("[type=file]", within);
+const chosenFields = (within) => fileFields(within).filter((input) => input.files[0]);
+const keptFields = (within) => all("[name^=media]:checked", within);
+export const countAttached = (within) => within ? chosenFields(within).length + keptFields(within).length : 0;
 const descriptionOf = (input) => input.closest(".attached").querySelector("textarea");
-export const undescribed = (form) => [...all("[name=media]:checked", form), ...chosenFields(form)].map(descriptionOf).find((box) => !box.value.trim());
+export const undescribed = (form) => [...keptFields(form), ...chosenFields(form)].map(descriptionOf).find((box) => !box.value.trim());
 const isPlayed = (file) => /^(video|audio)\//.test(file.type) || /\.(mov|mkv|m4[av]|opus|flac)$/i.test(file.name);
 const changed = (form) => form.dispatchEvent(new Event("input"));
 const refuse = (form, file, reason) => form.querySelector(".sending").append(make("bdi", {}, file.name), ": ", reason, " ");
@@ -65,13 +71,18 @@ export const withUploads = async (form) => {
   const states = await Promise.all(inputs.map(startUpload));
   if (states.some((state) => state.problem) || inputs.some((input) => !input.files[0])) return null;
   const data = new FormData(form);
+  // Servers limit the number of fields.
+  for (const input of fileFields(form).filter(({ files }) => !files[0])) {
+    data.delete(input.name);
+    data.delete(descriptionOf(input).name);
+  }
   // If one upload failed, all files go with the form, so that they keep their order.
   if (!states.every(({ id }) => id)) return data;
   inputs.forEach((input, number) => {
     const [{ id }, { name, value }] = [states[number], descriptionOf(input)];
     data.delete(input.name);
     data.delete(name);
-    data.append("media", id);
+    data.append(input.name.replace(/^picture\d/, "media"), id);
     data.set(`about${id}`, value);
   });
   return data;
@@ -88,21 +99,21 @@ export const restoreFile = async (input, file) => setFile(input, ...await readPi
 
 // The reason why the server would refuse a file, as far as the browser can tell.
 const objection = (input, file) => {
-  const panel = input.closest("[data-panel]");
+  const [panel, tray] = [filesPanel(input.form), trayOf(input)];
   const [{ form }, videoBytes] = [input, Number(panel.dataset.video)];
   const most = isPlayed(file) || !file.type && videoBytes ? videoBytes : Number(input.dataset.most);
   if (!most) return say("This site takes no video or audio.");
   if (file.type && !file.type.startsWith("image/") && !isPlayed(file)) return `${say("This kind of file cannot be posted.")} ${panel.firstElementChild.textContent}`;
   if (file.size > most) return say("This file is too large. The limit is {1} MB.", most >> 20);
-  if (form.querySelector("[data-opens=poll]:checked")) return say("A post can have pictures or a poll, but not both.");
-  const isMixed = countAttached(form) > 0 && [file, ...chosenFields(form).map(({ files }) => files[0])].some(isPlayed);
+  if (tray.contains(panel) && form.querySelector("[data-opens=poll]:checked")) return say("A post can have pictures or a poll, but not both.");
+  const isMixed = countAttached(tray) > 0 && [file, ...chosenFields(tray).map(({ files }) => files[0])].some(isPlayed);
   return isMixed ? say("A video or audio file must be the only attachment.") : "";
 };
 
-const addFile = async (form, original) => {
-  const most = Number(form.querySelector("[data-count]").dataset.count);
-  const input = fileFields(form).find(({ files }) => !files[0]);
-  if (!input || countAttached(form) >= most) return refuse(form, original, say("A post has at most {1} attachments.", most));
+const addFile = async (form, tray, original) => {
+  const most = Number(filesPanel(form).dataset.count);
+  const input = fileFields(tray).find(({ files }) => !files[0]);
+  if (!input || countAttached(tray) >= most) return refuse(form, original, say("A post has at most {1} attachments.", most));
   const [file, ...thumbnail] = await readPicture(input, original);
   const reason = objection(input, file);
   if (reason) return refuse(form, original, reason);
@@ -110,27 +121,29 @@ const addFile = async (form, original) => {
   startUpload(input);
 };
 
-const addFiles = (form, files) => {
+// Adds files to the post to which an element belongs.
+const addFiles = (element, files) => {
+  const [form, tray] = [element.closest("form"), trayOf(element)];
   tell(form);
   form.classList.add("open");
-  for (const file of files) adding = adding.then(() => addFile(form, file)).catch((error) => refuse(form, file, error.message));
+  for (const file of files) adding = adding.then(() => addFile(form, tray, file)).catch((error) => refuse(form, file, error.message));
 };
 
-const removeButton = (form, number, remove) => {
+const removeButton = (tray, number, remove) => {
   const button = make("button", { type: "button", className: "tool", title: say("Remove"), ariaLabel: say("Remove attachment {1}", number) }, "×");
   button.addEventListener("click", () => {
     remove();
-    form.querySelector("[data-attach]").focus();
+    (tray.matches(".files") ? tray.previousElementSibling : tray.closest("form").querySelector("[data-attach]")).focus();
   });
   return button;
 };
 
 // Turns a file field into a row with a thumbnail, which stays hidden until it has a file.
 const prepareSlot = (input, number) => {
-  const { form, parentNode: slot, nextElementSibling: line } = input;
+  const { parentNode: slot, nextElementSibling: line } = input;
   const { id, name, value, maxLength, dir, placeholder, ariaLabel } = line;
   const box = make("textarea", { id, name, value, maxLength, dir, placeholder, ariaLabel });
-  line.replaceWith(make("span", { className: "thumbnail" }), box, removeButton(form, number, () => {
+  line.replaceWith(make("span", { className: "thumbnail" }), box, removeButton(trayOf(input), number, () => {
     box.value = "";
     setFile(input, null);
   }), make("div", { className: "upload", role: "status" }));
@@ -139,11 +152,40 @@ const prepareSlot = (input, number) => {
   const takeChosen = () => {
     const files = [...input.files];
     setFile(input, null);
-    addFiles(form, files);
+    addFiles(input, files);
   };
   input.addEventListener("change", takeChosen);
   // The user may have chosen a file before this script was loaded.
   if (input.files[0]) takeChosen();
+};
+
+const prepareTray = (tray) => {
+  const kept = all(".keep", tray);
+  kept.forEach((label, number) => {
+    label.hidden = true;
+    label.after(removeButton(tray, number + 1, () => {
+      label.parentNode.remove();
+      changed(tray.closest("form"));
+    }));
+  });
+  fileFields(tray).forEach((input, number) => prepareSlot(input, kept.length + number + 1));
+};
+
+const chooseFile = (tray) => fileFields(tray).find(({ files }) => !files[0])?.click();
+
+// A later post of a thread comes with one field for files. It gets as many as the first post, and a button for them.
+const preparePart = (tray, icon) => {
+  const [[input], first] = [fileFields(tray), filesPanel(tray.closest("form"))];
+  const button = make("button", { type: "button", className: "tool", ariaLabel: input.ariaLabel, title: input.ariaLabel }, icon.cloneNode(true));
+  button.addEventListener("click", () => chooseFile(tray));
+  tray.before(button);
+  input.accept = first.dataset.types;
+  input.dataset.most = first.dataset.most;
+  for (let number = 2; number <= Number(first.dataset.count); number += 1) {
+    const slot = input.parentNode.cloneNode(true);
+    for (const field of slot.children) Object.assign(field, { name: field.name.replace("1", number), value: "" });
+    tray.append(slot);
+  }
 };
 
 // Lets the user choose, drop or paste files, each with its description beside it.
@@ -158,31 +200,24 @@ export const prepareAttachments = (form) => {
   button.addEventListener("click", () => {
     // People whose chooser offers no videos must learn why.
     hint.hidden = Boolean(hint.parentNode.dataset.video);
-    fileFields(form).find(({ files }) => !files[0])?.click();
+    chooseFile(firstTray(form));
   });
-  const kept = all(".keep", form);
-  kept.forEach((label, number) => {
-    label.hidden = true;
-    label.after(removeButton(form, number + 1, () => {
-      label.parentNode.remove();
-      changed(form);
-    }));
-  });
-  fileFields(form).forEach((input, number) => prepareSlot(input, kept.length + number + 1));
+  for (const tray of all(".files", form)) preparePart(tray, button.lastChild);
+  all("[data-tray], .files", form).forEach(prepareTray);
 
   form.addEventListener("paste", (event) => {
     const { types, files } = event.clipboardData;
     // Text that was copied in another program may come with a picture of itself.
     if (types.includes("text/plain") || !files[0]) return;
     event.preventDefault();
-    addFiles(form, files);
+    addFiles(event.target, files);
   });
   for (const kind of ["dragover", "dragleave", "drop"]) {
     form.addEventListener(kind, (event) => {
       if (!event.dataTransfer.types.includes("Files")) return;
       event.preventDefault();
       form.classList.toggle("dropping", kind === "dragover");
-      if (kind === "drop") addFiles(form, event.dataTransfer.files);
+      if (kind === "drop") addFiles(event.target, event.dataTransfer.files);
     });
   }
 };

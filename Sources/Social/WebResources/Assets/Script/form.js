@@ -77,7 +77,8 @@ export const prepare = async (form) => {
   if (prepared.has(form)) return;
   prepared.add(form);
   learnTexts(form.querySelector("[data-texts]"));
-  const { message, user, media, whole } = form.elements;
+  const { message, user, whole } = form.elements;
+  const media = form.querySelector("[name^=media]");
   prepareAttachments(form);
   prepareTools(form);
   prepareEmoji(form);

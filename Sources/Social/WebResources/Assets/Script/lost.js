@@ -25,6 +25,16 @@ export const look = async () => {
 };
 nextLook = setTimeout(look, offline ? 3000 : 20000);
 
+// One button stands for all other servers. The chosen one may be gone, too, so the next press tries the next one.
+document.addEventListener("click", ({ target }) => {
+  const link = target.closest(".onward a");
+  if (!link) return;
+  const next = link.nextElementSibling || link.parentNode.firstChild;
+  link.hidden = true;
+  next.hidden = false;
+  next.focus();
+});
+
 if (offline) {
   // Resolved as a link, a path that begins with `//` would lead to any host.
   for (const link of all("a", offline)) [link.pathname, link.search] = [location.pathname, location.search];

@@ -19,7 +19,7 @@ const typeFor = (canvas) => {
 // is, and the server says that it is too large.
 export const shrink = async (file, bitmap, input) => {
   const most = Number(input.dataset.most);
-  const isTaken = file.size <= most && input.accept.split(",").includes(file.type);
+  const isTaken = !(file.size > most) && input.accept.split(",").includes(file.type);
   if (isTaken || file.type === "image/gif") return file;
   for (let side = 2048; side >= 256; side /= 2) {
     const canvas = paint(bitmap, side);
@@ -29,7 +29,7 @@ export const shrink = async (file, bitmap, input) => {
   return file;
 };
 
-// On the profile form, a chosen avatar or header replaces the old one at once.
+// In the settings, a chosen picture replaces the old one at once.
 for (const input of all(".portrait input[type=file]")) {
   input.addEventListener("change", async () => {
     const [file, former] = [input.files[0], input.parentNode.querySelector("img")];

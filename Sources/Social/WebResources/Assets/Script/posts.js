@@ -32,6 +32,18 @@ const animations = new IntersectionObserver((changes) => {
     }
   }
 });
-const watchAnimations = () => all("video.gifv").forEach((video) => animations.observe(video));
+// Only the server that has made a remote video's poster knows whether that video is a GIF.
+const unknownVideos = new IntersectionObserver((changes) => changes.forEach(async ({ target, isIntersecting }) => {
+  if (!isIntersecting) return;
+  unknownVideos.unobserve(target);
+  const poster = await fetch(target.poster).catch(() => null);
+  if (!poster?.headers.has("Starling-Loops")) return;
+  Object.assign(target, { className: "gifv", loop: true });
+  animations.observe(target);
+}));
+const watchAnimations = () => {
+  for (const video of all("video.gifv")) animations.observe(video);
+  for (const video of all("video[poster*='?as=']:not(.gifv)")) unknownVideos.observe(video);
+};
 new MutationObserver(watchAnimations).observe(document.body, { childList: true, subtree: true });
 watchAnimations();

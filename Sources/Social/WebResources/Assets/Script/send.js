@@ -24,9 +24,9 @@ const wait = async (form, time, reason) => {
     tabMemory.set("sending", gist(form));
     await pause(rest);
     isThere = await look();
-    const links = all("#lost a").map((link) => link.cloneNode(true));
-    // Add the links only once, so that none is replaced just as the user presses it.
-    if (links[0] && !line.children[0]) line.append(" ", say("Or continue on another server:"), " ", ...links);
+    const onward = document.querySelector("#lost .onward");
+    // Add the button only once, so that it is not replaced just as the user presses it.
+    if (onward && !line.children[0]) line.append(" ", onward.cloneNode(true));
   }
 };
 

@@ -1,10 +1,10 @@
 import { all, lang, make, say } from "./texts.js";
-import { countAttached } from "./attachments.js";
+import { countAttached, firstTray } from "./attachments.js";
 
 // The row of icons. Each checkbox opens a panel of the form: see composer.css.
 const panelOf = (box) => box.form.querySelector(`[data-panel=${box.dataset.opens}]`);
-const typedFields = (box) => all("[placeholder], [name=time]", panelOf(box));
-const hasContent = (box) => typedFields(box).some((field) => field.value);
+const typedFields = (box) => all("[placeholder]:not(.files *), [name=time]", panelOf(box));
+const hasContent = (box) => typedFields(box).some((field) => field.value) || countAttached(panelOf(box)) > 0;
 
 // Opens the panels that a draft has filled.
 export const openFilled = (form) => {
@@ -33,7 +33,7 @@ export const prepareTools = (form) => {
   form.addEventListener("input", () => {
     // The fields of a closed panel are not posted, but they keep their text in case it is opened again.
     for (const box of [poll, warning, time]) if (box) panelOf(box).disabled = !box.checked;
-    const attached = countAttached(form);
+    const attached = countAttached(firstTray(form));
     if (attach) attach.disabled = poll?.checked || attached >= Number(form.querySelector("[data-count]").dataset.count);
     if (poll) poll.disabled = !poll.checked && attached > 0;
     if (!time) return;

@@ -1,0 +1,55 @@
+import Glibc
+import MicroblogHTTP
+
+/// HTML that is rendered once, with gaps for the values that differ in each response.
+struct HTMLWithGaps: Sendable {
+    /// The raw value is the last letter of the placeholder.
+    enum Gap: UInt8 {
+        case token = 0x61
+        case key, back, next
+
+        /// The text with which the HTML is rendered. Escaping does not change it.
+        var placeholder: String { HTMLWithGaps.mark + String(Unicode.Scalar(rawValue)) }
+    }
+
+    /// The beginning of all placeholders. It is random, so that no post can contain it. Its first byte is rare, which makes the search fast.
+    private static let mark = "~" + PostFormView.newKey()
+
+    /// Each piece with the gap that follows it.
+    private var pieces: [(html: String, gap: Gap?)] = []
+    let byteCount: Int
+
+    /// - Parameter html: UTF-8 with placeholders.
+    init(_ html: [UInt8]) {
+        byteCount = html.count
+        let mark = Array(Self.mark.utf8)
+        html.withUnsafeBytes { html in
+            func text(_ range: Range<Int>) -> String {
+                String(decoding: UnsafeRawBufferPointer(rebasing: html[range]), as: UTF8.self)
+            }
+            var (start, offset) = (0, 0)
+            while let base = html.baseAddress, html.count - offset > mark.count,
+                let found = memchr(base + offset, Int32(mark[0]), html.count - offset - mark.count)
+            {
+                let position = UnsafeRawPointer(found) - base
+                offset = position + 1
+                guard memcmp(found, mark, mark.count) == 0 else { continue }
+                pieces.append((text(start..<position), Gap(rawValue: html[position + mark.count])))
+                start = position + mark.count + 1
+                offset = start
+            }
+            pieces.append((text(start..<html.count), nil))
+        }
+    }
+
+    /// - Parameter value: the text for a gap, which is then escaped.
+    func filled(_ value: (Gap) -> String) -> String {
+        var html = ""
+        html.reserveCapacity(byteCount + 128 * pieces.count)
+        for (piece, gap) in pieces {
+            html += piece
+            if let gap { html += MessageHTML.escape(value(gap)) }
+        }
+        return html
+    }
+}

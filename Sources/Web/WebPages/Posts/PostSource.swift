@@ -1,0 +1,108 @@
+import Localization
+import Microblog
+import MicroblogHTTP
+import RichText
+import TupleSpace
+
+/// Everything from which a post is rendered, except the fields of its forms.
+///
+/// `PostView` gets neither the viewer nor a clock. So equal sources give the same HTML, on which `RenderedPosts` relies.
+struct PostSource: Equatable, Sendable {
+    /// What a post's HTML shows of its reader. It is the same for most members.
+    struct Reader: Hashable, Sendable {
+        private let language: String
+        let isSignedIn: Bool
+        /// Nil unless the reader wrote the post or the quoted one, or is mentioned.
+        let name: AccountName?
+        let isModerator: Bool
+        let isSiteClosed: Bool
+        let opensWarnings: Bool
+        let stopsEmoji: Bool
+
+        var say: Language { Languages.named(language) ?? Languages.english }
+
+        fileprivate init(_ viewer: Viewer, of post: PostContent, by author: AccountName) {
+            language = viewer.say.code
+            isSignedIn = viewer.user != nil
+            name = (viewer.user?.name).flatMap { name in
+                name == author || name == post.quote?.author || post.mentioned.contains { $0.name == name } ? name : nil
+            }
+            isModerator = viewer.user.map { $0.role >= .moderator } ?? false
+            isSiteClosed = viewer.access == .closed
+            opensWarnings = viewer.preferences.opensWarnings
+            stopsEmoji = viewer.preferences.stopsEmoji
+        }
+
+        func shown(_ emoji: [CustomEmoji]) -> [CustomEmoji] { stopsEmoji ? emoji.map(\.still) : emoji }
+    }
+
+    /// What a post's HTML shows of the clock. Times are in milliseconds since 1970.
+    struct Times: Equatable, Sendable {
+        let written: UInt64
+        let age: String
+        let edited: UInt64?
+        /// The present time if the post has a poll; otherwise zero.
+        let pollTime: UInt64
+
+        fileprivate init(_ id: TupleID, _ post: PostContent, _ clock: ClusterClock, _ say: Language) {
+            let now = clock.now
+            // Another instance may say any time.
+            written = post.written.map { min($0, now) } ?? clock.time(of: id)
+            age = say.time(written, now: now)
+            edited = post.edited.map { clock.time(of: $0) }
+            pollTime = post.poll == nil ? 0 : now
+        }
+    }
+
+    /// The post's neighbours in a list.
+    struct Surroundings: Equatable, Sendable {
+        var boosters: [PostView.Link] = []
+        /// Whether the parent post stands above this one.
+        var hidesParent = false
+        /// Nil if the parent post is not quoted.
+        var parent: PostContent?
+    }
+
+    private(set) var status: Status
+    let reader: Reader
+    private(set) var times: Times
+    private var quotedTimes: Times?
+    let filters: PostFilter.Place?
+    private(set) var place: PostView.Place
+    var surroundings = Surroundings()
+
+    /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
+    init(
+        _ status: Status, _ clock: ClusterClock, viewer: Viewer, in filters: PostFilter.Place?,
+        as place: PostView.Place = .list
+    ) {
+        let (id, account, post) = status.original
+        self.status = status
+        self.filters = filters
+        self.place = place
+        reader = Reader(viewer, of: post, by: account.name)
+        times = Times(id, post, clock, viewer.say)
+        quotedTimes = (post.quote?.status?.original).map { Times($0.id, $0.post, clock, viewer.say) }
+    }
+
+    /// The source of the quoted post, if the reader gets it.
+    var quoted: PostSource? {
+        guard let status = status.original.post.quote?.status, let quotedTimes else { return nil }
+        var quoted = self
+        (quoted.status, quoted.times, quoted.quotedTimes) = (status, quotedTimes, nil)
+        (quoted.place, quoted.surroundings) = (.list, Surroundings())
+        return quoted
+    }
+
+    /// Whether a source of a later moment can be equal to this one.
+    var isLasting: Bool { times.pollTime == 0 && quotedTimes?.pollTime ?? 0 == 0 }
+}
+
+/// The hidden fields of a post's forms, which differ from page to page.
+struct PostFormFields: Sendable {
+    var token: String
+    /// The page to which the forms lead back.
+    var back: String
+    /// The post where the reader goes on if they mute or block the author.
+    var next: String?
+}
