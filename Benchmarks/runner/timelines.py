@@ -2,10 +2,12 @@
 
 import argparse
 import datetime
+import http.client
 import json
 import shlex
 import statistics
 import sys
+import urllib.parse
 import urllib.request
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -17,22 +19,24 @@ import peer_nginx
 import report
 import wrk
 from cluster import Cluster
-from microblog import DOOR, MESSAGE, REST, SCRIPT, account, ask, load
+from failure import Failure
+from microblog import DOOR, MESSAGE, PASSWORD, REST, SCRIPT, account, ask, load
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say, pin
 from report import footer, table, write_files
 
-DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, for the public and the home timeline of the Mastodon API,
-and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn. With --nginx, so is
-nginx, which only sends the bytes of that home timeline, and only confirms the posts. Takes three minutes."""
+DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, a member's Home, the public and the home timeline
+of the Mastodon API, and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn.
+With --nginx, so is nginx, which only sends the bytes of that home timeline, and only confirms the posts. Takes four minutes."""
 PAGE, PUBLIC, HOME, POST = "page", "public timeline", "home timeline", "post"
 # Servers keep the last answer for as long as nothing changes, but not for whoever names a consistency.
 CHANGED = "home timeline after a change"
+MEMBER, MEMBER_CHANGED = "member's Home", "member's Home after a change"
 BEFORE, AFTER, NGINX = "before", "after", "nginx"
 TIMELINE, STATUSES = "/api/v1/timelines/home", "/api/v1/statuses"
 
-ASKED = (PAGE, PUBLIC, HOME, CHANGED, POST)
+ASKED = (PAGE, MEMBER, MEMBER_CHANGED, PUBLIC, HOME, CHANGED, POST)
 
 Rates = dict[str, dict[str, list[float]]]  # by what is asked for and program
 
@@ -69,9 +73,21 @@ class Side:
         self.leader = self.cluster.leader()
         self.url = f"http://127.0.0.1:{self.cluster.http_port(self.leader)}"
         self.token = account(options, self.cluster, self.url)
+        self.cookie = self.sign_in()
         for number in range(500):
             found = ask(f"{self.url}/api/v1/accounts/lookup?acct=user{number}", token=self.token)
             ask(f"{self.url}/api/v1/accounts/{found['id']}/follow", {}, self.token)
+
+    def sign_in(self) -> str:
+        """The reader's cookies."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.cluster.http_port(self.leader), timeout=30)
+        form = urllib.parse.urlencode({"name": "alice", "password": PASSWORD})
+        connection.request("POST", "/login", form, {"Content-Type": "application/x-www-form-urlencoded"})
+        response = connection.getresponse()
+        connection.close()
+        if response.status != http.HTTPStatus.SEE_OTHER:
+            raise Failure(f"signing in failed with status {response.status}")
+        return "; ".join(cookie.partition(";")[0] for cookie in response.headers.get_all("Set-Cookie", []))
 
     def pin(self) -> None:
         for name, server in self.cluster.servers.items():
@@ -84,7 +100,7 @@ class Side:
             return bytes(answer.read())
 
     def rate(self, what: str, options: argparse.Namespace, processes: Processes) -> float:
-        return rate(self.url, self.token, what, options, processes)
+        return rate(self.url, self.token, what, options, processes, self.cookie)
 
 
 class Nginx:
@@ -96,10 +112,12 @@ class Nginx:
         return rate(self.url, "none", what, options, processes)
 
 
-def rate(url: str, token: str, what: str, options: argparse.Namespace, processes: Processes) -> float:
+def rate(url: str, token: str, what: str, options: argparse.Namespace, processes: Processes, cookie: str = "") -> float:
     """Answers a second."""
     path, environment = {
         PAGE: ("/", {"METHOD": "GET"}),
+        MEMBER: ("/home", {"METHOD": "GET", "COOKIE": cookie}),
+        MEMBER_CHANGED: ("/home", {"METHOD": "GET", "COOKIE": cookie, "FRESH": "yes"}),
         PUBLIC: ("/api/v1/timelines/public", {"METHOD": "GET"}),
         HOME: (TIMELINE, {"METHOD": "GET", "TOKEN": token}),
         CHANGED: (f"{TIMELINE}?consistency=local", {"METHOD": "GET", "TOKEN": token}),
@@ -131,7 +149,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
                 runs = {name: pool.submit(asked[name].rate, what, options, processes) for name in names}
             for name, done in runs.items():
                 measured[name].append(done.result())
-        say(f"{what:16} " + ", ".join(f"{name} {statistics.median(values):,.0f}" for name, values in measured.items()) + " a second")
+        say(f"{what:28} " + ", ".join(f"{name} {statistics.median(values):,.0f}" for name, values in measured.items()) + " a second")
     page: Page = {
         "title": "Timelines and posts",
         "what": options.what,
