@@ -28,9 +28,16 @@ struct LocalPosts: Sendable {
     private mutating func look(at posts: [UInt64], in index: BlogIndex) -> [(id: UInt64, isPresent: Bool)] {
         lookedAt += posts.count
         let found = index.read { state in
-            posts.map { post in
-                let isPresent = state.posts[post] != nil && state.federation.posts[post] == nil
-                return (isPresent: isPresent, edit: isPresent ? state.claims(of: post)?.edited : nil)
+            posts.map { post -> (isPresent: Bool, edit: UInt64?) in
+                guard let author = state.posts[post]?.author, state.federation.posts[post] == nil else {
+                    return (false, nil)
+                }
+                var last: UInt64?
+                state.marks.forEachEdit(by: author, on: post, newestFirst: true) { edit in
+                    last = edit
+                    return false
+                }
+                return (true, last)
             }
         }
         // An assignment would copy the dictionary, which the last saved state shares.

@@ -20,6 +20,8 @@ extension RestoreService {
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
         var pause = Duration.seconds(2)
         while await Task.pause(for: pause) {
+            // After a start, this looks at all posts once. That time must not lengthen the pause.
+            if index.isComplete, database.knownSecret != nil { _ = updatedPosts() }
             let began = ContinuousClock.now
             // The index has neither passwords nor tokens, so their changes move only the position.
             // If the position cannot be read, `latestState` fails, too, and that is logged.
