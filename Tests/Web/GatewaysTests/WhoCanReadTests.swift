@@ -220,7 +220,7 @@ struct WhoCanReadTests {
                     "QUOTE": try await post("look", more, by: ann),
                 ]
                 func isShown(_ row: Row) async throws -> Bool {
-                    let text = try await ann.get(filled(row.path, values))
+                    let text = try await ann.get(filled(row.path, values)).replacing("</mark>", with: "")
                     return text.contains(row.path.contains("favourited_by") ? #""username":"bob""# : "nonsense for")
                 }
                 for row in table {
