@@ -55,6 +55,19 @@ struct CommandWindowTests {
         #expect(window.room <= CommandWindow.defaultRoom)
     }
 
+    @Test("Confirmations that arrive together do not make the link look faster than the bytes were sent")
+    mutating func compressedConfirmations() {
+        // 100,000 bytes a second.
+        for number: UInt64 in 1...11 {
+            if number == 11 { window.confirm(through: 1, at: now) }
+            window.collect(10_000, nil)
+            window.dispatch(as: number, at: now)
+            milliseconds += 100
+        }
+        window.confirm(through: 11, at: now)
+        #expect(window.room <= CommandWindow.defaultRoom)
+    }
+
     @Test(
         "A flood of small commands leaves half of the reserve to other callers, and gets it back when they are confirmed"
     )

@@ -19,6 +19,8 @@ struct CommandWindow: Sendable {
         var sentAt: MonotonicTime
         /// Since when the links have worked on `bytesInFlight`: the last confirmation before this flight, or the start of the oldest one.
         var busySince: MonotonicTime
+        /// The nanoseconds over which `bytesInFlight` were sent.
+        var sendingTime: UInt64
     }
 
     /// The least room while links or disks are known to be slow. It takes a quarter of a second at 500 kbit/s.
@@ -98,7 +100,8 @@ struct CommandWindow: Sendable {
         flights.append(
             Flight(
                 number: number, lastKey: collected.lastKey, bytes: collected.bytes, reserved: collected.reserved,
-                bytesInFlight: bytes, sentAt: now, busySince: flights.first.map { max($0.sentAt, confirmedAt) } ?? now))
+                bytesInFlight: bytes, sentAt: now, busySince: flights.first.map { max($0.sentAt, confirmedAt) } ?? now,
+                sendingTime: delay(at: now)))
         collected = (0, 0, nil)
     }
 
@@ -127,7 +130,8 @@ struct CommandWindow: Sendable {
         if isSlow(took) { slowFlight = (last.bytesInFlight, took, now) }
         confirmedAt = now
         // A small flight that leaves just before a large one arrives is confirmed at once. Its own time would overrate the speed many times.
-        let busy = now.since(last.busySince)
+        // So would confirmations that were held up and then arrive together. Bytes cannot have arrived faster than they were sent.
+        let busy = max(now.since(last.busySince), last.sendingTime)
         let inTime = Int(clamping: Self.scale(horizon, by: last.bytesInFlight, over: Int(clamping: busy)))
         let measured = max(min(inTime, Self.growth * last.bytesInFlight), floor(at: now))
         // A quick flight with few bytes does not show that the cluster has become slower.
