@@ -69,6 +69,26 @@ struct LastingFaultTests {
         #expect(ignoring > 100 && waiting * 10 >= ignoring * 8, "\(waiting) writes instead of \(ignoring)")
     }
 
+    @Test("A follower with a small share of the uplink answers its clients, even if the majority commits in time")
+    func stragglerBesideTimelyMajority() throws {
+        let (cluster, leader) = try cluster()
+        cluster.beginSteadyLoad(bytes: 500)
+        cluster.load?.interval = 200_000_000
+        let heavy = SteadyLoad(client: cluster.addScriptedClient(), bytes: 0, random: cluster.random.fork())
+        cluster.slowLinks(bytesPerSecond: 100_000)
+        let weights: [UInt64] = (0..<3).map { $0 == (leader + 1) % 3 ? 1 : 4 }
+        cluster.sharedUplinks = SharedUplinks(bytesPerSecond: 200_000, weights: weights)
+        // 120 kB a second, of which one follower can get 160 and the other 40.
+        for _ in 0..<48 {
+            heavy.write(30_000, at: leader, in: cluster)
+            cluster.run(milliseconds: 250)
+        }
+        cluster.checkWrites(for: 2_000, within: 2_000, "all writes succeed") { _ in true }
+        let load = try #require(cluster.load)
+        let early = load.writes.filter { $0.begunAt < cluster.now - 4_000_000_000 }
+        #expect(cluster.violationText == nil && early.count > 50 && early.allSatisfy(load.isDone))
+    }
+
     @Test("If all links are slow, the leader stays, and tests the others less and less often")
     func backOff() throws {
         let (cluster, leader) = try cluster()

@@ -31,17 +31,22 @@ extension Replica {
     }
 
     private mutating func watchCongestion() {
-        guard !standstill.isRecent else { return handOver.congestion = nil }
-        let short = commands[.short].window
-        let delay = max(short.delay(at: now), commands[.long].window.delay(at: now))
-        let isLate = delay >= short.horizon / (commands.queuedBytes > 0 ? 4 : 1)
-        let isCongested = isLate && commands.bytesInFlight >= CommandWindow.leastSample && waitsForLink(delay)
-        if handOver.congestion == nil, isCongested {
-            handOver.congestion = Congestion(at: now, delay: delay, confirmedBytes: commands.confirmedBytes)
+        let limit = commands[.short].window.horizon / (commands.queuedBytes > 0 ? 4 : 1)
+        handOver.congestion = updated(handOver.congestion, lateFrom: limit)
+    }
+
+    /// Begins, continues or ends a congestion.
+    /// - Parameter limit: the nanoseconds after which a flight counts as late.
+    mutating func updated(_ known: Congestion?, lateFrom limit: UInt64) -> Congestion? {
+        guard !standstill.isRecent else { return nil }
+        let delay = max(commands[.short].window.delay(at: now), commands[.long].window.delay(at: now))
+        let isCongested = delay >= limit && commands.bytesInFlight >= CommandWindow.leastSample && waitsForLink(delay)
+        var congestion = known
+        if congestion == nil, isCongested {
+            congestion = Congestion(at: now, delay: delay, confirmedBytes: commands.confirmedBytes)
         }
-        let isBusy = commands.bytesInFlight > 0
-        handOver.congestion?.sample(at: now, isBusy: isBusy, isCongested: isCongested)
-        if handOver.congestion?.isOver == true { handOver.congestion = nil }
+        congestion?.sample(at: now, isBusy: commands.bytesInFlight > 0, isCongested: isCongested)
+        return congestion?.isOver == true ? nil : congestion
     }
 
     /// Whether neither disks nor, at a follower, late entries explain this delay.

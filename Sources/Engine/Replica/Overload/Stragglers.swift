@@ -35,6 +35,9 @@ struct Stragglers: Sendable {
     private var pause: Pause?
     private var ignoredUntil: [NodeID: MonotonicTime] = [:]
 
+    /// The majority's entries wait for the uplink. They may still be in time, if they take the share of a straggler.
+    var congestion: Congestion?
+
     var isPausing: Bool { pause != nil }
 
     /// - Parameter bytes: counts all committed bytes, and may wrap around.
@@ -85,7 +88,9 @@ extension Replica {
     mutating func reviewStragglers() {
         guard isLeader, !settings.mutations.contains(.stragglersAreIgnored) else { return }
         commands.stragglers.note(commit: raft.commit, bytes: commands.confirmedBytes, at: now)
-        let rate = handOver.congestion?.rate(confirmedBytes: commands.confirmedBytes, inFlight: commands.bytesInFlight)
+        let congestion = updated(commands.stragglers.congestion, lateFrom: commands[.short].window.horizon / 4)
+        commands.stragglers.congestion = congestion
+        let rate = congestion?.rate(confirmedBytes: commands.confirmedBytes, inFlight: commands.bytesInFlight)
         guard rate != nil || commands.stragglers.isPausing else { return }
         let voters = votersWithIdleDisks
         let followers = raft.status.peers.filter { voters.contains($0.id) }.map { (id: $0.id, match: $0.match) }
