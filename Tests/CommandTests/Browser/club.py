@@ -43,7 +43,10 @@ def found_club(ada):
     visit(ada, "/admin/appearance")
     for field in ada.locator("input[type=file]").all():
         field.set_input_files(PICTURE)
+    sample = ada.locator(".samples rect[rx]").first
+    former = sample.get_attribute("fill")
     ada.locator("input[type=color]").fill("#ffd400")
+    expect(sample).not_to_have_attribute("fill", former)
     submit(ada, "/admin/appearance")
     visit(ada, "/admin/access")
     ada.get_by_label("Closed site").check()

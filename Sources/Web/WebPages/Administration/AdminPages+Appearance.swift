@@ -10,13 +10,19 @@ import TupleSpace
 extension AdminPages {
     func addAppearance(to routes: inout Routes) {
         let path = AdminPage.appearance.rawValue
-        pages.onPage(&routes, path, needs: .admin) { await appearancePage($1, $2, .none) }
+        pages.onPage(&routes, path, needs: .admin) { context, viewer, _ in
+            // The script asks for the samples of a colour that is not saved yet.
+            let chosen = try Parameters(context.query)["accent"].map { try Colour(parsing: $0) }
+            return await appearancePage(viewer, .none, trying: chosen)
+        }
         routes.on(.post, path) { context in
             let (sender, say) = (try await pages.sessions.user(context), WebPages.language(context))
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,
                 uploadsTo: try sender.map { try microblog.pictures.uploads.request(by: $0.name) })
-            return try await pages.answer(context, form, needs: .admin, showing: appearancePage) { user, form in
+            return try await pages.answer(
+                context, form, needs: .admin, showing: { viewer, _, outcome in await appearancePage(viewer, outcome) }
+            ) { user, form in
                 try await saveAppearance(form, by: user, say)
                 return say("Saved. Everybody can see it now.")
             }
@@ -49,9 +55,11 @@ extension AdminPages {
         if accent != former { try await microblog.site.setAccent(accent, by: .user(user)) }
     }
 
-    private func appearancePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+    private func appearancePage(_ viewer: Viewer, _ outcome: FormOutcome, trying accent: Colour? = nil) async
+        -> Response
+    {
         let (say, look) = (viewer.say, microblog.site.look)
-        let theme = look.theme ?? Theme(accent: Theme.defaultAccent)
+        let theme = accent.map { Theme(accent: $0) } ?? look.theme ?? Theme(accent: Theme.defaultAccent)
         let view = AppearanceView(
             frame: await pages.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
             tabs: adminTabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
