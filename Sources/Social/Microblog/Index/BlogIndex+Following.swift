@@ -93,7 +93,7 @@ extension BlogIndex {
             }
         }
         adopt(loader.finish(at: clock.certainNow), isComplete: isComplete)
-        // What happened since the last feed ended is in the new index, but in no stream of changes.
+        // The new index has the changes since the last feed ended, but no stream has them.
         if progress.isComplete { changeFeed.interrupt() }
         progress.begin(at: tuples.lastPosition, following: feed, isComplete: isComplete)
         return feed

@@ -4,7 +4,7 @@ import Semaphores
 
 /// A small picture that does not move, made from a remote picture or video.
 package struct RemoteStill: Equatable, Sendable {
-    /// What the original is.
+    /// The kind of the original file.
     package enum Source: UInt8, Sendable { case picture, animation, video, silentVideo }
 
     package var source: Source

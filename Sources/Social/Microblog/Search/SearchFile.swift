@@ -82,7 +82,7 @@ final class SearchFile: Sendable {
         return try open()
     }
 
-    /// Waits for the searches that are under way.
+    /// Waits for the searches that are in flight.
     func close() {
         file.withLock { $0 = nil }
         for connection in [writing] + reading { connection.close() }

@@ -13,6 +13,7 @@ extension SearchIndex {
 
     func keepCompacting(_ store: any SharedTupleStore) async throws {
         while true {
+            // No event asks for a compaction, so it runs by the clock.
             try await Task.sleep(until: nextCompaction.withLock { $0 })
             let isDone = try await compact(store)
             nextCompaction.withLock { $0 = .now + (isDone ? Self.betweenCompactions : Self.earlyCompaction) }
@@ -46,6 +47,7 @@ extension SearchIndex {
                 }
             }
             last = claims.last
+            // The pause limits the review to half of a core.
             try await Task.sleep(for: .now - began)
         }
     }
@@ -69,6 +71,7 @@ extension SearchIndex {
                 }
             }
             last = end
+            // The pause limits the review to half of a core.
             try await Task.sleep(for: .now - began)
         }
     }

@@ -7,7 +7,7 @@ final class RemoteStills: Sendable {
     /// The beginning of a video in which its poster is sought.
     static let videoBytes = 4 << 20
     /// After this time, the reader gets a substitute. The work goes on for the next reader.
-    private static let patience = Duration.seconds(20)
+    private static let timeout = Duration.seconds(20)
     private static let runningLimit = 200
 
     private let media: RemoteMedia
@@ -35,7 +35,7 @@ final class RemoteStills: Sendable {
             }
             return running[name]
         }
-        return await task?.value(within: Self.patience) ?? nil
+        return await task?.value(within: Self.timeout) ?? nil
     }
 
     /// An entry has one byte for the kind of the original, and then the picture.

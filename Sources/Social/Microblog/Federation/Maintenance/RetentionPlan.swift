@@ -2,7 +2,7 @@ import Federation
 
 /// The result of a sweep: which remote posts must go, and how full the quotas are. `RetentionLedger` makes it.
 struct RetentionPlan: Equatable, Sendable {
-    /// What decides whether a post stays, apart from its replies.
+    /// The facts that decide whether a post stays, apart from its replies.
     struct Post: Hashable, Sendable {
         /// The id of the post's tuple, which tells when it arrived.
         var tuple: UInt64
