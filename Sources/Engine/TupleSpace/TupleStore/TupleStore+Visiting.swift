@@ -8,9 +8,17 @@ extension StateMachine {
     public func forEachTuple(
         in space: String, fields: ClosedRange<Int>, as credential: Credential, _ visit: (TupleID, EncodedFields) -> Void
     ) throws(Failure) {
+        try forEachTuple(in: space, fields: fields, as: credential, onlyResident: false, visit)
+    }
+
+    /// - Parameter onlyResident: whether to leave out the tuples that `DiskRule` includes, even if they have a lease. The tuple file is then not read.
+    package func forEachTuple(
+        in space: String, fields: ClosedRange<Int>, as credential: Credential, onlyResident: Bool,
+        _ visit: (TupleID, EncodedFields) -> Void
+    ) throws(Failure) {
         let result = Array(space.utf8).withUnsafeBytes { space in
             credential.withBytes { credential in
-                identify(credential) { forEachTuple(in: space, fields, for: $0, visit) }
+                identify(credential) { forEachTuple(in: space, fields, onlyResident: onlyResident, for: $0, visit) }
             }
         }
         guard let result else { throw .unknownToken }
@@ -18,14 +26,16 @@ extension StateMachine {
     }
 
     private func forEachTuple(
-        in space: UnsafeRawBufferPointer, _ fields: ClosedRange<Int>, for caller: Caller,
+        in space: UnsafeRawBufferPointer, _ fields: ClosedRange<Int>, onlyResident: Bool, for caller: Caller,
         _ visit: (TupleID, EncodedFields) -> Void
     ) -> Result<Void, Failure> {
         let permission = permission(.read, in: space, for: caller)
         if let failure = permission.failure { return .failure(failure) }
         guard let number = tuples.spaces.number(of: space) else { return .success(()) }
         var verdicts = Verdicts(permission, for: caller)
+        let rule = DiskRule.standard.part(for: space)
         tuples.records.forEachVisible(labelled: number) { id, tuple in
+            if onlyResident, rule.includes(tuple) { return }
             let encoded = EncodedFields(tuple)
             guard fields.contains(encoded.count), verdicts.allows(tuple, in: self) else { return }
             visit(TupleID(id), encoded)
