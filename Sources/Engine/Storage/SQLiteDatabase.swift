@@ -5,6 +5,20 @@ package final class SQLiteDatabase {
     package enum Parameter {
         case int(Int64)
         case text(String)
+        /// The memory must stay valid until the statement has ended.
+        case blob(UnsafeRawBufferPointer)
+    }
+
+    /// A row of a result. It and its blobs are valid only during the visit.
+    package struct Row {
+        fileprivate let statement: OpaquePointer?
+
+        package func int(_ column: Int32) -> Int64 { sqlite3_column_int64(statement, column) }
+
+        package func blob(_ column: Int32) -> UnsafeRawBufferPointer {
+            let start = sqlite3_column_blob(statement, column)
+            return UnsafeRawBufferPointer(start: start, count: Int(sqlite3_column_bytes(statement, column)))
+        }
     }
 
     /// The memory of all connections in this process, in bytes.
@@ -71,9 +85,21 @@ package final class SQLiteDatabase {
     @discardableResult
     package func run(_ statement: String, _ parameters: Parameter...) throws(StorageError) -> [Int64] {
         var rows: [Int64] = []
-        try step(statement, parameters) { rows.append(sqlite3_column_int64($0, 0)) }
+        try step(statement, parameters) { row in
+            rows.append(sqlite3_column_int64(row, 0))
+            return true
+        }
         return rows
     }
+
+    /// Calls `visit` with each row, until it returns false. It must not run the same statement.
+    package func forEachRow(_ statement: String, _ parameters: Parameter..., visit: (Row) -> Bool) throws(StorageError)
+    {
+        try step(statement, parameters) { visit(Row(statement: $0)) }
+    }
+
+    /// The number of rows that the last INSERT, UPDATE or DELETE has changed.
+    package var changedRows: Int { Int(sqlite3_changes(handle)) }
 
     /// - Returns: the columns of each row as texts, with an empty one for NULL.
     package func rows(_ statement: String, _ parameters: Parameter...) throws(StorageError) -> [[String]] {
@@ -86,12 +112,13 @@ package final class SQLiteDatabase {
                 return String(decoding: bytes, as: UTF8.self)
             }
             rows.append(texts)
+            return true
         }
         return rows
     }
 
     private func step(
-        _ statement: String, _ parameters: [Parameter], _ visit: (OpaquePointer?) -> Void
+        _ statement: String, _ parameters: [Parameter], _ visit: (OpaquePointer?) -> Bool
     ) throws(StorageError) {
         let prepared = try prepare(statement)
         defer { sqlite3_reset(prepared) }
@@ -103,12 +130,15 @@ package final class SQLiteDatabase {
                 sqlite3_bind_text(
                     prepared, Int32(index), text, Int32(text.utf8.count),
                     unsafeBitCast(-1, to: sqlite3_destructor_type.self))
+            // Without an address, SQLite would store NULL.
+            case .blob(let bytes) where bytes.isEmpty: sqlite3_bind_zeroblob(prepared, Int32(index), 0)
+            case .blob(let bytes): sqlite3_bind_blob(prepared, Int32(index), bytes.baseAddress, Int32(bytes.count), nil)
             }
         }
         while true {
             let code = sqlite3_step(prepared)
             guard code == SQLITE_ROW else { return try check(code) }
-            visit(prepared)
+            guard visit(prepared) else { return try check(SQLITE_OK) }
         }
     }
 
