@@ -1,7 +1,7 @@
 import Sodium
 
 /// The name of a blob: the SHA-256 of its bytes. So two equal files are one blob.
-public struct BlobID: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct BlobID: Hashable, Comparable, Sendable, BitwiseCopyable, CustomStringConvertible {
     /// The hash, most significant byte first. This is no array, because a server knows a hundred thousand of them. It has no SIMD4 or UInt128 either:
     /// async functions that take or return values aligned to 16 bytes or more can damage them, or end the program (Swift 6.3).
     private let words: (UInt64, UInt64, UInt64, UInt64)
@@ -18,6 +18,14 @@ public struct BlobID: Hashable, Comparable, Sendable, CustomStringConvertible {
         self = id
     }
 
+    private init(words: (UInt64, UInt64, UInt64, UInt64)) { self.words = words }
+
+    /// The lowest and the highest id of a folder.
+    public static func range(ofFolder folder: UInt8) -> ClosedRange<BlobID> {
+        let first = UInt64(folder) << 56
+        return BlobID(words: (first, 0, 0, 0))...BlobID(words: (first | UInt64.max >> 8, .max, .max, .max))
+    }
+
     /// The id in messages that concern no single blob.
     static let ofNothing = BlobID(of: [])
 
@@ -32,6 +40,7 @@ public struct BlobID: Hashable, Comparable, Sendable, CustomStringConvertible {
         let digits = Array(text.utf8)
         guard digits.count == 2 * SHA256.byteCount else { return nil }
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(SHA256.byteCount)
         for offset in stride(from: 0, to: digits.count, by: 2) {
             guard let high = Self.value(digits[offset]), let low = Self.value(digits[offset + 1]) else { return nil }
             bytes.append(high << 4 | low)
@@ -54,8 +63,13 @@ public struct BlobID: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// A number that differs for nearly every blob, and is the same at all servers.
     var spread: Int { Int(words.3 >> 1) }
-    /// The byte that the first two digits of the text stand for.
-    var firstByte: UInt8 { UInt8(words.0 >> 56) }
+    /// The blob's part of `BlobSummary.sum`.
+    var summand: UInt64 { words.1 }
+    /// The number of the blob's folder: the byte that the first two digits of the text stand for.
+    public var folder: UInt8 { UInt8(words.0 >> 56) }
+
+    /// A folder's number as two digits.
+    public static func name(ofFolder folder: UInt8) -> String { (folder < 16 ? "0" : "") + String(folder, radix: 16) }
 
     public static func == (a: Self, b: Self) -> Bool { a.words == b.words }
     public static func < (a: Self, b: Self) -> Bool { a.words < b.words }

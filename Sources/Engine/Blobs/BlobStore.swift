@@ -35,8 +35,8 @@ public typealias BlobCopies =
     ) -> (total: UInt64, bytes: [UInt8])?
 
 public enum BlobReferences: Sendable {
-    /// All references. Nothing is deleted before the store has got them once.
-    case all(Set<BlobID>)
+    /// The source of all references, which has changed in unknown ways. Nothing is deleted before the store has got one.
+    case all(any ReferredBlobs)
     /// There is now a first tuple that refers to this blob.
     case added(BlobID)
     /// The last tuple that referred to this blob is gone.

@@ -11,6 +11,12 @@ extension ObjectStorage {
     /// before another cluster deletes anything.
     private static let markPause = Duration.seconds(1_200)
 
+    /// The pause after tidying is at least this many times as long as the tidying, up to `longestTidyPause`. A large bucket takes minutes.
+    private static let tidyPauseFactor = 20
+    private static let longestTidyPause = Duration.seconds(86_400)
+    /// The bucket is listed in parts of about this many blobs at most. Each part costs a request, so a small bucket has only one.
+    static let blobsPerPart = 50_000
+
     /// Looks after the bucket until the task is cancelled.
     /// - Parameter log: receives problems, and when they are solved.
     public func run(log: @escaping @Sendable (String) -> Void) async {
@@ -30,8 +36,10 @@ extension ObjectStorage {
                     try await lookAtMarks()
                 }
                 if .now >= tidiesAt, condition.problem == nil {
-                    tidiesAt = .now + .seconds(.random(in: 3_000...4_200))
+                    let began = ContinuousClock.now
+                    tidiesAt = began + .seconds(.random(in: 3_000...4_200))
                     idle = try await tidy(idleBefore: idle, now: bucket.now())
+                    tidiesAt = max(tidiesAt, .now + min((.now - began) * Self.tidyPauseFactor, Self.longestTidyPause))
                 }
             } catch {
                 report(error)
@@ -95,18 +103,28 @@ extension ObjectStorage {
 
     /// - Parameter idleBefore: the blobs that had no references the last time. Others are not deleted.
     /// - Returns: the blobs that have no references now.
-    func tidy(idleBefore: Set<BlobID>, now: Int) async throws(BlobFailure) -> Set<BlobID> {
-        // Read the references before the list, because a blob that is referred to later may be missing in the list.
-        guard let wanted = references.withLock({ $0 }) else { return [] }
+    func tidy(
+        idleBefore: Set<BlobID>, now: Int, blobsPerPart: Int = blobsPerPart
+    ) async throws(BlobFailure) -> Set<BlobID> {
+        guard let references = references.withLock({ $0 }) else { return [] }
         let bucket = bucket.inBackground
-        let objects = try await bucket.list()
-        note(objects)
-        let blobs = objects.compactMap { object in BlobID(object.name).map { (id: $0, object: object) } }
-        try await repair(blobs.filter { wanted.contains($0.id) })
-        try await move(wanted.subtracting(blobs.map(\.id)))
-
         let limit = RequestSignature.text(now - Self.graceSeconds, "%Y-%m-%dT%H:%M:%S")
-        let idle = Set(blobs.filter { $0.object.written < limit && !wanted.contains($0.id) }.map(\.id))
+        var (idle, left) = (Set<BlobID>(), Set<BlobID>())
+        for (beginning, folders) in Self.parts(of: references, each: blobsPerPart) {
+            // Read the references before the list, because a blob that is referred to later may be missing in the list.
+            guard references.isCurrent, case let wanted = Set(folders.flatMap(references.blobs)), references.isCurrent
+            else { return [] }
+            let objects = try await bucket.list(beginning)
+            if beginning.isEmpty { note(objects) }
+            let blobs = objects.compactMap { object in BlobID(object.name).map { (id: $0, object: object) } }
+            try await repair(blobs.filter { wanted.contains($0.id) })
+            left.formUnion(try await move(wanted.subtracting(blobs.map(\.id))))
+            idle.formUnion(blobs.filter { $0.object.written < limit && !wanted.contains($0.id) }.map(\.id))
+        }
+        unmoved.withLock { [left] in $0 = left }
+        // The servers' disks need to keep no other blobs.
+        former.refer(.all(BlobSet(left)))
+
         let old = idle.intersection(idleBefore)
         // Forget what is idle. So there is time for a mark to come back that somebody has deleted by mistake.
         guard condition.otherMarks.isEmpty else { return [] }
@@ -114,7 +132,7 @@ extension ObjectStorage {
         // Moving blobs may have taken hours. Another cluster that was restored in the meantime may need what is idle here.
         note(try await bucket.list(ClusterMark.prefix))
         guard condition.otherMarks.isEmpty else { return [] }
-        for id in old where references.withLock({ $0?.contains(id) == false }) {
+        for id in old where references.isUnused(id) {
             // Somebody may have added the same blob again since the list was made. If that happens between this question and the deletion, the server
             // that added the blob puts it back: see `move`.
             let name = id.description
@@ -123,6 +141,16 @@ extension ObjectStorage {
             try await bucket.delete(name)
         }
         return idle.subtracting(old)
+    }
+
+    /// The beginnings of names by which the bucket is listed, each with the folders of its blobs.
+    private static func parts(of references: any ReferredBlobs, each limit: Int) -> [(String, [UInt8])] {
+        let folders = Array(UInt8.min...UInt8.max)
+        let count = folders.reduce(0) { $0 + references.summary(ofFolder: $1).count }
+        let digits = count <= limit ? 0 : count <= 16 * limit ? 1 : 2
+        return Dictionary(grouping: folders) { String(BlobID.name(ofFolder: $0).prefix(digits)) }.sorted {
+            $0.key < $1.key
+        }
     }
 
     /// Compares the bucket with this server's copies, and replaces objects that were damaged.
@@ -156,7 +184,8 @@ extension ObjectStorage {
     }
 
     /// Puts blobs into the bucket that are missing there: older ones from the servers' disks, and those that somebody deleted.
-    private func move(_ missing: Set<BlobID>) async throws(BlobFailure) {
+    /// - Returns: the blobs that could not be read.
+    private func move(_ missing: Set<BlobID>) async throws(BlobFailure) -> Set<BlobID> {
         var left = missing
         for id in missing {
             var copy: (any OpenBlob)? = recent[id]
@@ -166,8 +195,6 @@ extension ObjectStorage {
             former.release(id)
             left.remove(id)
         }
-        unmoved.withLock { [left] in $0 = left }
-        // The servers' disks need to keep no other blobs.
-        former.refer(.all(left))
+        return left
     }
 }

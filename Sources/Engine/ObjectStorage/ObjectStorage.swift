@@ -30,7 +30,7 @@ public final class ObjectStorage: BlobStore {
     private let downloads = Mutex<[BlobID: Download]>([:])
     /// The damaged objects that operators know of.
     private let reported = Mutex<Set<BlobID>>([])
-    let references = Mutex<Set<BlobID>?>(nil)
+    let references = Mutex<(any ReferredBlobs)?>(nil)
     /// The blobs that are still in the former store, as far as known; nil until the bucket was listed.
     let unmoved = Mutex<Set<BlobID>?>(nil)
     let state = Mutex(Condition())
@@ -86,13 +86,7 @@ public final class ObjectStorage: BlobStore {
     }
 
     public func refer(_ change: BlobReferences) {
-        references.withLock { references in
-            switch change {
-            case .all(let all): references = all
-            case .added(let id): references?.insert(id)
-            case .removed(let id): references?.remove(id)
-            }
-        }
+        if case .all(let all) = change { references.withLock { $0 = all } }
     }
 
     // MARK: - Reading
@@ -183,7 +177,7 @@ public final class ObjectStorage: BlobStore {
 
     /// Replaces an object in the bucket that is missing or damaged.
     private func putBack(_ id: BlobID, _ file: any OpenBlob) {
-        guard references.withLock({ $0?.contains(id) }) == true else { return }
+        guard references.withLock({ $0 })?.contains(id) == true else { return }
         Task { _ = try? await repairObject(id, file) }
     }
 

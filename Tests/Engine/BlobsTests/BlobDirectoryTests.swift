@@ -60,6 +60,7 @@ struct BlobDirectoryTests {
     func received() throws {
         let files = SimulatedFileSystem(seed: 1)
         var directory = directory(files)
+        #expect(try directory.list().isEmpty)
         try directory.write([9, 9, 9], at: 0, of: id, isFirst: true)
         #expect(try !directory.finish(id))
         #expect(try directory.open(id) == nil)
@@ -69,10 +70,10 @@ struct BlobDirectoryTests {
         #expect(try directory.finish(id))
         files.crash(.everything)
         #expect(try self.directory(files).open(id)?.readAll() == content)
-        #expect(directory.growth == Int64(content.count))
+        #expect(directory.tallies.bytes == content.count && directory.tallies.count == 1)
         try directory.remove(id)
         try directory.remove(id)
-        #expect(try directory.open(id) == nil && directory.growth == 0)
+        #expect(try directory.open(id) == nil && directory.tallies.bytes == 0)
     }
 
     @Test("On a nearly full disk, new blobs are refused while blobs fetched from other servers are still stored")

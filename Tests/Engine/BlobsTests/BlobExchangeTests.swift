@@ -58,7 +58,7 @@ struct BlobExchangeTests {
     @Test("A blob that no server has is counted as lost, and keeps no server unready")
     func lostEverywhere() {
         let world = BlobWorld(3)
-        world.log = [.all([id])]
+        world.log = [.added(id)]
         world.wait(milliseconds: 500)
         for place in 0..<3 { #expect(figures(world, place).lost == 1 && figures(world, place).owed == 0) }
     }
@@ -82,14 +82,14 @@ struct BlobExchangeTests {
     func lateAnswer() {
         for mutations in [[], BlobMutations.lateAnswersCount] {
             var exchange = BlobExchange(
-                own: NodeID(1), stored: [], settings: settings(mutations), now: .zero, seed: 1)
+                own: NodeID(1), settings: settings(mutations), now: .zero, seed: 1)
             var members = BlobMembers()
             (members.others, members.voters) = ([NodeID(2), NodeID(3)], [NodeID(1), NodeID(2), NodeID(3)])
             members.isOpen = true
             exchange.update(members)
             exchange.add(id, for: 1)
             exchange.effects = []
-            exchange.receive(BlobMessage(id, .stored(number: 4_711)), from: NodeID(2))
+            exchange.receive(BlobMessage(id, .stored(number: 4_711)), from: NodeID(2), isStored: true)
             #expect(exchange.effects.isEmpty == mutations.isEmpty)
         }
     }
@@ -279,11 +279,11 @@ struct BlobExchangeTests {
 
     @Test("A blob that no server had is requested ten times a second once it is due, even if nothing else happens")
     func again() {
-        var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
+        var exchange = BlobExchange(own: NodeID(1), now: .zero, seed: 1)
         var members = BlobMembers()
         (members.voters, members.isOpen) = ([NodeID(1)], true)
         exchange.update(members)
-        exchange.refer(.all(Set((UInt8(1)...9).map { BlobID(of: [$0]) })))
+        exchange.lack((UInt8(1)...9).map { BlobID(of: [$0]) })
         /// - Returns: how many it gave up, as there is nobody to ask.
         func tried() -> Int {
             exchange.effects = []
@@ -302,7 +302,7 @@ struct BlobExchangeTests {
 
     @Test("A copy that is lost before a majority has the blob does not count")
     func lostWhileAdded() {
-        var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
+        var exchange = BlobExchange(own: NodeID(1), now: .zero, seed: 1)
         var members = BlobMembers()
         (members.others, members.voters) = ([NodeID(2), NodeID(3)], [NodeID(1), NodeID(2), NodeID(3)])
         members.isOpen = true
@@ -317,19 +317,19 @@ struct BlobExchangeTests {
         }
         exchange.lost(id)
         exchange.effects = []
-        exchange.receive(BlobMessage(id, .stored(number: offers[0])), from: NodeID(2))
+        exchange.receive(BlobMessage(id, .stored(number: offers[0])), from: NodeID(2), isStored: true)
         #expect(exchange.effects.isEmpty)
-        exchange.receive(BlobMessage(id, .stored(number: offers[0])), from: NodeID(3))
+        exchange.receive(BlobMessage(id, .stored(number: offers[0])), from: NodeID(3), isStored: true)
         #expect(exchange.effects == [.conclude(request: 1, .success(true))])
     }
 
     @Test("No blob messages are sent while a member's release does not support blobs")
     func notOpen() {
-        var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
+        var exchange = BlobExchange(own: NodeID(1), now: .zero, seed: 1)
         var members = BlobMembers()
         (members.others, members.voters) = ([NodeID(2)], [NodeID(1), NodeID(2)])
         exchange.update(members)
-        exchange.refer(.all([id]))
+        exchange.lack([id])
         exchange.add(BlobID(of: [1]), for: 1)
         exchange.find(id, for: 2)
         exchange.flush()
@@ -341,12 +341,12 @@ struct BlobExchangeTests {
 
     @Test("At most 512 KiB are in flight from a server, and waiting readers are served before background fetches")
     func window() {
-        var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
+        var exchange = BlobExchange(own: NodeID(1), now: .zero, seed: 1)
         var members = BlobMembers()
         (members.others, members.voters, members.isOpen) = ([NodeID(2)], [NodeID(1), NodeID(2)], true)
         exchange.update(members)
         let quiet = (UInt8(1)...9).map { BlobID(of: [$0]) }
-        exchange.refer(.all(Set(quiet)))
+        exchange.lack(quiet)
         exchange.flush()
         #expect(exchange.effects.count == 2, "what is only missing comes a few at a time")
         exchange.effects = []
@@ -356,5 +356,13 @@ struct BlobExchangeTests {
         #expect(
             exchange.effects.first
                 == .send(BlobMessage(BlobID(of: [10]), .want(offset: 0, count: 1 << 14)), to: NodeID(2)))
+    }
+}
+
+extension BlobExchange {
+    /// Learns all references, and finds none of the blobs.
+    fileprivate mutating func lack(_ blobs: [BlobID]) {
+        refer(to: BlobSet(blobs)) { _ in nil }
+        for folder in doubtful.keys.sorted() { compare(folder, stored: []) }
     }
 }

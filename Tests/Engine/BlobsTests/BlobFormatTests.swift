@@ -13,7 +13,7 @@ struct BlobFormatTests {
         #expect(BlobID(text.uppercased()) == nil && BlobID(String(text.dropLast())) == nil && BlobID(bytes: [1]) == nil)
         let ids = (0..<50).map { BlobID(of: [$0]) }
         #expect(ids.sorted().map(\.description) == ids.map(\.description).sorted())
-        #expect(ids.allSatisfy { $0.bytes.first == $0.firstByte })
+        #expect(ids.allSatisfy { $0.bytes.first == $0.folder })
         // Async functions can damage values with a larger alignment (Swift 6.3).
         #expect(MemoryLayout<BlobID>.alignment == 8)
     }

@@ -73,12 +73,13 @@ struct BlobTransferTests {
     @Test("A blob that no server has is queued once for its next turn, however often it is requested")
     func missing() {
         let id = BlobID(of: [1])
-        var missing = MissingBlobs([id])
+        var missing = MissingBlobs()
+        missing.add(id, isOwed: true)
         var taken = [missing.takeNext(at: time(0))]
         for _ in 0..<100 {
             missing.postpone(id, until: time(1_000), because: .nowhere)
             missing.remove(id)
-            missing.add(id)
+            missing.add(id, isOwed: false)
         }
         #expect(missing.queuedCount == 1 && missing.count == 1)
         taken += [missing.takeNext(at: time(999)), missing.takeNext(at: time(1_000))]

@@ -15,6 +15,8 @@ final class BlobWorld {
         var keeper: BlobKeeper<SimulatedFileSystem>?
         /// Entries of the log.
         var applied = 0
+        /// The references after these entries.
+        var referred = BlobSet()
         /// Cut off from the log, though not from blobs.
         var isBehind = false
     }
@@ -63,13 +65,12 @@ final class BlobWorld {
 
     func start(_ place: Int, knowing applied: Int = 0) {
         guard servers[place].keeper == nil else { return }
-        var directory = directory(place)
-        let stored = (try? directory.list()) ?? []
         var keeper = BlobKeeper(
-            directory, stored: stored, own: servers[place].id, settings: settings, now: now, seed: random.next(),
+            directory(place), own: servers[place].id, settings: settings, now: now, seed: random.next(),
             onNotice: { _ in })
         keeper.update(members(of: servers[place].id))
-        keeper.refer(.all(references(upTo: applied)))
+        servers[place].referred = BlobSet(references(upTo: applied))
+        keeper.refer(.all(servers[place].referred))
         servers[place].keeper = keeper
         servers[place].applied = applied
     }
@@ -97,7 +98,7 @@ final class BlobWorld {
         var all: Set<BlobID> = []
         for entry in log.prefix(index) {
             switch entry {
-            case .all(let new): all = new
+            case .all: break
             case .added(let id): all.insert(id)
             case .removed(let id): all.remove(id)
             }
@@ -158,7 +159,13 @@ final class BlobWorld {
         }
         for place in servers.indices where servers[place].keeper != nil {
             if !servers[place].isBehind {
-                for entry in log.dropFirst(servers[place].applied) { servers[place].keeper?.refer(entry) }
+                // As in a server, the references change before the keeper hears of it.
+                let entries = log.dropFirst(servers[place].applied)
+                for entry in entries {
+                    if case .added(let id) = entry { servers[place].referred.change(id, isPresent: true) }
+                    if case .removed(let id) = entry { servers[place].referred.change(id, isPresent: false) }
+                }
+                for entry in entries { servers[place].keeper?.refer(entry) }
                 servers[place].applied = log.count
             }
             let isCurrent = !servers[place].isBehind

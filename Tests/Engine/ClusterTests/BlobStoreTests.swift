@@ -82,10 +82,10 @@ struct BlobStoreTests {
             var ids: Set<BlobID> = []
             for number in 1...5 { ids.insert(try await add(content(200_000, UInt8(number)), at: cluster[0])) }
             try await cluster.start(2)
-            for server in cluster.running { server.blobs.refer(.all(ids)) }
+            for server in cluster.running { server.blobs.refer(.all(BlobSet(ids))) }
             try await eventually("it has all files") { ids.allSatisfy { isPresent($0, at: 2, of: cluster) } }
             let (joiner, member) = try await cluster.join("d", knowing: cluster[0].status.cluster.members.map(\.member))
-            joiner.blobs.refer(.all(ids))
+            joiner.blobs.refer(.all(BlobSet(ids)))
             try await cluster[0].change([.add(member)])
             try await eventually("the new one has all files") {
                 joiner.status.blobs.stored == 5 && joiner.status.blobs.missing == 0
@@ -125,7 +125,7 @@ struct BlobStoreTests {
     func unreferred() async throws {
         try await withCluster(1, configure: { $0.blobSettings.keptMilliseconds = 100 }) { cluster in
             let (kept, loose) = (try await add([1], at: cluster[0]), try await add([2], at: cluster[0]))
-            cluster[0].blobs.refer(.all([kept]))
+            cluster[0].blobs.refer(.all(BlobSet([kept])))
             try await eventually("it is gone") { !isPresent(loose, at: 0, of: cluster) }
             #expect(isPresent(kept, at: 0, of: cluster))
         }

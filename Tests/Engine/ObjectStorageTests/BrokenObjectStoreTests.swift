@@ -130,7 +130,7 @@ struct BrokenObjectStoreTests {
         let id = try await first.add([1, 2, 3])
         let name = id.description
         store[name] = Self.damages[damage](try #require(store[name]))
-        for storage in [first, second] { storage.refer(.all([id])) }
+        for storage in [first, second] { storage.refer(.all(BlobSet([id]))) }
         // The second server has no copy, and finds only that an object is missing.
         _ = try await second.tidy(idleBefore: [], now: Self.later)
         _ = try await first.tidy(idleBefore: [], now: Self.later)
@@ -142,7 +142,7 @@ struct BrokenObjectStoreTests {
         let store = try await TestBucket.start()
         let storage = storage(store)
         let id = try await storage.add([1, 2, 3])
-        storage.refer(.all([id]))
+        storage.refer(.all(BlobSet([id])))
         store[id.description]?.version = 7
         for _ in 1...2 { _ = try await storage.tidy(idleBefore: [], now: Self.later) }
         #expect(store[id.description]?.version == 7 && lines.all.isEmpty)
@@ -154,7 +154,7 @@ struct BrokenObjectStoreTests {
         let id = BlobID(of: [1, 2, 3])
         store[id.description] = .init(content: [1], version: 1)
         let storage = storage(store, with: SlowServer(content: [1, 2, 3], lines: lines))
-        storage.refer(.all([id]))
+        storage.refer(.all(BlobSet([id])))
         #expect(try await storage.open(id)?.bytes() == [1, 2, 3])
         for _ in 0..<10_000 where store[id.description]?.content != [1, 2, 3] {
             try await Task.sleep(for: .milliseconds(2))
@@ -184,9 +184,9 @@ struct BrokenObjectStoreTests {
         let store = try await TestBucket.start()
         let (real, trial) = (storage(store, of: "c1"), storage(store, of: "c2"))
         let (old, unused) = (try await real.add([1]), try await real.add([2]))
-        real.refer(.all([old]))
+        real.refer(.all(BlobSet([old])))
         // The trial cluster was restored from a backup, and has no picture yet.
-        trial.refer(.all([]))
+        trial.refer(.all(BlobSet()))
         for storage in [real, trial] { await storage.check() }
         await real.check()
         #expect(real.condition.otherMarks == ["starling-cluster-c2"])
@@ -210,7 +210,7 @@ struct BrokenObjectStoreTests {
         let store = try await TestBucket.start()
         let storage = storage(store, with: RestoredMeanwhile(store: store))
         let unused = try await storage.add([1])
-        storage.refer(.all([BlobID(of: [2])]))
+        storage.refer(.all(BlobSet([BlobID(of: [2])])))
         #expect(try await storage.tidy(idleBefore: [unused], now: Self.later).isEmpty)
         #expect(store[unused.description] != nil)
         #expect(storage.condition.otherMarks == ["starling-cluster-c2"])

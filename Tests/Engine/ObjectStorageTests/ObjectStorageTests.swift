@@ -66,7 +66,7 @@ struct ObjectStorageTests {
         #expect(try await files.list("starling-1.") == ["starling-1.0000", "starling-1.index"])
         // A blob store that knows of no blobs deletes those that it finds.
         let blobs = storage(store.bucket)
-        blobs.refer(.all([]))
+        blobs.refer(.all(BlobSet()))
         let idle = try await blobs.tidy(idleBefore: [], now: Self.later)
         _ = try await blobs.tidy(idleBefore: idle, now: Self.later)
         #expect(try await files.get("starling-1.0000") == [1, 2, 3])
@@ -90,7 +90,7 @@ struct ObjectStorageTests {
         #expect(try await first.open(old) == nil)
 
         // Blobs with references move to the bucket.
-        second.refer(.all([id, old]))
+        second.refer(.all(BlobSet([id, old])))
         _ = try await second.tidy(idleBefore: [], now: Self.now)
         #expect(try await first.open(old)?.bytes() == Array("from before".utf8))
     }
@@ -108,7 +108,7 @@ struct ObjectStorageTests {
         await #expect(throws: BlobFailure.self) { try await storage(wrongKey, instead: former).open(BlobID(of: [2])) }
 
         let second = storage(store.bucket, instead: former)
-        second.refer(.all([old, BlobsWithUnreadable.unreadable]))
+        second.refer(.all(BlobSet([old, BlobsWithUnreadable.unreadable])))
         _ = try await second.tidy(idleBefore: [], now: Self.now)
         #expect(try await BucketClient(store.bucket).list().map(\.name) == [old.description])
     }
@@ -121,7 +121,7 @@ struct ObjectStorageTests {
         let ids = [try await storage.add([1]), try await storage.add([2])]
         // The storage does not know the references yet.
         #expect(try await storage.tidy(idleBefore: Set(ids), now: Self.later).isEmpty)
-        for each in [storage, cutOff] { each.refer(.all([ids[0]])) }
+        for each in [storage, cutOff] { each.refer(.all(BlobSet([ids[0]]))) }
         #expect(try await storage.tidy(idleBefore: Set(ids), now: Self.now).isEmpty)
         let idle = try await storage.tidy(idleBefore: [], now: Self.later)
         #expect(idle == [ids[1]])
@@ -129,6 +129,23 @@ struct ObjectStorageTests {
         #expect(Set(try await client.list().map(\.name)) == Set(ids.map(\.description)))
         #expect(try await storage.tidy(idleBefore: idle, now: Self.later).isEmpty)
         #expect(try await client.list().map(\.name) == [ids[0].description])
+    }
+
+    @Test("a large bucket is tidied in parts, with the same result", arguments: [1, 2, 100])
+    func parts(blobsPerPart: Int) async throws {
+        let store = try await ObjectStore.start()
+        let former = BlobsInMemory()
+        let storage = storage(store.bucket, instead: former)
+        var needed: [BlobID] = []
+        for number in UInt8(1)...20 {
+            needed.append(try await number <= 10 ? former.add([number]) : storage.add([number]))
+        }
+        let unused = try await storage.add([0])
+        storage.refer(.all(BlobSet(needed)))
+        let idle = try await storage.tidy(idleBefore: [], now: Self.later, blobsPerPart: blobsPerPart)
+        #expect(idle == [unused])
+        #expect(try await storage.tidy(idleBefore: idle, now: Self.later, blobsPerPart: blobsPerPart).isEmpty)
+        #expect(try await BucketClient(store.bucket).list().compactMap { BlobID($0.name) }.sorted() == needed.sorted())
     }
 
     @Test("a refusal says what to do")
@@ -244,7 +261,7 @@ struct ObjectStorageTests {
             }
             let url = try #require(OutgoingURL("http://127.0.0.1:\(receiver.port)/pictures"))
             let storage = storage(Bucket(url, keyID: "a", secret: "b"))
-            storage.refer(.all([]))
+            storage.refer(.all(BlobSet()))
             // 8:00 of that day.
             _ = try await storage.tidy(idleBefore: [id], now: 1_797_840_000)
             #expect(receiver.requests.contains { $0.method == "DELETE" } == isDeleted)

@@ -23,12 +23,16 @@ private final class NotedBlobs: BlobStore {
     func refer(_ change: BlobReferences) {
         state.withLock { state in
             switch change {
-            case .all(let all): state.referred = all
+            case .all(let all): state.referred = Set((UInt8.min...UInt8.max).flatMap(all.blobs))
             case .added(let blob): state.referred.insert(blob)
             case .removed(let blob): state.referred.remove(blob)
             }
         }
     }
+}
+
+extension BlogIndex {
+    var referredBlobs: Set<BlobID> { Set((UInt8.min...UInt8.max).flatMap(IndexedBlobs(index: self).blobs)) }
 }
 
 @Suite("How pictures are kept")

@@ -18,10 +18,10 @@ struct SiteLookTests {
             let logo = try #require(blog.site.look.pictures[.logo])
             #expect(try await blog.pictures.open(logo, isSmall: false).type != nil)
             let stored = try await blog.database.readAll(PictureRecord.template, from: BlogSpaces.media)
-            let needed = blog.index.read { $0.media.blobs }
+            let needed = blog.index.referredBlobs
             #expect(!needed.isEmpty && stored.map(\.tuple.blobs) == [needed] && blog.pictures.pictureUsage().isEmpty)
             try await blog.site.remove(.logo, by: .operator("operator"))
-            #expect(blog.site.look.pictures.isEmpty && blog.index.read { $0.media.blobs.isEmpty })
+            #expect(blog.site.look.pictures.isEmpty && blog.index.referredBlobs.isEmpty)
         }
     }
 

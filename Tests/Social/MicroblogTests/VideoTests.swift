@@ -52,7 +52,7 @@ struct VideoTests {
 
             let record = try #require(try await convert(id, pictures))
             #expect(record.isReady && record.kind == .video && record.description == "a boat")
-            #expect(!pictures.index.read { $0.media.blobs }.contains(original))
+            #expect(!pictures.index.referredBlobs.contains(original))
             #expect(try await pictures.digest(ofPicture: id) == original.bytes)
             try await eventually("the post is found") {
                 try await test.microblog.timelines.search("rowing has:video", limit: 5, for: nil).count == 1
@@ -154,7 +154,7 @@ struct VideoTests {
                 try await pictures.changePending(draft.details.images[0].id) { $0.files?.recording?.parts = parts })
             #expect(
                 Tuple(record.fields()).blobs.isSuperset(of: parts)
-                    && pictures.index.read { $0.media.blobs }.isSuperset(of: parts))
+                    && pictures.index.referredBlobs.isSuperset(of: parts))
         }
     }
 }

@@ -57,7 +57,8 @@ extension BlobExchange {
 
     /// Notes that a server asks for a piece, so the blob spreads.
     mutating func isTaken(_ id: BlobID) {
-        adding[id]?.timeoutEnds = now.advanced(byMilliseconds: settings.addingTimeoutMilliseconds)
+        let end = now.advanced(byMilliseconds: settings.addingTimeoutMilliseconds)
+        adding[id]?.timeoutEnds = end
     }
 
     mutating func considerAdding(_ id: BlobID) {

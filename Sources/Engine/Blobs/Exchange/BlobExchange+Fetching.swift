@@ -39,9 +39,8 @@ extension BlobExchange {
     /// The number of fetches from which on requests for other blobs are refused.
     private static let waitingFetches = 10_000
 
-    /// Gets the blob from another server if necessary. `conclude` tells whether it is here then.
+    /// Gets a blob that is not here from another server. `conclude` tells whether it is here then.
     public mutating func find(_ id: BlobID, for request: UInt64) {
-        if isStored(id) { return effects.append(.conclude(request: request, .success(true))) }
         guard members.isOpen else { return effects.append(.conclude(request: request, .success(false))) }
         guard fetches[id] != nil || fetchOrder.count < Self.waitingFetches else {
             return effects.append(.conclude(request: request, .failure(.tooManyFetches)))

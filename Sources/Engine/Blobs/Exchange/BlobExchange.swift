@@ -2,7 +2,7 @@ import ByteCoding
 import Raft
 
 /// Decides which blobs a server fetches, sends and deletes. This is a value without clock, socket or file: it is told what happens, and puts into
-/// `effects` what is to be done.
+/// `effects` what is to be done. It remembers only the blobs that are missing or have no references, and looks the others up.
 ///
 /// Bytes are sent only on request, piece by piece. So the sender has to remember nothing, and the receiver decides how much is on its way.
 public struct BlobExchange: Sendable {
@@ -24,7 +24,11 @@ public struct BlobExchange: Sendable {
     }
 
     public struct Figures: Equatable, Sendable {
+        /// The number and the size of the files. `BlobKeeper` fills them in.
         public var stored = 0
+        public var bytes: UInt64 = 0
+        /// Whether this server knows of no blob that it owes, but has not looked everywhere yet.
+        public var isCounting = false
         /// Blobs that tuples refer to, and that are not here.
         public var missing = 0
         /// The missing blobs without which this server does not have its share yet. Another server has them, or may have them.
@@ -66,12 +70,14 @@ public struct BlobExchange: Sendable {
     var missing = MissingBlobs()
     private var fetched: UInt64 = 0
 
-    /// The blobs that are durable here.
-    private var stored: Set<BlobID>
-    private var referred: Set<BlobID> = []
-    private var knowsAllReferences = false
+    /// Nil until this server has heard of all references.
+    private var references: (any ReferredBlobs)?
+    /// The folders that must be compared with the references before this server knows what it owes. Each has an estimate of its missing blobs.
+    private(set) var doubtful: [UInt8: Int] = [:]
     /// Stored blobs without references, and since when they have none, or when they were last added.
     private var loose: [BlobID: MonotonicTime] = [:]
+    /// Whether a comparison has found more blobs without references than `looseLimit` allows.
+    var hasMoreLoose = false
     /// Since when this server has followed the log without a break; nil if it does not.
     private var currentSince: MonotonicTime?
     private var sweptAt = MonotonicTime.zero
@@ -87,12 +93,11 @@ public struct BlobExchange: Sendable {
     private static let downMilliseconds: UInt64 = 10_000
     private static let sweepMilliseconds: UInt64 = 10_000
     private static let removedPerSweep = 1_000
+    /// Comparisons note no more loose blobs than this. A later round finds the others.
+    private static let looseLimit = 100_000
 
-    public init(
-        own: NodeID, stored: [BlobID], settings: BlobSettings = BlobSettings(), now: MonotonicTime, seed: UInt64
-    ) {
+    public init(own: NodeID, settings: BlobSettings = BlobSettings(), now: MonotonicTime, seed: UInt64) {
         self.own = own
-        self.stored = Set(stored)
         self.settings = settings
         self.now = now
         random = SplitMix(seed: seed)
@@ -100,10 +105,14 @@ public struct BlobExchange: Sendable {
 
     public var figures: Figures {
         var figures = Figures()
-        figures.stored = stored.count
-        figures.missing = missing.count
+        figures.missing = missing.count + unseen
         figures.fetched = fetched
-        figures.owed = settings.mutations.contains(.readyWithoutFiles) ? 0 : missing.owedCount
+        // A single server has nobody to fetch anything from.
+        let isAlone = members.isOpen && members.others.isEmpty
+        if !isAlone, !settings.mutations.contains(.readyWithoutFiles) {
+            figures.owed = missing.owedCount + unseen
+            figures.isCounting = figures.owed == 0 && !doubtful.isEmpty
+        }
         figures.lost = missing.lostCount
         figures.lacking = lacking.filter { now.since($0.value.toldAt) < Self.believedMilliseconds * 1_000_000 }
             .mapValues(\.count)
@@ -122,7 +131,18 @@ public struct BlobExchange: Sendable {
         return restUntil > now ? min(restUntil, soon) : soon
     }
 
-    public func isStored(_ id: BlobID) -> Bool { stored.contains(id) }
+    /// The estimated number of missing blobs that no comparison has found yet.
+    private var unseen: Int { doubtful.values.reduce(0, +) }
+
+    /// False while so many blobs are owed that the next comparison must wait. A new server of a large site lacks millions.
+    var hasRoomForMissing: Bool { missing.owedCount < settings.owedAtOnce }
+
+    private func isReferred(_ id: BlobID) -> Bool { references?.contains(id) ?? false }
+
+    /// Whether this server takes a blob to be here.
+    func expects(_ id: BlobID) -> Bool {
+        loose[id] != nil || !missing.contains(id) && doubtful[id.folder] == nil && isReferred(id)
+    }
 
     func isDown(_ server: NodeID) -> Bool { now.since(heardAt[server] ?? now) >= Self.downMilliseconds * 1_000_000 }
 
@@ -155,21 +175,22 @@ public struct BlobExchange: Sendable {
     /// - Parameter room: the bytes for which this server's disk still has room.
     public mutating func measured(room: UInt64) { rooms[own] = room }
 
-    public mutating func receive(_ message: BlobMessage, from sender: NodeID) {
+    /// - Parameter isStored: whether the blob is durable here. Only an offer, a want and a mismatch depend on that.
+    public mutating func receive(_ message: BlobMessage, from sender: NodeID, isStored: Bool) {
         silent.remove(sender)
         if isDown(sender) { missing.serverReturned() }
         heardAt[sender] = now
         let id = message.id
         switch message.content {
         case .offer(let number):
-            guard isStored(id) else { return fetch(id, offeredBy: sender, number) }
+            guard isStored else { return fetch(id, offeredBy: sender, number) }
             keep(id)
             effects.append(.send(BlobMessage(id, .stored(number: number)), to: sender))
         case .stored(let number): heardStored(id, number, by: sender)
         case .want(let offset, let count):
             isTaken(id)
             effects.append(
-                isStored(id)
+                isStored
                     ? .serve(id, offset: offset, count: count, to: sender)
                     : .send(BlobMessage(id, .absent), to: sender))
         case .piece(let offset, let total, let bytes): take(id, offset, total, bytes, from: sender)
@@ -180,28 +201,56 @@ public struct BlobExchange: Sendable {
         case .lacks(let count): lacking[sender] = (count, now)
         case .room(let count): rooms[sender] = count
         case .mismatch:
-            if isStored(id) { effects.append(.check(id)) }
+            if isStored { effects.append(.check(id)) }
         }
     }
 
-    public mutating func refer(_ change: BlobReferences) {
-        switch change {
-        case .all(let all):
-            knowsAllReferences = true
-            referred = all
-            loose = loose.filter { !all.contains($0.key) }
-            for id in stored where !all.contains(id) && loose[id] == nil { loose[id] = now }
-            missing = MissingBlobs(all.subtracting(stored).sorted())
-        case .added(let id):
-            referred.insert(id)
-            loose[id] = nil
-            if !isStored(id) { missing.add(id) }
-        case .removed(let id):
-            referred.remove(id)
-            missing.remove(id)
-            if isStored(id) { loose[id] = now }
+    // MARK: - References
+
+    /// - Parameter stored: the summary of the blobs that a folder has here; nil if it is not known.
+    public mutating func refer(to references: any ReferredBlobs, stored: (UInt8) -> BlobSummary?) {
+        (self.references, missing, doubtful) = (references, MissingBlobs(), [:])
+        for folder in UInt8.min...UInt8.max {
+            let (needed, here) = (references.summary(ofFolder: folder), stored(folder))
+            guard needed.count > 0, needed != here || needed.count <= FolderTallies.smallFolder else { continue }
+            doubtful[folder] = here.map { max(0, needed.count - $0.count) } ?? 0
         }
     }
+
+    /// Finds the blobs of a folder that are missing, and those without references.
+    /// - Parameter stored: the folder's blobs that are durable here.
+    /// - Returns: the number of blobs on the larger side.
+    @discardableResult
+    public mutating func compare(_ folder: UInt8, stored: [BlobID]) -> Int {
+        guard let references else { return stored.count }
+        var needed = Set(references.blobs(inFolder: folder))
+        let count = max(needed.count, stored.count)
+        for id in stored {
+            missing.remove(id)
+            if needed.remove(id) != nil {
+                loose[id] = nil
+            } else if loose[id] == nil {
+                if loose.count < Self.looseLimit { loose[id] = now } else { hasMoreLoose = true }
+            }
+        }
+        for id in needed.sorted() { miss(id) }
+        doubtful[folder] = nil
+        return count
+    }
+
+    public mutating func gainedReference(_ id: BlobID, isStored: Bool) {
+        loose[id] = nil
+        if !isStored { miss(id) }
+    }
+
+    public mutating func lostReference(_ id: BlobID, isStored: Bool) {
+        missing.remove(id)
+        if isStored { loose[id] = now }
+    }
+
+    private mutating func miss(_ id: BlobID) { missing.add(id, isOwed: !doubtful.isEmpty) }
+
+    // MARK: - Files
 
     /// Notes that a blob from another server has arrived as a whole.
     /// - Parameter isSound: whether its bytes match its name, and are durable.
@@ -210,29 +259,30 @@ public struct BlobExchange: Sendable {
         guard isSound else { return beginAnew(id, fetch.transfer.senders) }
         fetched += 1
         arrived(id)
-        if fetch.offers.isEmpty, !referred.contains(id) { borrowed.insert(id) }
+        if fetch.offers.isEmpty, !isReferred(id) { borrowed.insert(id) }
     }
 
     /// Deletes a blob that was fetched only for a reader.
     public mutating func release(_ id: BlobID) {
-        guard borrowed.remove(id) != nil, !referred.contains(id) else { return }
+        guard borrowed.remove(id) != nil, !isReferred(id) else { return }
         remove(id)
     }
 
     /// Notes that a blob was damaged, and is no longer here.
     public mutating func lost(_ id: BlobID) {
-        stored.remove(id)
         borrowed.remove(id)
         loose[id] = nil
+        let own = own
         adding[id]?.holders.remove(own)
-        if referred.contains(id) { missing.add(id) }
+        if isReferred(id) { miss(id) }
     }
 
     // MARK: - Reports to other servers
 
     /// Nil if this server may not have heard of all references.
     private var ownLack: UInt64? {
-        knowsAllReferences && currentSince != nil ? UInt64(missing.comingCount) : nil
+        let count = missing.comingCount + unseen
+        return references != nil && currentSince != nil && (doubtful.isEmpty || count > 0) ? UInt64(count) : nil
     }
 
     /// Reports figures, so that nobody removes a server that has blobs that the others lack, or adds blobs that do not fit on another's disk.
@@ -259,11 +309,10 @@ public struct BlobExchange: Sendable {
 
     /// Notes that a blob is durable here, and was wanted just now.
     mutating func keep(_ id: BlobID) {
-        let isNew = stored.insert(id).inserted
         borrowed.remove(id)
         missing.remove(id)
-        guard !referred.contains(id), isNew || !settings.mutations.contains(.addingRenewsNothing) else { return }
-        loose[id] = now
+        guard loose[id] == nil || !settings.mutations.contains(.addingRenewsNothing) else { return }
+        loose[id] = isReferred(id) ? nil : now
     }
 
     /// Deletes blobs that have had no references for long, but only if this server would have heard of new ones.
@@ -272,15 +321,15 @@ public struct BlobExchange: Sendable {
         guard now.since(sweptAt) >= min(kept, Self.sweepMilliseconds * 1_000_000) else { return }
         sweptAt = now
         let hasHeard = currentSince.map { now.since($0) >= kept } ?? false
-        guard knowsAllReferences, hasHeard || settings.mutations.contains(.deletesWhileBehind) else { return }
+        guard let references, hasHeard || settings.mutations.contains(.deletesWhileBehind) else { return }
         for id in loose.filter({ now.since($0.value) >= kept }).keys.sorted().prefix(Self.removedPerSweep) {
-            remove(id)
+            // The news of a reference may still be on its way, or may have been lost in a rebuild of the index.
+            if references.isUnused(id) { remove(id) } else if references.contains(id) { loose[id] = nil }
         }
     }
 
     private mutating func remove(_ id: BlobID) {
         loose[id] = nil
-        stored.remove(id)
         borrowed.remove(id)
         effects.append(.remove(id))
     }

@@ -1,4 +1,4 @@
-/// The times for the exchange of blobs, in milliseconds. They are the same at all servers, except in tests.
+/// The times and limits for the exchange of blobs. They are the same at all servers, except in tests.
 public struct BlobSettings: Sendable {
     /// A blob without references is deleted this long after it was last added or referred to.
     public var keptMilliseconds: UInt64 = 7_200_000
@@ -10,6 +10,8 @@ public struct BlobSettings: Sendable {
     public var answerMilliseconds: UInt64 = 1_000
     /// A blob that no server had is asked for again after this time.
     public var missingMilliseconds: UInt64 = 60_000
+    /// While a server owes this many blobs, it looks for no further ones.
+    public var owedAtOnce = 50_000
     public var mutations: BlobMutations = []
 
     public init() {}

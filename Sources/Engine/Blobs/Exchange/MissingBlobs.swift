@@ -37,15 +37,12 @@ struct MissingBlobs: Sendable {
     /// The length of both queues.
     var queuedCount: Int { next.count + later.count }
 
-    /// - Parameter ids: the blobs in the order in which to fetch them.
-    init(_ ids: [BlobID] = []) {
-        self.ids = Set(ids)
-        (next, queued, owed) = (Deque(ids), self.ids, self.ids)
-    }
+    func contains(_ id: BlobID) -> Bool { ids.contains(id) }
 
-    mutating func add(_ id: BlobID) {
+    /// - Parameter isOwed: whether this server is still looking for the blobs that it lacked when it learned all references.
+    mutating func add(_ id: BlobID, isOwed: Bool) {
         guard ids.insert(id).inserted else { return }
-        if !owed.isEmpty { owed.insert(id) }
+        if isOwed || !owed.isEmpty { owed.insert(id) }
         if queued.insert(id).inserted { next.append(id) }
     }
 

@@ -11,10 +11,11 @@ public struct BlobDirectory<Files: FileSystem>: Sendable {
     /// Bytes that always stay free on the disk, because the log needs them.
     private let freeBytesKept: UInt64
     private let mutations: BlobMutations
-    /// The numbers of the folders that exist durably.
-    private var folders: Set<UInt8> = []
-    /// By how many bytes the files have grown since this value was made.
-    public private(set) var growth: Int64 = 0
+    /// The folders that are durable with all their names. An earlier process may have ended before it synced a folder.
+    private var durable: Set<UInt8> = []
+    var tallies = FolderTallies()
+    /// The contents of the file with the tallies.
+    private var savedTallies: [UInt8] = []
 
     private static var temporarySuffix: String { ".tmp" }
     /// The bytes that are written or read at a time.
@@ -27,32 +28,48 @@ public struct BlobDirectory<Files: FileSystem>: Sendable {
         self.mutations = mutations
     }
 
-    private func folder(_ number: UInt8) -> String {
-        let digits = String(number, radix: 16)
-        return "\(path)/\(digits.utf8.count < 2 ? "0" : "")\(digits)"
-    }
-
-    private func place(_ id: BlobID) -> String { "\(folder(id.firstByte))/\(id)" }
+    private func folder(_ number: UInt8) -> String { "\(path)/\(BlobID.name(ofFolder: number))" }
+    private func place(_ id: BlobID) -> String { "\(folder(id.folder))/\(id)" }
     private func temporary(_ id: BlobID) -> String { place(id) + Self.temporarySuffix }
 
-    // MARK: - Reading
+    // MARK: - Listing
 
-    /// All blobs by their names, in ascending order. Removes files that an earlier process left unfinished, and makes the names durable.
+    /// All blobs by their names, in ascending order. Removes unfinished files, and makes the names durable.
     public mutating func list() throws(FileSystemError) -> [BlobID] {
         var found: [BlobID] = []
-        for number in UInt8.min...UInt8.max {
-            guard let names = try names(in: folder(number)) else { continue }
-            for name in names {
-                if let id = BlobID(name), id.firstByte == number {
-                    found.append(id)
-                } else if name.hasSuffix(Self.temporarySuffix) {
-                    try files.remove("\(folder(number))/\(name)")
-                }
-            }
-            try files.syncDirectory(folder(number))
-            folders.insert(number)
-        }
+        for number in UInt8.min...UInt8.max { found += try list(number) { _ in false } }
         return found
+    }
+
+    /// The same for one folder.
+    /// - Parameter isArriving: whether a blob is being received, so that its unfinished file must stay.
+    mutating func list(_ number: UInt8, isArriving: (BlobID) -> Bool) throws(FileSystemError) -> [BlobID] {
+        var found: [BlobID] = []
+        let names = try names(in: folder(number))
+        for name in names ?? [] {
+            if let id = BlobID(name), id.folder == number {
+                found.append(id)
+            } else if name.hasSuffix(Self.temporarySuffix),
+                BlobID(String(name.dropLast(Self.temporarySuffix.count))).map(isArriving) != true
+            {
+                try files.remove("\(folder(number))/\(name)")
+            }
+        }
+        if names == nil { durable.remove(number) } else { try makeDurable(number) }
+        tallies.listed(found, in: number)
+        return found
+    }
+
+    /// Whether a blob is durable here. False also if the disk does not tell.
+    mutating func has(_ id: BlobID) -> Bool { size(of: id) != nil && (try? makeDurable(id.folder)) != nil }
+
+    private func size(of id: BlobID) -> UInt64? { try? open(id)?.size() }
+
+    private mutating func makeDurable(_ number: UInt8) throws(FileSystemError) {
+        guard !durable.contains(number) else { return }
+        try files.createDirectory(folder(number))
+        try files.syncDirectory(folder(number))
+        durable.insert(number)
     }
 
     private func names(in folder: String) throws(FileSystemError) -> [String]? {
@@ -63,6 +80,32 @@ public struct BlobDirectory<Files: FileSystem>: Sendable {
             return nil
         }
     }
+
+    // MARK: - Tallies
+
+    private var talliesPath: String { "\(path)/tallies" }
+
+    /// Without the file, or if it is damaged, all folders are listed.
+    mutating func loadTallies() {
+        savedTallies = (try? files.open(talliesPath, .read).readAll()) ?? []
+        tallies = FolderTallies(savedTallies) ?? FolderTallies()
+    }
+
+    /// The file is not synced, and a failure is tried again by the next call. An older file only makes the next start list more folders.
+    mutating func saveTallies() {
+        let (encoded, temporary) = (tallies.encoded, talliesPath + Self.temporarySuffix)
+        guard encoded != savedTallies, (try? files.open(temporary, .create).write(encoded, at: 0)) != nil,
+            (try? files.rename(temporary, to: talliesPath)) != nil
+        else { return }
+        savedTallies = encoded
+    }
+
+    /// See `FolderTallies.measure`.
+    mutating func measure(upTo limit: Int) -> Int {
+        tallies.measure(upTo: limit) { [directory = self] in directory.size(of: $0) ?? 0 }
+    }
+
+    // MARK: - Reading
 
     /// - Returns: nil if there is no such blob.
     public func open(_ id: BlobID) throws(FileSystemError) -> Files.File? {
@@ -155,14 +198,19 @@ public struct BlobDirectory<Files: FileSystem>: Sendable {
         let size = try file.size()
         file.close()
         try files.remove(place(id))
-        growth -= Int64(size)
+        tallies.change(id, bytes: size, isPresent: false)
     }
 
     private mutating func publish(_ file: Files.File, _ id: BlobID) throws(FileSystemError) {
         try file.syncData()
+        let (former, size) = (size(of: id), try file.size())
         try files.rename(temporary(id), to: place(id))
-        if !mutations.contains(.nameNotSynced) { try files.syncDirectory(folder(id.firstByte)) }
-        growth += Int64(try file.size())
+        if let former { tallies.change(id, bytes: former, isPresent: false) }
+        tallies.change(id, bytes: size, isPresent: true)
+        guard !mutations.contains(.nameNotSynced) else { return }
+        let wasDurable = durable.remove(id.folder) != nil
+        try files.syncDirectory(folder(id.folder))
+        if wasDurable { durable.insert(id.folder) }
     }
 
     /// The number of bytes that can still be added; nil if the disk does not report it.
@@ -176,13 +224,9 @@ public struct BlobDirectory<Files: FileSystem>: Sendable {
     private mutating func makeRoom(
         for id: BlobID, _ bytes: UInt64, keeping kept: UInt64
     ) throws(FileSystemError) {
-        let folder = folder(id.firstByte)
-        if !folders.contains(id.firstByte) {
-            try files.createDirectory(folder)
-            folders.insert(id.firstByte)
-        }
+        try makeDurable(id.folder)
         guard kept > 0 else { return }
-        let free = try files.freeBytes(at: folder)
+        let free = try files.freeBytes(at: folder(id.folder))
         guard free >= bytes + kept else {
             throw FileSystemError(
                 "write", place(id), .noSpace,

@@ -15,24 +15,33 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
 
     public private(set) var directory: BlobDirectory<Files>
     private var exchange: BlobExchange
-    /// When to measure the disk's free room again.
+    private var survey = BlobSurvey()
+    /// When to measure the disk's free room again, and when to save the tallies.
     private var measuresAt = MonotonicTime.zero
+    private var savesAt = MonotonicTime.zero
     private var warning = DiskWarning()
     /// Receives messages for an operator.
     private let onNotice: @Sendable (String) -> Void
 
-    /// - Parameter stored: the blobs that the directory lists.
+    private static var savingMilliseconds: UInt64 { 10_000 }
+
     public init(
-        _ directory: BlobDirectory<Files>, stored: [BlobID], own: NodeID, settings: BlobSettings = BlobSettings(),
+        _ directory: BlobDirectory<Files>, own: NodeID, settings: BlobSettings = BlobSettings(),
         now: MonotonicTime, seed: UInt64, onNotice: @escaping @Sendable (String) -> Void
     ) {
         self.directory = directory
-        exchange = BlobExchange(own: own, stored: stored, settings: settings, now: now, seed: seed)
+        self.directory.loadTallies()
+        exchange = BlobExchange(own: own, settings: settings, now: now, seed: seed)
         self.onNotice = onNotice
     }
 
-    public var figures: BlobExchange.Figures { exchange.figures }
-    public var nextTime: MonotonicTime { exchange.nextTime }
+    public var figures: BlobExchange.Figures {
+        var figures = exchange.figures
+        (figures.stored, figures.bytes) = (directory.tallies.count, directory.tallies.bytes)
+        return figures
+    }
+
+    public var nextTime: MonotonicTime { min(exchange.nextTime, survey.nextTime) }
 
     // MARK: - Inputs
 
@@ -43,8 +52,17 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
             if let sentence = warning.sentence(room: room) { onNotice(sentence) }
         }
         exchange.advance(to: now, isCurrent: isCurrent)
+        // The exchange has just decided to delete files, which the survey must not find.
         perform()
+        survey.step(&directory, &exchange, onNotice: onNotice)
+        perform()
+        guard now >= savesAt else { return }
+        savesAt = now.advanced(byMilliseconds: Self.savingMilliseconds)
+        directory.saveTallies()
     }
+
+    /// Call this last, so that the next start lists few folders.
+    public mutating func stop() { directory.saveTallies() }
 
     public mutating func update(_ members: BlobMembers) {
         exchange.update(members)
@@ -52,24 +70,36 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
     }
 
     public mutating func refer(_ change: BlobReferences) {
-        exchange.refer(change)
+        switch change {
+        case .all(let references):
+            exchange.refer(to: references, stored: directory.tallies.summary)
+            survey.restart()
+            survey.step(&directory, &exchange, onNotice: onNotice)
+        case .added(let id): exchange.gainedReference(id, isStored: directory.has(id))
+        case .removed(let id): exchange.lostReference(id, isStored: directory.has(id))
+        }
         perform()
     }
 
     public mutating func receive(_ message: BlobMessage, from sender: NodeID) {
-        if case .want(let offset, let count) = message.content, !exchange.isStored(message.id),
+        let isStored =
+            switch message.content {
+            case .offer, .want, .mismatch: directory.has(message.id)
+            case .stored, .piece, .absent, .lacks, .room: false
+            }
+        if case .want(let offset, let count) = message.content, !isStored,
             let (total, bytes) = copies(message.id, offset, count)
         {
             messages.append((BlobMessage(message.id, .piece(offset: offset, total: total, bytes)), sender))
             return
         }
-        exchange.receive(message, from: sender)
+        exchange.receive(message, from: sender, isStored: isStored)
         perform()
     }
 
     public mutating func add(_ content: [UInt8], as id: BlobID, for request: UInt64) {
         do throws(FileSystemError) {
-            if !exchange.isStored(id) { try directory.add(content, as: id) }
+            if !directory.has(id) { try directory.add(content, as: id) }
             exchange.add(id, for: request)
         } catch {
             if !error.isNoSpace { onNotice("a blob could not be written: \(error)") }
@@ -79,13 +109,14 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
     }
 
     public mutating func find(_ id: BlobID, for request: UInt64) {
+        if directory.has(id) { return outcomes.append((request, .success(true))) }
         exchange.find(id, for: request)
         perform()
     }
 
     /// Checks a blob, because somebody who read it found wrong bytes, or none.
     public mutating func check(_ id: BlobID) {
-        if exchange.isStored(id) { verify(id) }
+        if directory.has(id) || exchange.expects(id) { verify(id) }
         perform()
     }
 

@@ -80,17 +80,8 @@ final class BlobThread<Files: FileSystem>: Sendable {
 
     private func run() {
         defer { ended.close() }
-        var directory = directory
-        var stored: [BlobID] = []
-        do throws(FileSystemError) {
-            stored = try directory.list()
-        } catch {
-            onNotice("the picture files cannot be listed, so the needed ones are fetched again: \(error)")
-        }
-        meters.measureBlobs(stored, in: directory)
         var keeper = BlobKeeper(
-            directory, stored: stored, own: own, settings: settings, now: .current, seed: .random(in: 1 ... .max),
-            onNotice: onNotice)
+            directory, own: own, settings: settings, now: .current, seed: .random(in: 1 ... .max), onNotice: onNotice)
         var replies: [UInt64: Reply] = [:]
         var requests: UInt64 = 0
         var isCurrent = false
@@ -108,9 +99,9 @@ final class BlobThread<Files: FileSystem>: Sendable {
                 tell(&keeper, &replies)
             }
             tell(&keeper, &replies)
-            meters.setBlobs(
-                keeper.figures, growth: keeper.directory.growth, referenceLists: jobs.count(where: \.isReferenceList))
+            meters.setBlobs(keeper.figures, referenceLists: jobs.count(where: \.isReferenceList))
         }
+        keeper.stop()
         for reply in replies.values { reply.resume(returning: .failure(.stopping)) }
     }
 

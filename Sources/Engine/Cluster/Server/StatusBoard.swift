@@ -33,14 +33,14 @@ final class StatusBoard: Sendable {
         current.snapshotSave = readings.snapshotSave
         current.snapshotFailures = readings.snapshotFailures
         current.blobs = readings.blobs
-        current.isCountingBlobs = readings.unreadReferenceLists > 0
+        current.isCountingBlobs = readings.unreadReferenceLists > 0 || readings.blobs.isCounting
         current.cluster.lostPictures = UInt64(readings.blobs.lost)
         for i in current.cluster.members.indices {
             let id = current.cluster.members[i].id
             current.cluster.members[i].missingPictures = readings.blobs.lacking[id]
             current.cluster.members[i].pictureRoom = readings.blobs.rooms[id]
         }
-        current.blobBytes = UInt64(max(0, readings.blobBytes.atStart + readings.blobBytes.growth))
+        current.blobBytes = readings.blobs.bytes
         current.cluster.time = clock.now
         current.cluster.clockCorrections = clock.corrections
         current.cluster.commitLatency = current.commitLatency.percentiles

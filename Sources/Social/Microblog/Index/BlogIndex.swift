@@ -192,7 +192,7 @@ package final class BlogIndex: Sendable {
             return former
         }
         // An incomplete index must not report its references, because the store deletes all other blobs.
-        if isComplete { blobs.refer(.all(new.media.blobs)) }
+        if isComplete { blobs.refer(.all(IndexedBlobs(index: self))) }
     }
 
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.

@@ -16,10 +16,7 @@ struct PictureTable: Sendable {
     private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
     private(set) var reported: [UInt64: [UInt64: PictureRecord]] = [:]
-    /// The number of pictures that use each blob. Uploads of the same file share one.
-    private var references: [BlobID: Int] = [:]
-    /// Changes that the blob store has not heard of yet.
-    private var changes: [BlobReferences] = []
+    private(set) var blobs = BlobTable()
 
     /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
     mutating func set(_ id: UInt64, _ record: PictureRecord?) {
@@ -36,7 +33,7 @@ struct PictureTable: Sendable {
         records[id] = record
         pending[id] = record?.isProcessing == true ? record?.owner : nil
         if let record, record.files == nil { inTuples.insert(id) } else { inTuples.remove(id) }
-        refer(to: new, insteadOf: old)
+        blobs.refer(to: new, insteadOf: old)
     }
 
     mutating func set(_ copy: ReportedPost, isPresent: Bool) {
@@ -44,27 +41,9 @@ struct PictureTable: Sendable {
             let old = reported[picture]?[copy.tuple.rawValue]?.files?.blobs ?? []
             reported[picture, default: [:]][copy.tuple.rawValue] = isPresent ? record : nil
             if reported[picture]?.isEmpty ?? false { reported[picture] = nil }
-            refer(to: isPresent ? record.files?.blobs ?? [] : [], insteadOf: old)
+            blobs.refer(to: isPresent ? record.files?.blobs ?? [] : [], insteadOf: old)
         }
     }
 
-    private mutating func refer(to new: Set<BlobID>, insteadOf old: Set<BlobID>) {
-        for blob in new.subtracting(old) {
-            references[blob, default: 0] += 1
-            if references[blob] == 1 { changes.append(.added(blob)) }
-        }
-        for blob in old.subtracting(new) {
-            references[blob, default: 0] -= 1
-            guard references[blob] == 0 else { continue }
-            references[blob] = nil
-            changes.append(.removed(blob))
-        }
-    }
-
-    mutating func takeChanges() -> [BlobReferences] {
-        defer { changes = [] }
-        return changes
-    }
-
-    var blobs: Set<BlobID> { Set(references.keys) }
+    mutating func takeChanges() -> [BlobReferences] { blobs.takeChanges() }
 }

@@ -12,6 +12,7 @@ final class SimulatedBlobs {
         let startedAt: LogIndex
         /// The number of references that it knows; nil before it has learned all.
         var known: Int?
+        let referred = BlobSet()
     }
 
     private struct Letter {
@@ -39,10 +40,9 @@ final class SimulatedBlobs {
     private func emptyServer(_ machine: SimulatedServer) -> Server {
         var settings = BlobSettings()
         settings.mutations = cluster.options.blobMutations
-        var directory = BlobDirectory("blobs", files: SimulatedFileSystem(seed: machine.random.next()))
-        let stored = (try? directory.list()) ?? []
+        let directory = BlobDirectory("blobs", files: SimulatedFileSystem(seed: machine.random.next()))
         let keeper = BlobKeeper(
-            directory, stored: stored, own: machine.id, settings: settings, now: machine.clock(cluster.now),
+            directory, own: machine.id, settings: settings, now: machine.clock(cluster.now),
             seed: machine.random.next(), onNotice: { _ in })
         return Server(id: machine.id, keeper: keeper, startedAt: cluster.commit)
     }
@@ -61,7 +61,8 @@ final class SimulatedBlobs {
     func isReady(_ number: Int) -> Bool {
         let server = servers[number]
         let votes = cluster.servers[number].process?.replica.configuration.voters.contains(server.id) ?? false
-        return votes && server.known != nil && server.keeper.figures.owed == 0
+        let figures = server.keeper.figures
+        return votes && server.known != nil && figures.owed == 0 && !figures.isCounting
     }
 
     func copies(of id: BlobID) -> Int { servers.count { (try? $0.keeper.directory.open(id)) != nil } }
@@ -85,10 +86,15 @@ final class SimulatedBlobs {
         servers[number].keeper.update(BlobMembers(replica.configuration, own: id, isOpen: true))
         let applied = references.prefix { $0.index <= replica.appliedIndex }.map(\.id)
         if let known = servers[number].known {
-            for blob in applied.dropFirst(known) { servers[number].keeper.refer(.added(blob)) }
+            for blob in applied.dropFirst(known) {
+                servers[number].referred.change(blob, isPresent: true)
+                servers[number].keeper.refer(.added(blob))
+            }
             servers[number].known = applied.count
         } else if replica.leader != nil, replica.appliedIndex >= servers[number].startedAt {
-            servers[number].keeper.refer(.all(Set(applied)))
+            let referred = servers[number].referred
+            for blob in applied { referred.change(blob, isPresent: true) }
+            servers[number].keeper.refer(.all(referred))
             servers[number].known = applied.count
         }
         let time = cluster.servers[number].clock(cluster.now)
