@@ -82,6 +82,7 @@ let engine = folder(
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
         module("Storage", ["CSQLite", "ByteCoding", "WriteAheadLog"]),
+        module("TupleFiles", ["ByteCoding", "Raft", "TupleSpace", "WriteAheadLog", "Storage"]),
         module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", "StarlingCollections"]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", "StarlingCollections"]),
         module("Queues", ["WebBasics", "TupleSpace"]),
@@ -103,7 +104,7 @@ let engine = folder(
             [
                 "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
                 "Raft", "TupleSpace", "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport",
-                "Blobs",
+                "Blobs", "Storage", "TupleFiles",
             ]),
         module("ObjectStorage", ["InputFiles", "WebBasics", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
     ])
@@ -209,7 +210,7 @@ let verification = folder(
         module(
             "Simulation",
             [
-                "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs",
+                "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs", "TupleFiles",
                 "ReferenceModel", "StarlingCollections",
             ]),
         module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
@@ -223,6 +224,7 @@ let programs: [Target] = [
             "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
             "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
             "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
+            "TupleFiles",
             "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI", "LegacyClients", "Gateways",
             "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP", "CommandArguments", "ServerLogging",
             "StarlingSockets", "YAMLNodes", "CLibraryVersions",
@@ -279,6 +281,9 @@ let engineTests = folder(
         tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
         tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
         tests("StorageTests", ["TestPlan", "Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
+        tests(
+            "TupleFilesTests",
+            ["TupleFiles", "TupleSpace", "WriteAheadLog", "Storage", "Raft", "Simulation", "ByteCoding"]),
         tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
         tests(
             "PeerTransportTests",

@@ -120,12 +120,12 @@ final class ServerBackups: SiteBackups {
         guard let index = await server.saveSnapshot() else {
             throw CLIError(.failed, "no snapshot could be written within five minutes: see this server's log")
         }
-        return try await blocking { [data] () throws in
-            let snapshots = try SnapshotInspection.inspect(data, files: PosixFileSystem())
-            guard let newest = snapshots.first(where: { $0.problem == nil && $0.place.index >= index }) else {
-                throw CLIError(.failed, "the snapshot at log index \(index) in \(data) cannot be read")
+        return try await blocking { [server] () throws in
+            let file = try server.fileOfSnapshot(at: index)
+            if let problem = try SnapshotInspection.inspect(file: file, files: PosixFileSystem()).problem {
+                throw CLIError(.failed, "the snapshot at log index \(index) cannot be read: \(problem)")
             }
-            return newest.file
+            return file
         }
     }
 

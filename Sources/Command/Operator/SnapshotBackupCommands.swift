@@ -20,7 +20,8 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
               starling operator snapshot save --out backup.snapshot --operator-file operator.json
 
             This downloads a snapshot of everything that a server has applied, over the client port. With a data directory \
-            it copies the newest valid snapshot there, which lacks later log entries; the server may be running:
+            it copies the newest valid snapshot there, which lacks later log entries; the server may be running, unless it has moved old \
+            posts to its disk:
 
               starling operator snapshot save data --out backup.snapshot
 
@@ -54,7 +55,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
         guard let newest = snapshots.first(where: { $0.problem == nil }) else {
             throw CLIError(.notFound, "there is no valid snapshot in \(directory)")
         }
-        try BackupFile(target).copy(newest.file)
+        try BackupFile(target).copy(FullSnapshot.file(of: newest, in: dataDirectory(directory)))
         Terminal.line("\(newest.place) is in \(target)")
     }
 

@@ -116,6 +116,8 @@ struct ServeCommand: AsyncParsableCommand {
     var trailingEntries: String?
     @Option(help: Setting.memoryMebibytes.help)
     var memoryMebibytes: String?
+    @Option(help: Setting.diskMebibytes.help)
+    var diskMebibytes: String?
     @Option(help: Setting.trailingMebibytes.help)
     var trailingMebibytes: String?
     @Option(help: Setting.segmentMebibytes.help)
@@ -181,7 +183,8 @@ struct ServeCommand: AsyncParsableCommand {
                 .curve: noCurve ? "no" : nil, .leaseReads: leaseReads ? "yes" : nil,
                 .snapshotEntries: snapshotEntries, .trailingEntries: trailingEntries,
                 .trailingMebibytes: trailingMebibytes, .segmentMebibytes: segmentMebibytes,
-                .memoryMebibytes: memoryMebibytes, .logFormat: logFormat, .logLevel: logLevel,
+                .memoryMebibytes: memoryMebibytes, .diskMebibytes: diskMebibytes, .logFormat: logFormat,
+                .logLevel: logLevel,
             ], config: config)
         let listed = try await ListedStart.begin(settings)
         var plan = try await ServePlan(settings)

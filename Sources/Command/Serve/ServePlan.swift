@@ -82,6 +82,8 @@ struct ServePlan {
         configuration.settings.trailingBytes = try settings.count(.trailingMebibytes) << 20
         let memory = try settings[.memoryMebibytes].map { _ in UInt64(try settings.count(.memoryMebibytes)) << 20 }
         configuration.settings.useMemory(min(memory ?? ServerMemory.ofMachine(), ServerMemory.ofProcess()))
+        let disk = try settings[.diskMebibytes].map { _ in UInt64(try settings.count(.diskMebibytes)) << 20 }
+        configuration.settings.useDisk(disk ?? ServerDisk.size(at: data))
         configureMedia(memory: memory ?? ServerMemory.ofMachine())
         configuration.log.segmentBytes = UInt64(try settings.count(.segmentMebibytes, atMost: 1_024)) << 20
     }

@@ -109,6 +109,11 @@ extension ReplicaSettings {
     /// - Parameter room: the memory of this server, in bytes.
     mutating func useMemory(_ room: UInt64) {
         memoryForTuples = max(8 << 20, (room - min(128 << 20, room / 4)) / 2)
+        var file = TupleFileSettings()
+        file.maximumBytes = Int(clamping: memoryForTuples)
+        file.keptBytes = min(file.keptBytes, file.maximumBytes / 4)
+        file.stepBytes = min(file.stepBytes, file.maximumBytes / 4)
+        tupleFile = file
         let part = Int(clamping: room / 8)
         longestLogBytes = part
         snapshotBytes = min(snapshotBytes, part)

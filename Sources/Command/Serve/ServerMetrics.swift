@@ -176,6 +176,22 @@ enum ServerMetrics {
                 "starling_memory_limit_bytes",
                 "The memory limit for tuples, set by the smallest server; 0 until it is known.",
                 number(status.memoryLimit)),
+            .gauge(
+                "starling_post_bytes", "Estimated size of the posts and other tuples that may move to disk.",
+                Double(status.diskUse)),
+            .gauge(
+                "starling_post_limit_bytes",
+                "The limit for posts, set by the smallest disk; 0 while they count against the memory.",
+                number(status.diskLimit)),
+            .gauge(
+                "starling_post_memory_bytes", "Estimated size of the posts that this server has in memory.",
+                Double(status.movableBytes)),
+            .gauge(
+                "starling_file_tuples", "Tuples that this server has only in its tuple file.",
+                Double(status.tuplesInFile)),
+            .counter(
+                "starling_long_entries_total",
+                "Log entries that read so much of the tuple file that later ones waited.", number(status.longEntries)),
             .gauge("starling_waiters", "Takes that wait for a tuple.", Double(status.cluster.waiters)),
             .gauge("starling_watches", "Reads that wait for a tuple at this server.", Double(status.watches)),
             .gauge("starling_subscriptions", "Subscribers at this server.", Double(status.subscriptions)),

@@ -56,25 +56,7 @@ struct ServerProcess {
         let isRestored = try await blocking { () throws in try staged.finish() }
         if isRestored { log.say("the restored backup is in \(configuration.dataDirectory)") }
         let (removals, removal) = AsyncStream<String>.makeStream()
-        // At the first start of a cluster, this call waits for the other servers. A signal simply ends the process until then.
-        let server = try await blocking { [configuration] () throws(StartFailure) in
-            try Server(
-                configuration,
-                statusJSON: { JSONText.text(of: $0) },
-                log: { [parent] in
-                    log.say($0, $1)
-                    parent?.tell("STATUS=\($1)")
-                },
-                onRemoved: { index in
-                    let place = index.map { " at log index \($0)" } ?? ""
-                    removal.yield("server \(own.name) was removed from the cluster\(place)")
-                },
-                onFailure: { reason in
-                    log.logger.critical("server \(own.name) cannot go on: \(reason)")
-                    // A clean stop could hang after a failure. Everything that matters is on the disk.
-                    _exit(ExitCode.failed.rawValue)
-                })
-        }
+        let server = try await start(configuration) { removal.yield($0) }
         let isMember = await isMember(server)
         if let problem = problem(with: server, isMember: isMember) {
             await blocking { server.stop() }
@@ -102,6 +84,46 @@ struct ServerProcess {
                     + "deleted")
         }
         log.say("server \(own.name) has stopped; its data is in \(configuration.dataDirectory)")
+    }
+
+    /// At the first start of a cluster, this waits for the other servers. A signal simply ends the process until then.
+    private func start(
+        _ configuration: ServerConfiguration, onRemoved: @escaping @Sendable (String) -> Void
+    ) async throws -> Server {
+        let (name, log) = (configuration.plan.name, log)
+        do throws(StartFailure) {
+            return try await blocking { () throws(StartFailure) in
+                try Server(
+                    configuration,
+                    statusJSON: { JSONText.text(of: $0) },
+                    log: { [parent] in
+                        log.say($0, $1)
+                        parent?.tell("STATUS=\($1)")
+                    },
+                    onRemoved: { index in
+                        let place = index.map { " at log index \($0)" } ?? ""
+                        onRemoved("server \(name) was removed from the cluster\(place)")
+                    },
+                    onFailure: { reason in
+                        log.logger.critical("server \(name) cannot go on: \(reason)")
+                        // A clean stop could hang after a failure. Everything that matters is on the disk.
+                        _exit(ExitCode.failed.rawValue)
+                    })
+            }
+        } catch {
+            guard error.needsBackup else { throw error }
+            throw CLIError(.failed, "\(error). \(await adviceOnBackups())")
+        }
+    }
+
+    private func adviceOnBackups() async -> String {
+        let place = plan.backups.location
+        let listing = Task { try await place.backups() }
+        guard let newest = try? await listing.value(within: .seconds(10)).last else {
+            return
+                "There is no backup in \(place): restore one from elsewhere with `starling operator snapshot restore`"
+        }
+        return "Restore its newest backup, \(place)/\(newest.name), with `starling operator snapshot restore`"
     }
 
     private func findsBackups() async -> Bool {

@@ -26,7 +26,8 @@ struct SettingsCheck {
     private static func check(_ setting: Setting, _ settings: Settings) throws(CLIError) {
         switch setting {
         case .curve, .open, .leaseReads, .requestLimits: _ = try settings.flag(setting)
-        case .memoryMebibytes, .snapshotEntries, .trailingEntries, .trailingMebibytes: _ = try settings.count(setting)
+        case .memoryMebibytes, .diskMebibytes, .snapshotEntries, .trailingEntries, .trailingMebibytes:
+            _ = try settings.count(setting)
         case .segmentMebibytes: _ = try settings.count(setting, atMost: 1_024)
         case .requestTimeout: _ = try settings.milliseconds(setting)
         case .servers, .join: _ = try ClusterAddress.endpoints(of: setting, settings)

@@ -49,6 +49,7 @@ enum Setting: String, CaseIterable {
     case backups
     case backupStore = "backup-store"
     case memoryMebibytes = "memory-mebibytes"
+    case diskMebibytes = "disk-mebibytes"
     case snapshotEntries = "snapshot-entries"
     case trailingEntries = "trailing-entries"
     case trailingMebibytes = "trailing-mebibytes"
@@ -247,6 +248,10 @@ enum Setting: String, CaseIterable {
                 "How much memory the server may use, in MiB: half of it is for tuples. The smallest server sets the limit for all. "
                     + "Default: what the machine or container has, shared by the servers that are started together.",
                 "count")
+        case .diskMebibytes:
+            Record(
+                "How much of its disk the server may use, in MiB: a quarter of it is for posts. The smallest server sets the limit for all. "
+                    + "Default: the size of the disk with the data directory.", "count")
         case .snapshotEntries:
             Record(
                 "Log entries between two snapshots while the state is small. A snapshot is also taken after 200000 "

@@ -40,7 +40,9 @@ extension Replica {
     public var needsAnotherPass: Bool {
         !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick
             || commands.batch.isEmpty && (commands[.short].canAdvance || commands[.long].canAdvance)
-            || snapshots.installing == nil && (!applying.entries.isEmpty || reads.long.canBegin)
+            || snapshots.installing == nil && reads.long.canBegin
+            || snapshots.installing == nil && applying.apart == nil
+                && (!applying.entries.isEmpty || settings.tupleFile != nil && machine.hasCopies)
     }
 
     /// Whether there is work that continues in every pass, or that waits for something else than a time.

@@ -101,6 +101,7 @@ public struct Replica: Sendable {
         leaderlessSince = now
         clocksAwaitedSince = now
         snapshots = SnapshotState(newest: recovered.snapshot)
+        snapshots.isNewestFull = machine.tupleFile == nil || machine.wasSpilled
         commands = CommandQueue(settings, seed: seed)
         requests = ClusterRequestQueue(seed: seed)
         random = SplitMix(seed: ~seed)
@@ -133,6 +134,8 @@ public struct Replica: Sendable {
     public var watchCount: Int { reads.watches.count }
     public var subscriptionCount: Int { subscriptions.count }
     public var newestSnapshotIndex: LogIndex { snapshots.newest.index }
+    /// The same if other servers and backups can use that snapshot, and otherwise 0.
+    public var newestFullSnapshotIndex: LogIndex { snapshots.isNewestFull ? snapshots.newest.index : .zero }
     /// The size of the newest snapshot's file, as reported by the shell.
     public var newestSnapshotBytes: Int {
         get { snapshots.newestBytes }
@@ -229,6 +232,7 @@ public struct Replica: Sendable {
         case .strain(let strain): peers.received(strain, from: sender, at: now)
         case .linkTest(let message): receive(message, from: sender)
         case .memory(let bytes): peers.hasMemory(bytes, sender)
+        case .disk(let bytes): peers.hasDisk(bytes, sender)
         case .snapshotRefused(let index, let reason): receiveSnapshotRefused(index, reason, from: sender)
         }
     }
@@ -243,6 +247,7 @@ public struct Replica: Sendable {
         beginReads()
         beginLongReads()
         continueSubscriptions()
+        advanceMove()
         considerSnapshot()
         reviewCluster()
         pumpSnapshots()

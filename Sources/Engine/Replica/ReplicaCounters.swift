@@ -15,4 +15,6 @@ public struct ReplicaCounters: Sendable {
     /// Transfers of leadership that this server began, and those that failed.
     public internal(set) var transfersBegun: UInt64 = 0
     public internal(set) var transfersFailed: UInt64 = 0
+    /// Entries that another thread has applied, because they read much of the tuple file.
+    public internal(set) var longEntries: UInt64 = 0
 }

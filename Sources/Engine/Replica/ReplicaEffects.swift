@@ -56,6 +56,8 @@ public struct ReplicaEffects: Sendable {
         public var image: StateImage
         /// Entries from here on stay in the log.
         public var keepFrom: LogIndex
+        /// Whether another server or a backup waits for it. It then needs the tuples of the tuple file, too.
+        public var needsFull: Bool
     }
 
     public struct SnapshotRead: Sendable, Equatable {
@@ -78,6 +80,10 @@ public struct ReplicaEffects: Sendable {
     public var events: [EventDelivery] = []
     public var endedSubscriptions: [(token: RequestToken, failure: Failure)] = []
     public var snapshotToTake: SnapshotToTake?
+    /// Bring the tuple file up to this state on another thread, and call `moved`.
+    package var tuplesToMove: TuplesToMove?
+    /// Apply this on another thread, and call `applied`.
+    package var entryToApply: EntryToApply?
     /// The log now begins with a snapshot that was received. Restore the state from its file and call `installed`.
     public var snapshotToLoad: SnapshotMetadata?
     /// Read this piece of a snapshot file, check it, and call `snapshotRead`.
@@ -97,7 +103,7 @@ public struct ReplicaEffects: Sendable {
     public var isEmpty: Bool {
         messages.isEmpty && writes.isEmpty && replies.isEmpty && events.isEmpty && endedSubscriptions.isEmpty
             && longReads == nil && snapshotToTake == nil && snapshotToLoad == nil && snapshotReads.isEmpty
-            && snapshotChunks.isEmpty
+            && snapshotChunks.isEmpty && tuplesToMove == nil && entryToApply == nil
             && notices.isEmpty && fatal == nil && clusterOutcomes.isEmpty && !membersChanged
     }
 
@@ -110,6 +116,8 @@ public struct ReplicaEffects: Sendable {
         events.removeAll(keepingCapacity: true)
         endedSubscriptions.removeAll(keepingCapacity: true)
         snapshotToTake = nil
+        tuplesToMove = nil
+        entryToApply = nil
         snapshotToLoad = nil
         snapshotReads.removeAll(keepingCapacity: true)
         snapshotChunks.removeAll(keepingCapacity: true)

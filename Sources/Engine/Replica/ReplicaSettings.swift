@@ -75,6 +75,10 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var statusIntervalMilliseconds: UInt64 = 250
     /// The bytes of memory that this server has for the tuplespace; 0 for no limit.
     public var memoryForTuples: UInt64 = 0
+    /// The same for the tuples that may move to disk; 0 if they count against the memory.
+    public var diskForTuples: UInt64 = 0
+    /// Nil if the shell moves no tuples to disk.
+    public var tupleFile: TupleFileSettings?
     public var version = STARLING_VERSION
     /// Deliberate faults, which the simulator must detect. Never set this in production.
     public var mutations: ReplicaMutations = []
@@ -120,4 +124,6 @@ public struct ReplicaMutations: OptionSet, Sendable {
     public static let compactionIgnoresCatchUps = ReplicaMutations(rawValue: 1 << 14)
     /// A leader lets heavy callers fill its uplink, although a follower gets too little of it.
     public static let stragglersAreIgnored = ReplicaMutations(rawValue: 1 << 15)
+    /// Tuples move to the tuple file before their snapshot is durable.
+    public static let movesBeforeSnapshot = ReplicaMutations(rawValue: 1 << 16)
 }

@@ -10,6 +10,8 @@ public enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The writes violate the order of the log. Nothing was written.
     case invalidWrite(String)
     case directory(LogDirectoryError)
+    /// The state in an intact snapshot cannot be built, for this reason. Nothing was given up.
+    case notLoaded(String)
 
     /// The error of an operation that did not affect existing data of the log.
     init(_ error: FileSystemError) { self = error.mayPass ? .diskFull(error) : .failed(error) }
@@ -26,6 +28,8 @@ public enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
             "this cannot be appended to the log: \(reason)"
         case .directory(let error):
             error.description
+        case .notLoaded(let reason):
+            reason
         }
     }
 }

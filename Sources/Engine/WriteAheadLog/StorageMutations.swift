@@ -29,4 +29,8 @@ public struct StorageMutations: OptionSet, Hashable, Sendable {
     public static let termOfDamageForgotten = StorageMutations(rawValue: 1 << 10)
     /// 22: a partly received snapshot is continued without being checked.
     public static let partialSnapshotBelieved = StorageMutations(rawValue: 1 << 11)
+    /// A thin snapshot is loaded with its tuple file, whichever state that has.
+    public static let anyTupleFileFits = StorageMutations(rawValue: 1 << 12)
+    /// A move deletes rows of the tuple file that a long read still needs.
+    public static let movesIgnoreReaders = StorageMutations(rawValue: 1 << 13)
 }

@@ -19,7 +19,7 @@ extension NaiveModel {
             return judge.mayAdminister(space) ? .policy(rights(at: index).policies[space]) : .refused
         case .tokens(let after, let limit): return tokens(after: after, limit, judge, at: index)
         // The reply estimates the size of the real tables, which this model does not have.
-        case .memory: return .refused
+        case .memory, .disk: return .refused
         // This works only for the present state, because the model does not remember earlier holders.
         case .held(let space, let id):
             return judge.who.isAdmin ? .count(UInt64(heldSlots(in: space, before: id).count)) : .refused

@@ -295,7 +295,8 @@ extension TupleSpace.Operation {
         switch self {
         case .take(_, _, _, let holds): !holds
         case .statement(let transaction): !transaction.holds
-        case .openSession, .endSession, .expireSessions, .raiseLevel, .limitMemory, .cancel, .release, .releaseLater,
+        case .openSession, .endSession, .expireSessions, .raiseLevel, .limitMemory, .limitDisk, .cancel, .release,
+            .releaseLater,
             .leave, .acknowledge, .keyed:
             false
         default: true

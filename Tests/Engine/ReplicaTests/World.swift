@@ -46,6 +46,9 @@ struct World {
         var longReads: [LongReadsToAnswer] = []
         /// They are answered when the test says so, by `answerLongReads`.
         var longReadsAreSlow = false
+        /// Work on the tuple file, which only the test performs.
+        var moves: [TuplesToMove] = []
+        var entryToApply: EntryToApply?
         var isDown = false
         /// Its writes stay where they are.
         var diskIsStuck = false
@@ -162,6 +165,8 @@ struct World {
             servers[i].longReads.append(reads)
             if !servers[i].longReadsAreSlow { answerLongReads(i) }
         }
+        if let move = effects.tuplesToMove { servers[i].moves.append(move) }
+        if let entry = effects.entryToApply { servers[i].entryToApply = entry }
         performSnapshots(i, effects)
     }
 

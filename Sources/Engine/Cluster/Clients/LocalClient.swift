@@ -1,5 +1,6 @@
 import ByteCoding
 import ClientProtocol
+import InputFiles
 import Raft
 import Replica
 import Synchronization
@@ -231,8 +232,14 @@ final class LocalClient: Sendable {
     func find(
         _ ids: ArraySlice<TupleID>, matching template: Template, in space: String, as credential: Credential
     ) async throws(Failure) -> FoundTuples {
-        try await onReplica { replica throws(Failure) in
-            try replica.machine.find(ids, matching: template, in: space, as: credential)
+        let found = try await onReplica { replica throws(Failure) in
+            try replica.machine.findQuickly(ids, matching: template, in: space, as: credential)
+        }
+        if let found { return found }
+        // Nobody else must wait while old tuples are read from the disk.
+        let state = try await picture()
+        return try await blocking { () throws(Failure) in
+            try state.find(ids, matching: template, in: space, as: credential)
         }
     }
 

@@ -51,6 +51,8 @@ extension ReplicaInbox {
         /// Opens this server's own session, for the commands of its gateways.
         case openSession(RequestToken, SessionID, operation: [UInt8])
         case answered(LongReadsToAnswer.Answers)
+        case applied(EntryToApply.Result)
+        case moved(MovedTuples?)
         case subscribe(RequestToken, space: String, Template?, after: Position?, Credential)
         case forget(RequestToken)
         case keepAlive(SessionID)
@@ -74,7 +76,7 @@ extension ReplicaInbox {
         case sendBlob([UInt8], to: NodeID, over: PeerLane)
         case blobExported(RequestToken, Result<BlobPiece, Failure>)
         case awaitsRestore(Bool)
-        /// Takes a snapshot of everything that is applied now, as soon as one can begin.
+        /// Takes a full snapshot of everything that is applied now, as soon as one can begin.
         case takeSnapshot
         case toggleCut
         /// Runs a closure on the replica thread. This also serves as a probe of the thread.

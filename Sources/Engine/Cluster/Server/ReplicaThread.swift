@@ -14,8 +14,8 @@ import ZeroMQ
 /// messages from peers and from clients, and everything in the inbox. Then it flushes the core, and performs the effects. So all commands
 /// that arrive in one pass can share a write and a message.
 ///
-/// Slow work belongs to other threads: `storage` syncs the log, `snapshots` writes and reads snapshots, and `longReads` searches. Their results
-/// come back through the inbox. Between passes, the thread sleeps until a socket is readable or the core's next deadline is due.
+/// Slow work belongs to other threads: `storage` syncs the log, `snapshots` writes and reads snapshots, `longReads` searches, and `tupleFile`
+/// moves tuples to disk. Their results come back through the inbox. Between passes, the thread sleeps until a socket is readable or the core's next deadline is due.
 final class ReplicaThread<Files: FileSystem> {
     /// The maximum number of messages to take from one source before the others get their turn.
     private static var takenPerPass: Int { 2_048 }
@@ -33,6 +33,7 @@ final class ReplicaThread<Files: FileSystem> {
     private let storage: StorageThread<Files>
     private let snapshots: SnapshotThread<Files>
     private let longReads: LongReadThread
+    private let tupleFile: TupleFileThreads
     private let blobs: ServerBlobs
     private let exportedBlobs: any BlobStore
     private let board: StatusBoard
@@ -67,9 +68,10 @@ final class ReplicaThread<Files: FileSystem> {
     private var applyLatency = Histogram()
 
     init(
-        replica: Replica, transport: PeerTransport, responder: FirstStartResponder?, endpoint: ClientListener,
+        replica: consuming Replica, transport: PeerTransport, responder: FirstStartResponder?, endpoint: ClientListener,
         localClient: LocalClient, memberFile: [Member], inbox: ReplicaInbox,
-        storage: StorageThread<Files>, snapshots: SnapshotThread<Files>, blobs: ServerBlobs,
+        storage: StorageThread<Files>, snapshots: SnapshotThread<Files>, tupleFile: TupleFileThreads,
+        blobs: ServerBlobs,
         exportedBlobs: any BlobStore, board: StatusBoard, welcome: Welcome,
         statusJSON: @escaping @Sendable () -> String, isRepairing: Bool, onNotice: @escaping @Sendable (Notice) -> Void,
         onRemoved: @escaping @Sendable (LogIndex?) -> Void, onFailure: @escaping @Sendable (String) -> Void
@@ -84,6 +86,7 @@ final class ReplicaThread<Files: FileSystem> {
         self.inbox = inbox
         self.storage = storage
         self.snapshots = snapshots
+        self.tupleFile = tupleFile
         self.blobs = blobs
         self.exportedBlobs = exportedBlobs
         longReads = LongReadThread(inbox: inbox)
@@ -152,6 +155,8 @@ final class ReplicaThread<Files: FileSystem> {
         }
         inbox.takeAll(into: &arrived)
         for item in arrived { handle(item) }
+        // A message may have a whole state, which must not outlive its use.
+        arrived.removeAll(keepingCapacity: true)
         serveExports(now)
         exportBlobs()
         stop?.advance(&replica, isSessionOver: !localClient.isEndingSession, now: now)
@@ -232,6 +237,8 @@ final class ReplicaThread<Files: FileSystem> {
             let header = CommandHeader(session: session, sequence: 0, caller: caller.text)
             operation.withUnsafeBytes { replica.command(token, header: header, operation: $0) }
         case .answered(let answers): replica.answered(answers)
+        case .applied(let result): replica.applied(result)
+        case .moved(let result): replica.moved(result)
         case .subscribe(let token, let space, let template, let position, let credential):
             replica.subscribe(token, space: space, template: template, after: position, as: credential)
         case .forget(let token): replica.forget(token)
@@ -300,7 +307,7 @@ final class ReplicaThread<Files: FileSystem> {
             storage.perform(
                 .compact(
                     before: index,
-                    then: { [snapshots] marked in snapshots.perform(.prune(needed: needed.union([marked]))) }))
+                    then: { [snapshots] marked in snapshots.perform(.prune(needed: needed, marked: marked)) }))
         }
         for (token, outcome) in effects.clusterOutcomes {
             if token == CleanStop.token {
@@ -314,6 +321,7 @@ final class ReplicaThread<Files: FileSystem> {
         answer(effects)
         if let reads = effects.longReads { longReads.answer(reads) }
         performSnapshots(effects)
+        tupleFile.perform(effects)
         // Notices are stored with the time, so publish it first.
         if !effects.notices.isEmpty { publishTime() }
         for notice in effects.notices { onNotice(notice) }
@@ -383,12 +391,12 @@ final class ReplicaThread<Files: FileSystem> {
             if request.index == 0 {
                 exports.wait(token, request, for: replica.appliedIndex, at: now)
             } else {
-                export(request, for: token)
+                snapshots.perform(.export(token, request, newest: replica.newestFullSnapshotIndex))
             }
         }
         endpoint.requests.pieceRequests.removeAll()
-        let newest = replica.newestSnapshotIndex
-        for (token, request) in exports.ready(newest) { export(request, for: token) }
+        let newest = replica.newestFullSnapshotIndex
+        for (token, request) in exports.ready(newest) { snapshots.perform(.export(token, request, newest: newest)) }
         for token in exports.late(now) {
             let seconds = SnapshotExports.answerTimeoutMilliseconds / 1_000
             endpoint.requests.refuse(
@@ -397,11 +405,7 @@ final class ReplicaThread<Files: FileSystem> {
                 at: replica.position)
         }
         // This does nothing while a snapshot is being taken. A later pass then begins the next one.
-        if exports.wantsNewer(than: newest, at: now) { replica.takeSnapshot() }
-    }
-
-    private func export(_ request: SnapshotPieceRequest, for token: RequestToken) {
-        snapshots.perform(.export(token, request))
+        if exports.wantsNewer(than: newest, at: now) { replica.takeSnapshot(full: true) }
     }
 
     private func exportBlobs() {

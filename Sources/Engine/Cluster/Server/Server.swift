@@ -7,6 +7,7 @@ import PeerTransport
 import Raft
 import Replica
 import Timeouts
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 import ZeroMQ
@@ -65,6 +66,8 @@ public struct StartFailure: Error, Sendable, CustomStringConvertible {
     public var description: String
     /// Whether the server was removed from its cluster, and can never start again.
     public var isRemoved = false
+    /// Whether the server has lost data, and has no peers that could repair it.
+    public var needsBackup = false
 
     public init(_ description: String) { self.description = description }
 }
@@ -88,6 +91,7 @@ public final class Server: Sendable {
     let localClient: LocalClient
     private let storage: StorageThread<PosixFileSystem>
     private let snapshots: SnapshotThread<PosixFileSystem>
+    private let tupleFile: TupleFileThreads
     private let ownBlobs: ServerBlobs
     private let directory: LogDirectory<PosixFileSystem>
     private let authenticator: ZAPAuthenticator?
@@ -147,7 +151,8 @@ public final class Server: Sendable {
         self.directory = directory
 
         let meters = Meters()
-        let recovery = try Recovery(directory, options: configuration.log, log)
+        let tuples = TupleFolder(for: configuration, onFailure: onFailure)
+        let recovery = try Recovery(directory, tuples: tuples, options: configuration.log, log)
         let supported = configuration.settings.raft.supportedFeatureLevel
         if let reason = recovery.recovered.reasonNotToStart(supportedFeatureLevel: supported) {
             throw StartFailure(reason)
@@ -163,7 +168,8 @@ public final class Server: Sendable {
         store = LocalTupleStore(client: localClient, rightsLog: RightsLog(write: log))
         storage = StorageThread(log: recovery.log, inbox: inbox, meters: meters, onNotice: warn, onFailure: onFailure)
         snapshots = SnapshotThread(
-            store: recovery.snapshots, inbox: inbox, meters: meters, onNotice: warn)
+            states: recovery.states, inbox: inbox, meters: meters, onProgress: log, onNotice: warn)
+        tupleFile = TupleFileThreads(tuples, inbox: inbox, tell: tell)
         let files = BlobDirectory(
             OwnedDirectory.blobs(in: configuration.dataDirectory), files: PosixFileSystem(),
             freeBytesKept: Self.blobsLeaveFree * configuration.log.freeBytesKept)
@@ -232,16 +238,23 @@ public final class Server: Sendable {
         // `sending` cannot see that nothing here keeps the two socket owners. They are used by the new thread only.
         nonisolated(unsafe) let sockets = (transport, endpoint)
         let isRepairing = !recovery.recovered.mayVote
+        // The thread takes the replica out of this. A copy in its closure would keep the first state in memory for ever, and its rows in the file.
+        let handed = WorkQueue<Replica>()
+        handed.add(replica)
         do throws(ZeroMQError) {
             try storage.start()
             try snapshots.start()
+            try tupleFile.start()
             try ownBlobs.start()
-            try startThread(named: "replica") { [inbox, localClient, storage, snapshots, ownBlobs, blobs, ended] in
+            try startThread(named: "replica") {
+                [inbox, localClient, storage, snapshots, tupleFile, ownBlobs, blobs, ended] in
+                guard let replica = handed.takeAll()?.first else { return }
                 ReplicaThread(
-                    replica: replica, transport: sockets.0, responder: responder, endpoint: sockets.1,
+                    replica: consume replica, transport: sockets.0, responder: responder, endpoint: sockets.1,
                     localClient: localClient,
                     memberFile: memberFile, inbox: inbox,
-                    storage: storage, snapshots: snapshots, blobs: ownBlobs, exportedBlobs: blobs, board: board,
+                    storage: storage, snapshots: snapshots, tupleFile: tupleFile, blobs: ownBlobs, exportedBlobs: blobs,
+                    board: board,
                     welcome: welcome,
                     statusJSON: { listeners.statusJSON(board.current.cluster) }, isRepairing: isRepairing,
                     onNotice: { notice in
@@ -266,6 +279,7 @@ public final class Server: Sendable {
         ended.waitUntilClosed()
         storage.stop()
         snapshots.stop()
+        tupleFile.stop()
         ownBlobs.stop()
         authenticator?.stop()
         directory.close()
@@ -322,23 +336,28 @@ public final class Server: Sendable {
         inbox.post(.toggleCut)
     }
 
-    /// Takes a snapshot now, in addition to the regular ones.
+    /// Takes a full snapshot now, in addition to the regular ones.
     public func takeSnapshot() {
         inbox.post(.takeSnapshot)
     }
 
-    /// Takes a snapshot of everything that this server has applied, and waits until its file is complete.
+    /// Takes a full snapshot of everything that this server has applied, and waits until its file is complete.
     /// - Returns: its log index; nil if there is none within the time.
     public func saveSnapshot(within timeout: Duration = .seconds(300)) async -> LogIndex? {
         guard let index = await ask({ $0.appliedIndex }) else { return nil }
         takeSnapshot()
         let deadline = ContinuousClock.now + timeout
         while .now < deadline {
-            if let newest = await ask({ $0.newestSnapshotIndex }), newest >= index { return newest }
+            if let newest = await ask({ $0.newestFullSnapshotIndex }), newest >= index { return newest }
             // The replica thread tells nobody when the file is complete. It answers in microseconds, and a backup takes longer than this pause.
             do { try await Task.sleep(for: .milliseconds(100)) } catch { return nil }
         }
         return nil
+    }
+
+    /// The path of the file for an index that `saveSnapshot` has returned. This blocks.
+    package func fileOfSnapshot(at index: LogIndex) throws(SnapshotError) -> String {
+        try snapshots.fileOfFullSnapshot(at: index)
     }
 
     // MARK: - Starting

@@ -48,6 +48,13 @@ package struct ServerStatus: Sendable {
     /// The memory of the tuplespace in bytes, by its own estimate, and the limit; 0 if there is no limit.
     package var memoryUse = 0
     package var memoryLimit: UInt64 = 0
+    /// The same for the tuples that may move to disk.
+    package var diskUse = 0
+    package var diskLimit: UInt64 = 0
+    /// Those of them that are in memory, in the same unit, and the number of the others.
+    package var movableBytes = 0
+    package var tuplesInFile = 0
+    package var longEntries: UInt64 = 0
     package var isLearner = false
     /// Whether this server is no longer a member, and is to be stopped.
     package var isRemoved = false

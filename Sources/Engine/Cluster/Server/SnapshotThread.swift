@@ -2,6 +2,8 @@ import ClientProtocol
 import Glibc
 import Raft
 import Replica
+import Synchronization
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 import ZeroMQ
@@ -13,23 +15,33 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         case read(ReplicaEffects.SnapshotRead, Term)
         case store(SnapshotChunk, from: NodeID)
         case load(SnapshotMetadata)
-        /// Reads a piece for an operator. It is from the newest snapshot if the request names none.
-        case export(RequestToken, SnapshotPieceRequest)
-        /// Deletes all snapshots except the newest two and the needed ones. Those are being sent, or are named by the log.
-        case prune(needed: Set<LogIndex>)
+        /// Reads a piece for an operator. It is from the newest full snapshot if the request names none.
+        case export(RequestToken, SnapshotPieceRequest, newest: LogIndex)
+        /// Deletes all snapshots except the newest two, those that are being sent, and the one that the log names.
+        case prune(needed: Set<LogIndex>, marked: LogIndex)
     }
 
+    /// Thin snapshots follow each other quickly, and a backup may need this long to read the full copy of one.
+    private static var backupNanoseconds: UInt64 { 3_600_000_000_000 }
+
     private let queue = WorkQueue<Job>()
-    private let store: SnapshotStore<Files>
+    private let states: StateStore<Files>
+    private var store: SnapshotStore<Files> { states.snapshots }
+    /// The last full copy that was written or exported, and when.
+    private let lastFullCopy = Mutex<(index: LogIndex, usedAt: MonotonicTime)?>(nil)
+    private let onProgress: @Sendable (String) -> Void
     private let inbox: ReplicaInbox
     private let meters: Meters
     private let onNotice: @Sendable (String) -> Void
     private let ended = WorkQueue<Void>()
 
     init(
-        store: SnapshotStore<Files>, inbox: ReplicaInbox, meters: Meters, onNotice: @escaping @Sendable (String) -> Void
+        states: StateStore<Files>, inbox: ReplicaInbox, meters: Meters,
+        onProgress: @escaping @Sendable (String) -> Void,
+        onNotice: @escaping @Sendable (String) -> Void
     ) {
-        self.store = store
+        self.states = states
+        self.onProgress = onProgress
         self.inbox = inbox
         self.meters = meters
         self.onNotice = onNotice
@@ -45,6 +57,21 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
     func stop() {
         queue.close()
         ended.waitUntilClosed()
+    }
+
+    /// The path of the full snapshot at a log index. Any thread may ask.
+    func fileOfFullSnapshot(at index: LogIndex) throws(SnapshotError) -> String {
+        let place = try place(of: index)
+        return try states.full(place).file(place)
+    }
+
+    private func place(of index: LogIndex) throws(SnapshotError) -> SnapshotPlace {
+        do throws(FileSystemError) {
+            // Without such a file, reading it says so.
+            return try store.places().first { $0.index == index } ?? SnapshotPlace(index: index, term: .zero)
+        } catch {
+            throw .file(error)
+        }
     }
 
     private func run() {
@@ -64,73 +91,47 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         case .read(let read, let term): self.read(read, term)
         case .store(let chunk, let sender): self.receive(chunk, from: sender, into: &receiver)
         case .load(let metadata): load(metadata)
-        case .export(let token, let request): export(request, for: token)
-        case .prune(let needed): prune(needed)
+        case .export(let token, let request, let newest): export(request, for: token, newest: newest)
+        case .prune(let needed, let marked): prune(needed, marked: marked)
         }
     }
 
     /// Writes a snapshot. If that fails, the file is discarded, and the snapshot is tried again later. The log still has everything.
     private func take(_ snapshot: ReplicaEffects.SnapshotToTake, _ receiver: inout SnapshotReceiver<Files>?) {
         let began = MonotonicTime.current
-        do throws(SnapshotError) {
-            var writer = try store.writer(snapshot.metadata)
-            do throws(SnapshotError) {
-                guard try write(snapshot.image, to: &writer, &receiver) else { return writer.discard() }
-                try writer.finish()
-            } catch {
-                writer.discard()
-                throw error
+        var pace = SnapshotPace(at: began)
+        do throws(TupleFileError) {
+            let bytes = try states.write(snapshot.image, as: snapshot.metadata, needsFull: snapshot.needsFull) {
+                defer { pace.goesOn(at: .current) }
+                return rest(until: pace.rest(at: .current), &receiver)
             }
-            meters.savedSnapshot(
-                nanoseconds: MonotonicTime.current.since(began), bytes: writer.payloadBytes)
-            inbox.post(
-                .snapshotTaken(
-                    snapshot.metadata, bytes: Int(clamping: writer.payloadBytes), keepFrom: snapshot.keepFrom))
+            if snapshot.needsFull, snapshot.image.file != nil { keepFullCopy(snapshot.metadata.index) }
+            meters.savedSnapshot(nanoseconds: MonotonicTime.current.since(began), bytes: bytes)
+            inbox.post(.snapshotTaken(snapshot.metadata, bytes: Int(clamping: bytes), keepFrom: snapshot.keepFrom))
         } catch {
+            if case .stopped = error { return }
             meters.snapshotFailed()
             onNotice("no snapshot could be written (it will be tried again): \(error)")
             inbox.post(.snapshotNotTaken(keepFrom: snapshot.keepFrom))
         }
     }
 
-    /// - Returns: false if this server stops before everything is written.
-    private func write(
-        _ image: StateImage, to writer: inout SnapshotWriter<Files>, _ receiver: inout SnapshotReceiver<Files>?
-    ) throws(SnapshotError) -> Bool {
-        // `encode` rethrows errors without their type, so keep the error here.
-        var failure: SnapshotError?
-        var pace = SnapshotPace(at: .current)
-        do {
-            try image.encode { piece in
-                do throws(SnapshotError) {
-                    try writer.write(piece)
-                } catch {
-                    failure = error
-                    throw error
-                }
-                try rest(until: pace.rest(at: .current), &receiver)
-                pace.goesOn(at: .current)
-            }
-        } catch {
-            if let failure { throw failure }
-            return false
-        }
-        return true
-    }
-
-    private struct Stopping: Error {}
+    private func keepFullCopy(_ index: LogIndex) { lastFullCopy.withLock { $0 = (index, .current) } }
 
     /// Rests between two pieces of a snapshot, and performs other jobs meanwhile. A peer may need a piece of an older snapshot.
-    private func rest(until end: MonotonicTime, _ receiver: inout SnapshotReceiver<Files>?) throws(Stopping) {
+    /// - Returns: false if this server stops.
+    private func rest(until end: MonotonicTime, _ receiver: inout SnapshotReceiver<Files>?) -> Bool {
         repeat {
-            guard let jobs = queue.takeAll(until: end) else { throw Stopping() }
+            guard let jobs = queue.takeAll(until: end) else { return false }
             for job in jobs { perform(job, &receiver) }
         } while MonotonicTime.current < end
+        return true
     }
 
     private func read(_ read: ReplicaEffects.SnapshotRead, _ term: Term) {
         let place = SnapshotPlace(index: read.index, term: term)
         do throws(SnapshotError) {
+            let store = try states.full(place, isBeginning: read.offset == 0)
             if read.verifiesWhole { try store.verify(place) }
             let total = try store.size(place)
             let count = Int(min(UInt64(read.maximumBytes), total - min(total, read.offset)))
@@ -142,15 +143,17 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         }
     }
 
-    private func export(_ request: SnapshotPieceRequest, for token: RequestToken) {
-        do {
+    private func export(_ request: SnapshotPieceRequest, for token: RequestToken, newest: LogIndex) {
+        do throws(SnapshotError) {
             var place = SnapshotPlace(index: LogIndex(request.index), term: Term(request.term))
             if request.index == 0 {
-                guard let newest = try store.places().first else {
+                guard newest > .zero else {
                     return inbox.post(.pieceNotExported(token, reason: "there is no snapshot yet"))
                 }
-                place = newest
+                place = try self.place(of: newest)
             }
+            let store = try states.full(place, isBeginning: request.offset == 0)
+            if store.file(place) != self.store.file(place) { keepFullCopy(place.index) }
             let total = try store.size(place)
             let count = Int(min(UInt64(request.count), total - min(total, request.offset)))
             let bytes = try store.range(place, offset: request.offset, count: count)
@@ -204,32 +207,29 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         }
     }
 
-    private func prune(_ needed: Set<LogIndex>) {
-        do throws(SnapshotError) {
-            try store.prune(keeping: needed)
+    private func prune(_ needed: Set<LogIndex>, marked: LogIndex) {
+        var needed = needed
+        if let copy = lastFullCopy.withLock({ $0 }), MonotonicTime.current.since(copy.usedAt) < Self.backupNanoseconds {
+            needed.insert(copy.index)
+        }
+        do throws(TupleFileError) {
+            try states.prune(keeping: needed, marked: marked)
         } catch {
             onNotice("old snapshots could not be removed: \(error)")
         }
     }
 
     private func load(_ metadata: SnapshotMetadata) {
-        do {
-            inbox.post(.installed(try StateMachine(restoring: metadata, from: store), metadata))
+        var progress = LoadingProgress()
+        do throws(TupleFileError) {
+            let machine = try states.load(SnapshotPlace(index: metadata.index, term: metadata.term)) { bytes in
+                if let sentence = progress.sentence(metadata.index, bytes: bytes) { onProgress(sentence) }
+                return !queue.hasBeenClosed
+            }
+            inbox.post(.installed(machine, metadata))
         } catch {
-            inbox.post(
-                .notLoaded(metadata, reason: "the snapshot at \(metadata.index) cannot be loaded: \(error)"))
+            if case .stopped = error { return }
+            inbox.post(.notLoaded(metadata, reason: "the snapshot at \(metadata.index) cannot be loaded: \(error)"))
         }
-    }
-}
-
-extension StateMachine {
-    /// Rebuilds the state from a snapshot file.
-    init<Files: FileSystem>(restoring metadata: SnapshotMetadata, from store: SnapshotStore<Files>) throws {
-        var reader = try store.reader(SnapshotPlace(index: metadata.index, term: metadata.term))
-        var restorer = Restorer()
-        while let chunk = try reader.nextChunk() {
-            try chunk.withUnsafeBytes { (bytes) throws in try restorer.consume(bytes) }
-        }
-        self = try restorer.finish()
     }
 }

@@ -1,5 +1,6 @@
 import Raft
 import Synchronization
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 import ZeroMQ
@@ -7,25 +8,32 @@ import ZeroMQ
 /// Builds the state from the snapshot that is read anyway to check it while the log is opened. So a large snapshot is read once, and another thread
 /// indexes its tuples meanwhile.
 struct StateLoading {
-    private var place: SnapshotPlace?
-    private var restorer = StateMachine.Restorer(indexesApart: true)
+    private let states: StateStore<PosixFileSystem>
+    private var loader: StateLoader<PosixFileSystem>?
     private var indexing: IndexingThread?
     private var failure: (any Error)?
     private var began = MonotonicTime.zero
     private var ended = MonotonicTime.zero
+    /// The state of the last snapshot that was read, if it can be used.
+    private(set) var machine: StateMachine?
+    /// Whether a server without peers has lost its tuple file.
+    private(set) var needsBackup = false
 
+    init(_ states: StateStore<PosixFileSystem>) { self.states = states }
+
+    /// See `SnapshotVisit`.
     mutating func visit(_ place: SnapshotPlace, _ chunk: [UInt8]?) {
         defer { ended = .current }
         guard let chunk else {
-            self = StateLoading()
-            self.place = place
+            self = StateLoading(states)
+            loader = StateLoader(place, from: states, indexesApart: true)
             began = .current
             return
         }
         guard failure == nil else { return }
         do {
-            try chunk.withUnsafeBytes { (bytes) throws in try restorer.consume(bytes) }
-            guard let tuples = restorer.takeUnindexed() else { return }
+            try loader?.consume(chunk)
+            guard let tuples = loader?.takeUnindexed() else { return }
             if indexing == nil { indexing = try IndexingThread() }
             indexing?.add(tuples)
         } catch {
@@ -33,14 +41,38 @@ struct StateLoading {
         }
     }
 
+    /// See `SnapshotCheck`.
+    mutating func check(_ metadata: SnapshotMetadata) throws(LogError) -> String? {
+        defer { ended = .current }
+        do {
+            if let failure { throw failure }
+            machine = try loader.take()?.finish(indexing?.finish() ?? StateMachine.IndexBuild())
+            return nil
+        } catch TupleFileError.overtaken(let reason) {
+            return reason
+        } catch TupleFileError.lost(let reason) {
+            guard metadata.configuration.members.count == 1 else { return reason }
+            // No peer will repair this server. Its files stay as they are, so that the operator can still put a copy in their place.
+            needsBackup = true
+            throw .notLoaded("\(reason). This server has no peers that could repair it")
+        } catch {
+            throw .notLoaded("the snapshot at log index \(metadata.index) cannot be loaded: \(error)")
+        }
+    }
+
     /// How long reading and building took.
     var nanoseconds: UInt64 { ended.since(began) }
+}
 
-    /// - Returns: the state of the snapshot; nil if another snapshot was read last.
-    consuming func finish(_ metadata: SnapshotMetadata) throws -> StateMachine? {
-        guard place == SnapshotPlace(index: metadata.index, term: metadata.term) else { return nil }
-        if let failure { throw failure }
-        return try restorer.finish(indexing?.finish() ?? StateMachine.IndexBuild())
+/// Reports progress to people and programs that watch this server, or wait for it.
+struct LoadingProgress {
+    private var toldAt = MonotonicTime.current
+
+    /// - Returns: nil unless it is time for another report.
+    mutating func sentence(_ index: LogIndex, bytes: Int) -> String? {
+        guard MonotonicTime.current.since(toldAt) > 10_000_000_000 else { return nil }
+        toldAt = .current
+        return "reading the snapshot at log index \(index): \(bytes >> 20) MiB so far"
     }
 }
 

@@ -73,6 +73,9 @@ final class StatusBoard: Sendable {
             status.cluster.sessions = replica.machine.sessionCount
             status.memoryUse = replica.machine.memoryUse
             status.memoryLimit = replica.machine.memoryLimit
+            (status.diskUse, status.diskLimit) = (replica.machine.diskUse, replica.machine.effectiveDiskLimit)
+            (status.movableBytes, status.tuplesInFile) = (replica.machine.movableBytes, replica.machine.tuplesInFile)
+            status.longEntries = replica.counters.longEntries
             status.role = node.role
             status.term = node.term
             status.leader = node.leader

@@ -92,6 +92,8 @@ struct ApplyQueue: Sendable {
     var bytesInPass = 0
     /// The offset at which the unapplied part of the first entry begins. Above 0 only between two calls of `applyCommitted`.
     var offsetInEntry = 0
+    /// The index of the first entry while another thread applies it.
+    var apart: LogIndex?
     /// The last entry that answered clients of other servers, if the leader has not announced its commit yet.
     var awaitedByPeer: LogIndex?
 }

@@ -13,6 +13,7 @@ extension Replica {
         let limit = inParts && commands.pending.count > 0 ? settings.commandsPerPart : .max
         defer { announceCommit() }
         while mayApply, let entry = applying.entries.first {
+            if applying.offsetInEntry == 0, leavesToAnotherThread(entry) { return }
             apply(entry, atMost: limit)
             if applying.offsetInEntry == 0 {
                 applying.entries.removeFirst()
@@ -23,7 +24,9 @@ extension Replica {
     }
 
     /// Whether this pass may apply more. An entry that was begun is always completed, whatever its size.
-    var mayApply: Bool { applying.offsetInEntry > 0 || applying.bytesInPass < settings.appliedBytesPerPass }
+    var mayApply: Bool {
+        applying.offsetInEntry > 0 || applying.apart == nil && applying.bytesInPass < settings.appliedBytesPerPass
+    }
 
     private mutating func apply(_ entry: Entry, atMost limit: Int) {
         let index = entry.index.rawValue
@@ -38,6 +41,11 @@ extension Replica {
         entry.payload.withUnsafeBytes {
             machine.apply($0, at: index, from: &applying.offsetInEntry, atMost: limit, into: &applied)
         }
+        publishApplied(of: entry)
+    }
+
+    /// Acts on the outcomes in `applied`, which are those of an entry up to `applying.offsetInEntry`.
+    mutating func publishApplied(of entry: Entry) {
         snapshots.appliedCommands += applied.outcomes.count
         answer(entry.index)
         for session in applied.sessionsOpened {
@@ -59,7 +67,7 @@ extension Replica {
         notify()
     }
 
-    private mutating func confirmProposed(through index: LogIndex) {
+    mutating func confirmProposed(through index: LogIndex) {
         while let first = commands.proposed.first, first.index <= index {
             counters.commitLatency.record(nanoseconds: now.since(first.at))
             commands.proposed.removeFirst()
@@ -79,7 +87,7 @@ extension Replica {
 
     /// Tells the other servers at once that an entry is committed if it has answered their clients, for example with a tuple for a waiting take. Only
     /// the result shows this. Each announcement costs every server two messages, so most entries are announced together with the next one.
-    private mutating func announceCommit() {
+    mutating func announceCommit() {
         guard let index = applying.awaitedByPeer else { return }
         applying.awaitedByPeer = nil
         step(.awaitedByPeer(index))

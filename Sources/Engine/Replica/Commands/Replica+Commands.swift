@@ -15,7 +15,7 @@ extension Replica {
                 ),
                 to: token)
         }
-        if let failure = diskFailure ?? tooManyPending {
+        if let failure = diskFailure ?? tooManyPending ?? backlogOfMoves(operation) {
             return effects.reply(.failed(failure), to: token)
         }
         if refusal(token, header, operation) != nil {

@@ -2,36 +2,50 @@ import ByteCoding
 import Raft
 import TupleSpace
 
-// All servers keep the same tuples in memory, so the server with the least memory determines the limit.
+// All servers keep the same tuples, so the server with the least memory, and the one with the smallest disk, determine the limits.
 
 extension Replica {
-    /// Tells a peer how much memory this server has, unless the peer's version does not know this message.
+    /// Tells a peer how much memory and disk this server has, unless the peer's version does not know these messages.
     mutating func tellMemory(to peer: NodeID) {
-        guard settings.memoryForTuples > 0, peers.featureLevel(of: peer) ?? 0 >= FeatureLevels.memory else { return }
-        effects.send(.memory(settings.memoryForTuples), to: peer)
+        let level = peers.featureLevel(of: peer) ?? 0
+        if settings.memoryForTuples > 0, level >= FeatureLevels.memory {
+            effects.send(.memory(settings.memoryForTuples), to: peer)
+        }
+        if settings.diskForTuples > 0, level >= FeatureLevels.disk {
+            effects.send(.disk(settings.diskForTuples), to: peer)
+        }
     }
 
-    /// Adds the memory limit for the state machine to a batch with a client's command. So an idle cluster writes nothing.
+    /// Adds the limits for the state machine to a batch with a client's command. So an idle cluster writes nothing.
     mutating func limitMemory() {
-        guard machine.featureLevel >= FeatureLevels.memory, commands.postponed == nil, let limit = memoryLimit else {
-            return
+        guard machine.featureLevel >= FeatureLevels.memory, commands.postponed == nil else { return }
+        if let limit = newLimit(machine.memoryLimit, own: settings.memoryForTuples, peers.memory(of:)) {
+            propose(.limitMemory(limit))
         }
-        // After a restart, a server measures slightly more or less memory than before. Ignore that.
-        let difference = max(limit, machine.memoryLimit) - min(limit, machine.memoryLimit)
-        guard difference > machine.memoryLimit / 16 else { return }
+        guard machine.featureLevel >= FeatureLevels.disk else { return }
+        if let limit = newLimit(machine.diskLimit, own: settings.diskForTuples, peers.disk(of:)) {
+            propose(.limitDisk(limit))
+        }
+    }
+
+    private mutating func propose(_ operation: Operation) {
         var writer = ByteWriter()
-        Operation.limitMemory(limit).encode(into: &writer)
+        operation.encode(into: &writer)
         writer.bytes.withUnsafeBytes {
             commands.batch.append(CommandHeader(session: SessionID(0), sequence: 0), operation: $0)
         }
     }
 
-    /// The memory of the smallest server. Until all servers have reported theirs, the limit does not grow.
-    private var memoryLimit: UInt64? {
-        guard settings.memoryForTuples > 0 else { return nil }
-        let told = raft.configuration.members.map { $0.id == id ? settings.memoryForTuples : peers.memory(of: $0.id) }
-        let smallest = told.compactMap { $0 }.min() ?? settings.memoryForTuples
-        let isComplete = !told.contains(nil)
-        return isComplete || machine.memoryLimit == 0 ? smallest : min(smallest, machine.memoryLimit)
+    /// The room of the smallest server. Until all servers have reported theirs, the limit does not grow.
+    /// - Returns: nil if the present limit stays.
+    private func newLimit(_ present: UInt64, own: UInt64, _ reported: (NodeID) -> UInt64?) -> UInt64? {
+        guard own > 0 else { return nil }
+        var (limit, isComplete) = (own, true)
+        for member in raft.configuration.members where member.id != id {
+            if let room = reported(member.id) { limit = min(limit, room) } else { isComplete = false }
+        }
+        if !isComplete, present > 0 { limit = min(limit, present) }
+        // After a restart, a server measures slightly more or less than before. Ignore that.
+        return max(limit, present) - min(limit, present) > present / 16 ? limit : nil
     }
 }

@@ -27,6 +27,8 @@ public enum PeerMessage: Sendable, Equatable {
     case reminder(index: LogIndex, term: Term)
     /// The bytes of memory that the sender has for the tuplespace. Sent from feature level 7 on.
     case memory(UInt64)
+    /// The same for the sender's disk. Sent from feature level 10 on.
+    case disk(UInt64)
     /// The sender's wall clock. Sent from feature level 7 on.
     case clock(PeerClock)
     /// What slows the sender down. Sent from feature level 10 on, like `linkTest`.
@@ -38,7 +40,7 @@ public enum PeerMessage: Sendable, Equatable {
         /// A piece without a checksum, which the first release sends to servers that it has not heard yet.
         case uncheckedPiece
         case snapshotProgress, clusterQuestion
-        case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory, strain, linkTest
+        case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory, strain, linkTest, disk
     }
 
     /// Encodes the message.
@@ -85,6 +87,9 @@ public enum PeerMessage: Sendable, Equatable {
             writer.write(term.rawValue)
         case .memory(let bytes):
             writer.write(Kind.memory.rawValue)
+            writer.write(bytes)
+        case .disk(let bytes):
+            writer.write(Kind.disk.rawValue)
             writer.write(bytes)
         case .clock(let clock):
             writer.write(Kind.clock.rawValue)
@@ -177,6 +182,7 @@ public enum PeerMessage: Sendable, Equatable {
             let index = LogIndex(try reader.readUInt64("log index"))
             self = .reminder(index: index, term: Term(try reader.readUInt64("term")))
         case .memory: self = .memory(try reader.readUInt64("memory"))
+        case .disk: self = .disk(try reader.readUInt64("disk"))
         case .strain: self = .strain(try PeerStrain(from: &reader))
         case .linkTest: self = .linkTest(try LinkTestMessage(from: &reader))
         case .clock: self = .clock(try PeerClock(from: &reader))

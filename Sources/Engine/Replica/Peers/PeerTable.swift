@@ -13,6 +13,8 @@ struct PeerTable: Sendable {
         var featureLevel: UInt32?
         /// The bytes of memory that the peer has for the tuplespace; nil if it has not reported them yet.
         var memory: UInt64?
+        /// The same for its disk.
+        var disk: UInt64?
         var strain = (report: PeerStrain.none, at: MonotonicTime.zero)
         /// The highest index that the peer was reminded of.
         var remindedOf = LogIndex.zero
@@ -41,6 +43,8 @@ struct PeerTable: Sendable {
 
     mutating func hasMemory(_ bytes: UInt64, _ id: NodeID) { peers[id, default: Peer()].memory = bytes }
     func memory(of id: NodeID) -> UInt64? { peers[id]?.memory }
+    mutating func hasDisk(_ bytes: UInt64, _ id: NodeID) { peers[id, default: Peer()].disk = bytes }
+    func disk(of id: NodeID) -> UInt64? { peers[id]?.disk }
 
     /// A peer counts as silent, and its strain as over, after this many nanoseconds.
     private static let recent: UInt64 = 1_000_000_000

@@ -7,11 +7,9 @@ extension Replica {
     // MARK: - Taking a snapshot
 
     mutating func considerSnapshot() {
-        guard !snapshots.isTaking, snapshots.installing == nil, effects.snapshotToTake == nil,
-            now >= snapshots.notBefore
-        else { return }
+        guard mayTakeSnapshot, effects.snapshotToTake == nil, now >= snapshots.notBefore else { return }
         let rank = raft.configuration.members.firstIndex { $0.id == id } ?? 0
-        if snapshots.isNewestDamaged || mustNoteMembership || owesPurge
+        if snapshots.isNewestDamaged || mustNoteMembership || owesPurge || snapshots.isFullWanted || needsMove
             || snapshots.isDue(at: appliedIndex, rank: rank, settings)
         {
             takeSnapshot()
@@ -29,16 +27,34 @@ extension Replica {
             && raft.snapshotMetadata(at: appliedIndex).configuration[id] != nil
     }
 
-    /// Begins a snapshot now. Does nothing if one is in progress, or if nothing was applied since the last one and its file is not damaged.
-    public mutating func takeSnapshot() {
-        guard !snapshots.isTaking, snapshots.installing == nil, snapshots.isNews(appliedIndex) else { return }
+    private var mayTakeSnapshot: Bool {
+        snapshots.taking == nil && snapshots.installing == nil && applying.apart == nil && snapshots.move.isIdle
+    }
+
+    /// Whether the newest snapshot must be written again, although nothing was applied since.
+    private func mustReplaceNewest(needsFull: Bool) -> Bool {
+        // A stream cannot continue in a file with other contents.
+        let isUnused = snapshots.sender.outgoing.isEmpty && snapshots.catchUps.isEmpty
+        return snapshots.isNewestDamaged || needsFull && !snapshots.isNewestFull || needsMove && isUnused
+    }
+
+    /// Begins a snapshot now. Does nothing if one is in progress, or if the newest one would be the same.
+    /// - Parameter full: whether a backup waits for it: see `newestFullSnapshotIndex`.
+    public mutating func takeSnapshot(full: Bool = false) {
+        let (needsFull, replacesNewest) = (full || snapshots.isFullWanted, appliedIndex == snapshots.newest.index)
+        guard mayTakeSnapshot,
+            replacesNewest ? mustReplaceNewest(needsFull: needsFull) : appliedIndex > snapshots.newest.index
+        else { return }
         let metadata = raft.snapshotMetadata(at: appliedIndex)
         // A server that joins does not know the members until it has the first configuration in the log. A snapshot without members is useless, and
         // would be sent to others again and again.
         guard !metadata.configuration.members.isEmpty else { return }
-        snapshots.isTaking = true
+        snapshots.taking = (isFull: needsFull || machine.tupleFile == nil, replacesNewest: replacesNewest)
+        snapshots.isFullWanted = false
         snapshots.beginCounting()
-        effects.snapshotToTake = .init(metadata: metadata, image: machine.capture(), keepFrom: keepFrom)
+        beginMove()
+        effects.snapshotToTake = .init(
+            metadata: metadata, image: machine.capture(), keepFrom: keepFrom, needsFull: needsFull)
     }
 
     private var keepFrom: LogIndex {
@@ -49,16 +65,22 @@ extension Replica {
 
     /// Notes that the shell has made a snapshot durable, or has discarded it (nil). Then the next attempt comes later.
     public mutating func snapshotTaken(_ metadata: SnapshotMetadata?, keepFrom: LogIndex) {
-        snapshots.isTaking = false
+        let taken = snapshots.taking.take()
         guard let metadata else {
+            continueMove(isSnapshotDurable: false)
+            snapshots.owesMove = machine.tupleFile != nil
             snapshots.appliedBytes = max(settings.snapshotBytes, snapshots.newestBytes) * 2
             snapshots.notBefore = now.advanced(byMilliseconds: settings.snapshotRetryMilliseconds)
             return
         }
-        guard snapshots.isNews(metadata.index) else { return }
+        let isNews =
+            metadata.index > snapshots.newest.index
+            || metadata.index == snapshots.newest.index && taken?.replacesNewest == true
+        defer { continueMove(isSnapshotDurable: isNews) }
+        guard isNews else { return }
         // Sending of the previous snapshot may have begun while this one was written.
         let keepFrom = keepingWhatFollowersNeed(keepFrom)
-        snapshots.setNewest(metadata)
+        snapshots.setNewest(metadata, isFull: taken?.isFull ?? true)
         effects.notices.append(.snapshotTaken(metadata.index))
         step(.snapshotTaken(metadata, keepFrom: keepFrom))
     }
@@ -72,6 +94,10 @@ extension Replica {
             return
         }
         let position = snapshotToSend(to: peer)
+        if position.index == snapshots.newest.index, !snapshots.isNewestFull {
+            snapshots.isFullWanted = snapshots.taking?.isFull != true
+            return followUps.append(.snapshotSent(to: peer, index: nil))
+        }
         guard snapshots.sender.begin(to: peer, position, now: now) else { return }
         beginCatchUp(of: peer, with: position)
         effects.notices.append(.sendingSnapshot(position.index, to: peer))
@@ -185,6 +211,8 @@ extension Replica {
         snapshots.installing = metadata
         // The snapshot contains everything that consensus has delivered before.
         applying.entries.removeAll()
+        applying.apart = nil
+        abandonMove()
         effects.snapshotToLoad = metadata
     }
 
@@ -193,7 +221,7 @@ extension Replica {
         guard snapshots.installing?.index == metadata.index else { return }
         self.machine = machine
         self.machine.begin(after: metadata.index.rawValue)
-        snapshots.setNewest(metadata)
+        snapshots.setNewest(metadata, isFull: true)
         snapshots.beginCounting()
         digests.restart()
         snapshots.installing = nil

@@ -7,12 +7,17 @@ struct SnapshotState: Sendable {
     var newestBytes = 0
     /// Whether the file of the newest snapshot is unreadable or damaged. Then it is not sent to anybody, and a new snapshot must be taken.
     var isNewestDamaged = false
+    /// Whether the newest snapshot, or a copy of it, has all tuples. Otherwise it needs this server's tuple file.
+    var isNewestFull = true
     /// The snapshot before the newest. Two are kept.
     var previous: SnapshotPosition?
 
     // MARK: Taking the next
 
-    var isTaking = false
+    /// The snapshot that is being written; nil if there is none.
+    var taking: (isFull: Bool, replacesNewest: Bool)?
+    /// Whether a follower waits for a full snapshot.
+    var isFullWanted = false
     var notBefore = MonotonicTime.zero
     /// The bytes that were applied since the last snapshot.
     var appliedBytes = 0
@@ -20,6 +25,13 @@ struct SnapshotState: Sendable {
     var appliedCommands = 0
     /// The changes of tuples since then. One command can make a thousand.
     var appliedChanges = 0
+
+    // MARK: Moving tuples to the tuple file
+
+    var move = MoveStage.none
+    /// Whether the last move has failed.
+    var owesMove = false
+    var moveNotBefore = MonotonicTime.zero
 
     // MARK: Sending and receiving
 
@@ -30,8 +42,6 @@ struct SnapshotState: Sendable {
     var installingFrom: NodeID?
 
     init(newest: SnapshotMetadata) { self.newest = newest }
-
-    func isNews(_ index: LogIndex) -> Bool { index > newest.index || isNewestDamaged && index == newest.index }
 
     /// Whether enough was applied for another snapshot.
     ///
@@ -48,14 +58,16 @@ struct SnapshotState: Sendable {
                 && appliedBytes >= newestBytes / 4
     }
 
-    mutating func setNewest(_ metadata: SnapshotMetadata) {
+    mutating func setNewest(_ metadata: SnapshotMetadata, isFull: Bool) {
         if isNewestDamaged {
             previous = nil
-        } else if newest.index > .zero {
+        } else if newest.index > .zero, newest.index != metadata.index {
             previous = SnapshotPosition(newest)
         }
         newest = metadata
         isNewestDamaged = false
+        isNewestFull = isFull
+        if isFull { isFullWanted = false }
     }
 
     mutating func beginCounting() {

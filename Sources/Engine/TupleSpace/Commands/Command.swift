@@ -74,6 +74,8 @@ public indirect enum Operation: Equatable, Sendable {
     case clear(user: String)
     /// Sent only by the leader: how many bytes of memory the tables may take together.
     case limitMemory(UInt64)
+    /// Sent only by the leader: the same for the tuples that may move to disk.
+    case limitDisk(UInt64)
     /// Prevents held tuples with an id below `before` from returning to the space. For admins. Replies `count`.
     case dropHeld(space: String, before: TupleID)
     /// Does nothing but deliver the header's acknowledgements. Replies `done`.
@@ -140,6 +142,8 @@ public enum Query: Equatable, Sendable {
     case tokens(after: TokenDigest?, limit: Int)
     /// How much memory the tuplespace takes, in total and for each of these users. Users who are not admins may ask only about themselves.
     case memory(of: [String])
+    /// The same for the limit that posts count against: that of the disk, or that of the memory until the cluster has one for the disk.
+    case disk(of: [String])
     /// How many tuples `dropHeld` would drop now. For admins.
     case held(space: String, before: TupleID)
     /// Hidden tuples, ascending by id: taken ones that may return, and those that were written to appear later. For those who may read them.

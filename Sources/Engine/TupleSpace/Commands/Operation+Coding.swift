@@ -29,6 +29,7 @@ enum OperationCode {
     static let dropHeld: UInt8 = 23
     static let extendedStatement: UInt8 = 26
     static let releaseLater: UInt8 = 27
+    static let limitDisk: UInt8 = 28
 }
 
 extension Operation {
@@ -123,6 +124,9 @@ extension Operation {
         case .limitMemory(let bytes):
             writer.write(OperationCode.limitMemory)
             writer.write(bytes)
+        case .limitDisk(let bytes):
+            writer.write(OperationCode.limitDisk)
+            writer.write(bytes)
         case .dropHeld(let space, let id):
             writer.write(OperationCode.dropHeld)
             writer.write(space)
@@ -211,6 +215,7 @@ extension Operation {
         case OperationCode.removeToken: return .removeToken(try TokenDigest(from: &reader))
         case OperationCode.clear: return .clear(user: try reader.readString("user"))
         case OperationCode.limitMemory: return .limitMemory(try reader.readUInt64("memory limit"))
+        case OperationCode.limitDisk: return .limitDisk(try reader.readUInt64("disk limit"))
         case OperationCode.dropHeld:
             let space = try reader.readString("space")
             return .dropHeld(space: space, before: TupleID(try reader.readUInt64("tuple id")))

@@ -36,7 +36,8 @@ extension Operation {
             try transaction.validateValues()
         case .releaseLater(_, let milliseconds):
             guard milliseconds <= Limits.leaseMilliseconds else { throw .delayTooLong(milliseconds) }
-        case .endSession, .expireSessions, .raiseLevel, .limitMemory, .cancel, .release, .acknowledge, .removeToken,
+        case .endSession, .expireSessions, .raiseLevel, .limitMemory, .limitDisk, .cancel, .release, .acknowledge,
+            .removeToken,
             .clear:
             return
         case .reserve(let space, let template, let timeout, let reservation):
@@ -85,7 +86,7 @@ extension Operation {
             }
             switch operation {
             case .take(_, _, _, holds: true), .leave, .openSession, .endSession, .expireSessions, .raiseLevel,
-                .limitMemory, .cancel, .release, .releaseLater, .acknowledge, .keyed:
+                .limitMemory, .limitDisk, .cancel, .release, .releaseLater, .acknowledge, .keyed:
                 throw .notKeyable
             case .statement(let transaction) where transaction.holds: throw .notKeyable
             default: try operation.validate()
@@ -116,7 +117,8 @@ extension Query {
         case .spaces(_, let limit), .tokens(_, let limit):
             guard (1...Limits.pageTuples).contains(limit) else { throw .pageLimit(limit) }
         case .policy(let space): if !space.isEmpty { try SpaceName.validate(space) }
-        case .memory(let users): guard users.count <= Limits.pageTuples else { throw .pageLimit(users.count) }
+        case .memory(let users), .disk(let users):
+            guard users.count <= Limits.pageTuples else { throw .pageLimit(users.count) }
         case .held(let space, _), .counts(let space), .locate(let space, _): try SpaceName.validate(space)
         case .hidden(let space, _, let limit), .nextToAppear(let space, let limit),
             .heldBySessions(let space, let limit):

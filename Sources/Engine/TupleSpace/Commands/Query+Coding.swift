@@ -15,6 +15,7 @@ enum QueryCode {
     static let locate: UInt8 = 11
     static let nextToAppear: UInt8 = 12
     static let heldBySessions: UInt8 = 13
+    static let disk: UInt8 = 14
 }
 
 extension Query {
@@ -44,8 +45,8 @@ extension Query {
             writer.write(QueryCode.tokens)
             writer.write(after?.text ?? "")
             writer.writeVarint(UInt64(max(0, limit)))
-        case .memory(let users):
-            writer.write(QueryCode.memory)
+        case .memory(let users), .disk(let users):
+            writer.write(self == .memory(of: users) ? QueryCode.memory : QueryCode.disk)
             writer.writeVarint(UInt64(users.count))
             for user in users { writer.write(user) }
         case .held(let space, let id):
@@ -95,10 +96,10 @@ extension Query {
             let digest = TokenDigest(after)
             guard after.isEmpty || digest != nil else { throw MalformedBytes("digest of a token", at: start) }
             self = .tokens(after: digest, limit: try Self.limit(&reader))
-        case QueryCode.memory:
+        case let code where code == QueryCode.memory || code == QueryCode.disk:
             var users: [String] = []
             for _ in 0..<(try reader.readCount(of: "users")) { users.append(try reader.readString("user")) }
-            self = .memory(of: users)
+            self = code == QueryCode.memory ? .memory(of: users) : .disk(of: users)
         case QueryCode.held:
             let space = try reader.readString("space")
             self = .held(space: space, before: TupleID(try reader.readUInt64("tuple id")))

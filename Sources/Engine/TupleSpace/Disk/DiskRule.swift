@@ -28,19 +28,49 @@ package struct DiskRule: Sendable {
         Shape("own", fields: 3, tags: ["bookmark"]),
     ])
 
-    package let shapes: [Shape]
+    /// The names of the spaces that occur in the rule. A tuple file stores indices into this list.
+    let spaces: [[UInt8]]
+    private let parts: [SpaceRule]
+    /// A bit for each length of these names.
+    private let lengths: UInt64
 
-    package init(_ shapes: [Shape]) { self.shapes = shapes }
+    /// - Parameter shapes: the names of their spaces have fewer than 64 bytes.
+    package init(_ shapes: [Shape]) {
+        let names = shapes.map(\.space).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+        spaces = names.map { Array($0.utf8) }
+        parts = names.enumerated().map { number, name in SpaceRule(shapes.filter { $0.space == name }, number) }
+        lengths = spaces.reduce(0) { $0 | 1 << UInt64($1.count) }
+    }
 
     /// Whether a tuple may move to the file while it has no lease.
     package func includes(_ tuple: Tuple, in space: String) -> Bool {
         var writer = ByteWriter()
         tuple.encode(into: &writer)
-        return writer.bytes.withUnsafeBytes(Array(space.utf8).withUnsafeBytes(part(for:)).includes)
+        return writer.bytes.withUnsafeBytes { tuple in Array(space.utf8).withUnsafeBytes { includes(tuple, in: $0) } }
+    }
+
+    func includes(_ tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer) -> Bool {
+        number(of: space).map { parts[$0].includes(tuple) } ?? false
     }
 
     func part(for space: UnsafeRawBufferPointer) -> SpaceRule {
-        SpaceRule(shapes.filter { space.elementsEqual($0.space.utf8) })
+        number(of: space).map { parts[$0] } ?? SpaceRule([], 0)
+    }
+
+    func concerns(_ space: UnsafeRawBufferPointer) -> Bool { number(of: space) != nil }
+
+    /// Whether some bytes contain the name of one of the spaces, after its length. Every operation on a space does.
+    func isSpaceNamed(in bytes: UnsafeRawBufferPointer) -> Bool {
+        bytes.indices.contains { offset in
+            let end = offset + 1 + Int(bytes[offset])
+            return lengths >> UInt64(bytes[offset]) & 1 == 1 && end <= bytes.count
+                && concerns(UnsafeRawBufferPointer(rebasing: bytes[offset + 1..<end]))
+        }
+    }
+
+    private func number(of space: UnsafeRawBufferPointer) -> Int? {
+        guard lengths >> UInt64(space.count) & 1 == 1 else { return nil }
+        return spaces.firstIndex { $0.withUnsafeBytes(space.isSame(as:)) }
     }
 }
 
@@ -51,7 +81,11 @@ struct SpaceRule: Sendable {
     private var tagged: UInt64 = 0
     private var tags: [(fields: Int, tag: [UInt8])] = []
 
-    fileprivate init(_ shapes: [DiskRule.Shape]) {
+    /// The space's index in `DiskRule.spaces`.
+    let fileSpace: Int
+
+    fileprivate init(_ shapes: [DiskRule.Shape], _ fileSpace: Int) {
+        self.fileSpace = fileSpace
         for shape in shapes {
             arities |= 1 << UInt64(shape.fields - 1)
             if !shape.tags.isEmpty { tagged |= 1 << UInt64(shape.fields - 1) }
@@ -65,8 +99,10 @@ struct SpaceRule: Sendable {
     func concerns(fields: Int) -> Bool { arities >> UInt64(truncatingIfNeeded: fields - 1) & 1 == 1 }
 
     /// - Parameter tuple: a valid tuple.
-    func includes(_ tuple: UnsafeRawBufferPointer) -> Bool {
-        guard arities != 0 else { return false }
+    @inline(__always)
+    func includes(_ tuple: UnsafeRawBufferPointer) -> Bool { arities != 0 && hasShape(of: tuple) }
+
+    private func hasShape(of tuple: UnsafeRawBufferPointer) -> Bool {
         var scan = ByteScan(tuple)
         let fields = Int(truncatingIfNeeded: scan.varint())
         guard concerns(fields: fields) else { return false }

@@ -228,7 +228,8 @@ enum OperationView {
             scan.offset = reader.offset
             return .reservation(id: id, action)
         case OperationCode.setPolicy, OperationCode.leave, OperationCode.setToken, OperationCode.removeToken,
-            OperationCode.raiseLevel, OperationCode.dropHeld, OperationCode.clear, OperationCode.limitMemory:
+            OperationCode.raiseLevel, OperationCode.dropHeld, OperationCode.clear, OperationCode.limitMemory,
+            OperationCode.limitDisk:
             var reader = ByteReader(scan.bytes, from: scan.offset - 1)
             guard (try? Operation(from: &reader)) != nil else { return nil }
             defer { scan.offset = reader.offset }
@@ -287,7 +288,8 @@ enum OperationView {
         switch self {
         case .take(let take): !take.holds
         case .rare(let bytes):
-            ![OperationCode.leave, OperationCode.raiseLevel, OperationCode.limitMemory].contains(bytes[0])
+            ![OperationCode.leave, OperationCode.raiseLevel, OperationCode.limitMemory, OperationCode.limitDisk]
+                .contains(bytes[0])
         case .statement(let bytes, isExtended: true): Transaction(encoded: bytes, extended: true)?.holds == false
         case .openSession, .endSession, .expireSessions, .cancel, .release,
             .acknowledge, .keyed:

@@ -37,11 +37,12 @@ enum EncodedTemplate {
     @inline(__always)
     private static func isNumber(_ tag: UInt8) -> Bool { tag == ValueTag.int || tag == ValueTag.double }
 
-    /// Moves past a valid field. Returns its key if it is a literal.
+    /// Moves past a valid field, or to its value if it is a literal.
+    /// - Returns: whether it is a literal.
     @inline(__always)
-    private static func key(_ scan: inout ByteScan, _ keys: FieldKeys, at position: Int) -> UInt64? {
+    static func skipUnlessLiteral(_ scan: inout ByteScan) -> Bool {
         switch scan.byte() {
-        case FieldTag.literal: return keys.literal(&scan, at: position)
+        case FieldTag.literal: return true
         case FieldTag.type: _ = scan.byte()
         case FieldTag.closedRange, FieldTag.openRange:
             EncodedValue.skip(&scan)
@@ -49,7 +50,7 @@ enum EncodedTemplate {
         case FieldTag.prefix, FieldTag.regex: _ = scan.prefixed()
         default: break
         }
-        return nil
+        return false
     }
 
     /// Calls `visit` with the key and the position of each literal field, in order, until it returns false.
@@ -61,7 +62,7 @@ enum EncodedTemplate {
         let arity = Int(truncatingIfNeeded: scan.varint())
         let keys = FieldKeys(space: space, arity: arity)
         for position in 0..<arity {
-            if let key = key(&scan, keys, at: position), !visit(key, position) { return }
+            if skipUnlessLiteral(&scan), !visit(keys.literal(&scan, at: position), position) { return }
         }
     }
 
@@ -82,6 +83,21 @@ enum EncodedTemplate {
             guard !scan.failed, matchField(&pattern, &scan) else { return false }
         }
         return !scan.failed
+    }
+
+    /// Whether a valid tuple has a valid template's number of fields, and all its literals.
+    static func literalsMatch(_ template: UnsafeRawBufferPointer, _ tuple: UnsafeRawBufferPointer) -> Bool {
+        var (pattern, scan) = (ByteScan(template), ByteScan(tuple))
+        let count = pattern.varint()
+        guard count == scan.varint() else { return false }
+        for _ in 0..<count {
+            if !skipUnlessLiteral(&pattern) {
+                EncodedValue.skip(&scan)
+            } else if !EncodedValue.areEqual(&pattern, &scan) {
+                return false
+            }
+        }
+        return true
     }
 
     @inline(__always)

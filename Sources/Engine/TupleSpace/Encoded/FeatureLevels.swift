@@ -38,6 +38,9 @@ public enum FeatureLevels {
     /// A tuple that is written for a time of day appears by the cluster's clock, also after an outage.
     public static let timesOfDay: UInt32 = 10
 
+    /// Posts and the facts about them may move to a tuple file, and count against the disk: see `DiskRule`.
+    public static let disk: UInt32 = 10
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 10
 
@@ -70,6 +73,7 @@ public enum FeatureLevels {
             return needed(byOperation: keyed.operation)
         }
         if [OperationCode.clear, OperationCode.limitMemory].contains(operation.first) { return memory }
+        if operation.first == OperationCode.limitDisk { return disk }
         if operation.first == OperationCode.dropHeld { return dropsHeld }
         if [OperationCode.extendedStatement, OperationCode.releaseLater].contains(operation.first) { return queues }
         guard operation.first == OperationCode.setPolicy else { return 0 }

@@ -1,5 +1,5 @@
-/// The hash of the field index: one folded multiplication for each 16 bytes. It is the same in every process. No stored or sent data depends on it,
-/// so another version may change it.
+/// The hash of the field index: one folded multiplication for each 16 bytes. It is the same in every process. Tuple files store its values (see
+/// `FileKeys`), so changing it changes their format.
 struct FieldHash {
     private(set) var value: UInt64 = 0x9E37_79B9_7F4A_7C15
 

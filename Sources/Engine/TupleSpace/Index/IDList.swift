@@ -17,6 +17,15 @@ package struct IDList: Sendable {
         return isPresent
     }
 
+    var ascending: [UInt64] {
+        var all: [UInt64] = []
+        ids.forEach(above: nil, below: nil) { id in
+            all.append(id)
+            return true
+        }
+        return all
+    }
+
     package mutating func insert(_ id: UInt64) { ids.insert(id) }
 
     @discardableResult

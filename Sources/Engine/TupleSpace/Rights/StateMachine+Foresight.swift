@@ -27,7 +27,9 @@ extension StateMachine {
         of operation: UnsafeRawBufferPointer, under header: CommandHeader, for caller: Caller
     ) -> Failure? {
         guard operation.count > Limits.strangersBytes, let view = OperationView(operation),
-            let tuple = view.writtenTuple, let failure = refusalToKeep(MemoryCost.of(tuple: tuple), for: caller)
+            let write = view.plainWrite,
+            let failure = refusalToKeep(
+                footprint(of: write.tuple, in: write.space, hasLease: write.lease != nil), for: caller)
         else { return nil }
         return isKnown(view, under: header, from: caller.name) ? nil : failure
     }
@@ -113,11 +115,11 @@ extension StateMachine {
 }
 
 extension OperationView {
-    /// The tuple of a plain write, with or without an idempotency key.
-    fileprivate var writtenTuple: UnsafeRawBufferPointer? {
+    /// A plain write, with or without an idempotency key.
+    fileprivate var plainWrite: Write? {
         switch self {
-        case .write(let write): write.tuple
-        case .keyed(let keyed): OperationView(keyed.operation)?.writtenTuple
+        case .write(let write): write
+        case .keyed(let keyed): OperationView(keyed.operation)?.plainWrite
         default: nil
         }
     }

@@ -1,6 +1,6 @@
 import ByteCoding
 
-// All servers keep all tuples in memory. So the total size of the tables has a limit, which the leader derives from the memory of the smallest
+// All servers keep the same tuples in memory, apart from those that may move to disk. So the total size of the tables has a limit, which the leader derives from the memory of the smallest
 // server. No user may have more of it than remains free for all others. The last part is reserved for servers and operators.
 
 /// How much memory the tuplespace takes, by its own estimate, in bytes.
@@ -31,10 +31,13 @@ public struct MemoryReport: Equatable, Sendable {
 
 extension StateMachine {
     /// Bytes that tuples, idempotency keys and last wills take, with their places in the indexes.
-    public var memoryUse: Int { tuples.memory.total + keys.memory.total + lastWills.byteCount }
+    public var memoryUse: Int {
+        tuples.memory.total + (diskLimit > 0 ? 0 : tuples.diskUse.total) + keys.memory.total + lastWills.byteCount
+    }
 
     private func memoryUse(of owner: UInt64) -> Int {
-        tuples.memory[owner] + keys.memory[owner] + lastWills.shares[owner]
+        tuples.memory[owner] + (diskLimit > 0 ? 0 : tuples.diskUse[owner]) + keys.memory[owner]
+            + lastWills.shares[owner]
     }
 
     /// Why a caller may not store so much more; nil if they may. Changes that need no more memory are always allowed.
@@ -89,21 +92,28 @@ extension StateMachine {
         return scan.byte() == ValueTag.string ? CallerCounts.owner(scan.prefixed()) : 0
     }
 
-    /// How many bytes of memory a transaction adds. The tuples that it takes make room for those that it writes.
+    /// How many bytes a transaction adds. The tuples that it takes make room for those that it writes.
     /// - Parameter keepsReply: true under an idempotency key, which keeps the found tuples for an hour.
-    func growth(_ plan: TransactionPlan, keepsReply: Bool) -> Int {
-        plan.steps.reduce(0) { sum, step in
+    func growth(_ plan: TransactionPlan, keepsReply: Bool) -> Footprint {
+        plan.steps.reduce(Footprint()) { sum, step in
             switch step {
             case .nothing, .hold: sum
-            case .read(let id): sum + (keepsReply ? tuples.with(id) { $1.count } ?? 0 : 0)
-            case .take(let id): sum - (keepsReply ? 0 : cost(ofTuple: id))
-            case .write(_, _, let tuple, let lease, _, _): sum + (lease == 0 ? 0 : tuple.withUnsafeBytes(MemoryCost.of))
-            case .replace(let id, let tuple): sum + tuple.withUnsafeBytes(MemoryCost.of) - cost(ofTuple: id)
+            case .read(let id): keepsReply ? sum + Footprint(memory: tuples.with(id) { $1.count } ?? 0) : sum
+            case .take(let id): keepsReply ? sum : sum - footprint(ofTuple: id)
+            case .write(_, let space, let tuple, let lease, _, _):
+                lease == 0 ? sum : sum + footprint(of: tuple, in: space, hasLease: lease != nil)
+            case .replace(let id, let tuple):
+                sum + tuple.withUnsafeBytes { footprint(ofTuple: id, as: $0) } - footprint(ofTuple: id)
             }
         }
     }
 
-    func cost(ofTuple id: UInt64) -> Int { tuples.with(id) { MemoryCost.of(tuple: $1) } ?? 0 }
+    private func footprint(of tuple: [UInt8], in space: String, hasLease: Bool) -> Footprint {
+        var name = space
+        return name.withUTF8 { name in
+            tuple.withUnsafeBytes { footprint(of: $0, in: UnsafeRawBufferPointer(name), hasLease: hasLease) }
+        }
+    }
 
     // MARK: - Operators
 
@@ -122,14 +132,7 @@ extension StateMachine {
     /// includes reserved tuples. Otherwise users could hide tuples from operators by reserving them.
     mutating func clear(_ user: String, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
-        let owner = CallerCounts.key(Array(user.utf8))
-        var found: [(id: UInt64, reservation: UInt64?)] = []
-        tuples.records.forEach { record in
-            guard record.owner == owner, rights.policies[record.label] == nil else { return true }
-            let reservation = record.isHeld ? reservations.id(ofTuple: record.id, in: record.label) : nil
-            if !record.isHeld || reservation != nil { found.append((record.id, reservation)) }
-            return found.count < Limits.clearedTuples
-        }
+        let found = tuplesToClear(of: user)
         for (id, reservation) in found {
             if let reservation { reservations.remove(reservation) }
             _ = takeOut(id, caller: command.caller)
@@ -137,6 +140,22 @@ extension StateMachine {
         var reply = ByteWriter()
         Reply.count(UInt64(found.count)).encode(into: &reply)
         return .encoded(reply.bytes)
+    }
+
+    func tuplesToClear(of user: String) -> [(id: UInt64, reservation: UInt64?)] {
+        let owner = CallerCounts.key(Array(user.utf8))
+        var found: [(id: UInt64, reservation: UInt64?)] = []
+        func examine(_ record: SlabStore.Record) -> Bool {
+            guard record.owner == owner, rights.policies[record.label] == nil else { return true }
+            let reservation = record.isHeld ? reservations.id(ofTuple: record.id, in: record.label) : nil
+            if !record.isHeld || reservation != nil { found.append((record.id, reservation)) }
+            return found.count < Limits.clearedTuples
+        }
+        // The microblog's spaces have policies, so this hardly ever reads the tuple file.
+        let mayBeInFile =
+            tuples.diskUse[owner] > 0 && tuples.disk.counts.keys.contains { rights.policies[$0.space] == nil }
+        if mayBeInFile { tuples.forEachRecord(examine) } else { tuples.records.forEach(examine) }
+        return found
     }
 }
 

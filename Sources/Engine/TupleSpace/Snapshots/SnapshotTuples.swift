@@ -37,6 +37,7 @@ public struct SnapshotTuples: Sendable {
         if !hasPreamble {
             guard reader.remaining >= ImageFormat.magic.count + 4 else { return 0 }
             let magic = try reader.readRaw(ImageFormat.magic.count)
+            guard !magic.elementsEqual(ImageFormat.thinMagic) else { throw MalformedBytes(ImageFormat.isThin, at: 0) }
             guard magic.elementsEqual(ImageFormat.magic), try reader.readUInt32() == ImageFormat.version else {
                 throw MalformedBytes("not a snapshot of tuples that this program reads", at: 0)
             }

@@ -7,11 +7,17 @@ enum ImageBlock: UInt8 {
     case header, spaces, tuples, waiters, keys, session, commands, events, endedSessions
     case policies, tokens, reservations, failureTuples
     case clockCorrections = 14
-    case purges
+    case purges, diskLimit
+    /// Only thin snapshots have these.
+    case tupleFile, diskShares, changedTuples
 }
 
 enum ImageFormat {
     static let magic: [UInt8] = Array("starling tuples\n".utf8)
+    /// Begins a thin snapshot, which leaves out the tuples that are in the server's tuple file.
+    static let thinMagic: [UInt8] = Array("starling memory\n".utf8)
+    static let isThin =
+        "a snapshot without the old posts, which its server keeps in a tuple file; `starling operator snapshot save` makes a whole one"
     static let version: UInt32 = 1
     /// A block is closed once it has this many bytes. Its last record may make it longer.
     static let blockBytes = 64 << 10
@@ -41,15 +47,14 @@ public struct StateImage: Sendable {
     let lastTupleID: UInt64
     let lastWaiterID: UInt64
     let lastKeyID: UInt64
-    let spaces: ContiguousArray<[UInt8]>
-    let spaceOwners: ContiguousArray<UInt64>
-    let tuples: SlabStore
+    var tuples: TupleTable
     let waiters: SlabStore
     let keys: SlabStore
     let sessions: SessionTable
     let ring: EventRing
     let featureLevel: UInt32
     let memoryLimit: UInt64
+    let diskLimit: UInt64
     let rights: RightsTable
     let reservations: ReservationTable
     let lastWills: LastWillTable
@@ -64,15 +69,14 @@ public struct StateImage: Sendable {
         lastTupleID = machine.lastTupleID
         lastWaiterID = machine.lastWaiterID
         lastKeyID = machine.keys.lastID
-        spaces = machine.tuples.spaces.names
-        spaceOwners = machine.tuples.spaces.owners
-        tuples = machine.tuples.records
+        tuples = machine.tuples.withoutIndexes
         waiters = machine.waiters.records
         keys = machine.keys.records
         sessions = machine.table
         ring = machine.ring
         featureLevel = machine.featureLevel
         memoryLimit = machine.memoryLimit
+        diskLimit = machine.diskLimit
         rights = machine.rights
         reservations = machine.reservations
         lastWills = machine.lastWills
@@ -80,10 +84,28 @@ public struct StateImage: Sendable {
         purges = machine.purges
     }
 
+    /// The tuple file that has a part of the tuples; nil if memory has all.
+    package var file: (any TupleSource)? { tuples.disk.file }
+
+    /// The same image, which reads its tuple file through another source.
+    package func reading(from source: any TupleSource) -> StateImage {
+        var image = self
+        if let reference = tuples.disk.reference {
+            image.tuples.disk.attach(source, reference, lastTupleID: lastTupleID)
+        }
+        return image
+    }
+
+    /// Whether a snapshot that begins with these bytes is thin. Only the server that wrote it can use it.
+    package static func isThin(_ start: [UInt8]) -> Bool { start.starts(with: ImageFormat.thinMagic) }
+
     /// Calls `emit` with consecutive pieces of at most about 256 KiB. A state machine that is restored from them equals this one in everything, and
-    /// equal states give equal streams.
-    public func encode(_ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
-        var blocks = BlockWriter()
+    /// equal states give equal streams, wherever their tuples are.
+    public func encode(_ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows { try encode(isThin: false, emit) }
+
+    /// - Parameter isThin: whether to leave out the tuples that only the tuple file has. There must be such a file.
+    package func encode(isThin: Bool, _ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
+        var blocks = BlockWriter(magic: isThin ? ImageFormat.thinMagic : ImageFormat.magic)
         blocks.begin(.header)
         for number in [
             appliedIndex, leaseTime, wallStamp, decisions.value, lastTupleID, lastWaiterID, lastKeyID,
@@ -94,22 +116,15 @@ public struct StateImage: Sendable {
         // Programs of lower feature levels expect nothing after the positions.
         if featureLevel >= FeatureLevels.released { blocks.writer.write(featureLevel) }
         if featureLevel >= FeatureLevels.memory { blocks.writer.write(memoryLimit) }
-        for (name, owner) in zip(spaces, spaceOwners) {
+        for (name, owner) in zip(tuples.spaces.names, tuples.spaces.owners) {
             try blocks.begin(.spaces, emit)
             blocks.writer.writePrefixed(name)
             if featureLevel >= FeatureLevels.shares { blocks.writer.write(owner) }
         }
-        try tuples.forEach { tuple in
-            try blocks.begin(.tuples, emit)
-            blocks.writer.write(tuple.id)
-            blocks.writer.writeVarint(UInt64(tuple.label))
-            blocks.writer.write(
-                (tuple.isHeld ? ImageFormat.heldFlag : 0) | (tuple.trailer == nil ? 0 : ImageFormat.leasedFlag)
-                    | (tuple.owner == 0 ? 0 : ImageFormat.ownedFlag))
-            blocks.writer.writePrefixed(tuple.bytes)
-            if let leaseEnd = tuple.trailer { blocks.writer.write(leaseEnd) }
-            if tuple.owner != 0 { blocks.writer.write(tuple.owner) }
-            return true
+        if isThin {
+            try tuples.records.forEach { try blocks.add($0, emit) }
+        } else {
+            try tuples.forEachRecord { try blocks.add($0, emit) }
         }
         for (records, block) in [(waiters, ImageBlock.waiters), (keys, .keys)] {
             try records.forEach { record in
@@ -141,8 +156,37 @@ public struct StateImage: Sendable {
             try blocks.begin(.purges, emit)
             purges.encode(into: &blocks.writer)
         }
+        if diskLimit > 0 {
+            try blocks.begin(.diskLimit, emit)
+            blocks.writer.write(diskLimit)
+        }
+        if isThin { try encodeTupleFile(into: &blocks, emit) }
         blocks.begin(.end)
         try blocks.finish(emit)
+    }
+
+    private func encodeTupleFile(into blocks: inout BlockWriter, _ emit: (UnsafeRawBufferPointer) throws -> Void)
+        rethrows
+    {
+        guard let file = tuples.disk.reference else { return }
+        try blocks.begin(.tupleFile, emit)
+        for number in [file.name, file.index, file.lastID, UInt64(tuples.diskUse.total)] { blocks.writer.write(number) }
+        for (shape, count) in tuples.disk.counts.sorted(by: {
+            ($0.key.space, $0.key.fields) < ($1.key.space, $1.key.fields)
+        }) {
+            blocks.writer.writeVarint(UInt64(shape.space))
+            blocks.writer.write(shape.fields)
+            blocks.writer.writeVarint(UInt64(count))
+        }
+        for (owner, bytes) in tuples.diskUse.shares.all {
+            try blocks.begin(.diskShares, emit)
+            blocks.writer.write(owner)
+            blocks.writer.write(bytes)
+        }
+        for id in tuples.disk.changed.ascending {
+            try blocks.begin(.changedTuples, emit)
+            blocks.writer.write(id)
+        }
     }
 
     private func encodeRights(
@@ -155,7 +199,7 @@ public struct StateImage: Sendable {
         }
         for (space, policy) in rights.policies.sorted(by: { $0.key < $1.key }) {
             try blocks.begin(.policies, emit)
-            blocks.writer.writePrefixed(spaces[Int(space)])
+            blocks.writer.writePrefixed(tuples.spaces.names[Int(space)])
             policy.encode(into: &blocks.writer)
         }
         for token in rights.tokens.values.sorted(by: { $0.digest < $1.digest }) {
@@ -201,66 +245,6 @@ public struct StateImage: Sendable {
             blocks.writer.write(command.sequence)
             command.outcome.encode(into: &blocks.writer)
         }
-    }
-}
-
-/// Gathers records into blocks, and blocks into pieces.
-private struct BlockWriter {
-    var writer = ByteWriter(reserving: ImageFormat.pieceBytes)
-    private var open: (block: ImageBlock, start: Int)?
-
-    init() {
-        writer.write(raw: ImageFormat.magic)
-        writer.write(ImageFormat.version)
-    }
-
-    /// Closes the open block and begins one.
-    mutating func begin(_ block: ImageBlock) {
-        close()
-        writer.write(block.rawValue)
-        writer.write(UInt32(0))
-        open = (block, writer.count)
-    }
-
-    /// Continues the open block if it is of this kind and not full. Otherwise begins a new one, and emits a piece if there is enough.
-    mutating func begin(_ block: ImageBlock, _ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
-        if let open, open.block == block, writer.count - open.start < ImageFormat.blockBytes { return }
-        try flush(emit)
-        begin(block)
-    }
-
-    private mutating func close() {
-        guard let open else { return }
-        writer.patch(UInt32(writer.count - open.start), at: open.start - 4)
-        self.open = nil
-    }
-
-    mutating func clearWord(_ distanceFromEnd: Int) {
-        let start = writer.count - distanceFromEnd
-        for i in 0..<8 { writer.bytes[start + i] = 0 }
-    }
-
-    /// Closes the open block, and emits a piece if there is enough.
-    mutating func flush(_ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
-        close()
-        if writer.count >= ImageFormat.pieceBytes - 2 * ImageFormat.blockBytes { try emitAll(emit) }
-    }
-
-    mutating func finish(_ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
-        close()
-        try emitAll(emit)
-    }
-
-    private mutating func emitAll(_ emit: (UnsafeRawBufferPointer) throws -> Void) rethrows {
-        try writer.bytes.withUnsafeBytes { bytes in
-            var start = 0
-            while start < bytes.count {
-                let end = min(bytes.count, start + ImageFormat.pieceBytes)
-                try emit(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
-                start = end
-            }
-        }
-        writer.reset()
     }
 }
 

@@ -18,6 +18,13 @@ struct CallerCounts: Sendable {
 
     subscript(key: UInt64) -> Int { Int(counts[key]) }
 
+    /// Ascending by key.
+    var all: [(key: UInt64, count: UInt64)] {
+        var found: [(key: UInt64, count: UInt64)] = []
+        counts.forEach { found.append(($0, $1)) }
+        return found.sorted { $0.key < $1.key }
+    }
+
     mutating func add(_ amount: Int, to key: UInt64) {
         let count = counts[key] &+ UInt64(amount)
         if count > 0 { counts.set(key, count) }

@@ -2,7 +2,12 @@
 struct MemoryUse: Sendable {
     private(set) var total = 0
     /// Keyed by `CallerCounts.owner`.
-    private var shares = CallerCounts()
+    private(set) var shares = CallerCounts()
+
+    /// - Parameter total: from a snapshot that has the shares separately.
+    init(total: Int = 0) { self.total = total }
+
+    mutating func restore(share bytes: Int, of owner: UInt64) { shares.add(bytes, to: owner) }
 
     subscript(owner: UInt64) -> Int { shares[owner] }
 

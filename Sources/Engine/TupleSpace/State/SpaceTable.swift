@@ -13,7 +13,18 @@ struct SpaceTable: Sendable {
     /// Each space's number plus one, by the hash of its name. If the hash is taken, the space is under the next free one.
     private var numbers = KeyTable()
 
+    let rule: DiskRule
+    /// The part of the rule for each space.
+    private(set) var rules: ContiguousArray<SpaceRule> = []
+
+    init(rule: DiskRule = .standard) { self.rule = rule }
+
     var count: Int { names.count }
+
+    /// - Parameter space: see `FileTuple.space`.
+    func number(ofFileSpace space: Int) -> UInt16? {
+        rule.spaces.indices.contains(space) ? rule.spaces[space].withUnsafeBytes(number(of:)) : nil
+    }
 
     func number(of name: UnsafeRawBufferPointer) -> UInt16? {
         var hash = Self.hash(name)
@@ -32,6 +43,7 @@ struct SpaceTable: Sendable {
         names.append([UInt8](name))
         owners.append(owner)
         sizes.append(0)
+        rules.append(rule.part(for: name))
         note(names.count - 1)
         return UInt16(names.count - 1)
     }
@@ -41,6 +53,7 @@ struct SpaceTable: Sendable {
         forget(number)
         names[number] = [UInt8](name)
         owners[number] = owner
+        rules[number] = rule.part(for: name)
         note(number)
     }
 
@@ -49,10 +62,10 @@ struct SpaceTable: Sendable {
         if sizes[number] == 0 { owners[number] = owner }
     }
 
-    /// Counts a new tuple of a space.
-    mutating func grow(_ number: Int) {
-        sizes[number] += 1
-        guard sizes[number] == 1 else { return }
+    /// Counts new tuples of a space.
+    mutating func grow(_ number: Int, by count: UInt32 = 1) {
+        sizes[number] += count
+        guard sizes[number] == count, count > 0 else { return }
         used += 1
         usedBy.add(1, to: owners[number])
     }

@@ -1,107 +1,71 @@
 import ByteCoding
 
-/// An index of the visible tuples by each field, and by the number of fields.
-struct TupleIndex: Sendable {
-    private var fields = PostingIndex()
-    /// Keyed by (space, number of fields). The hash maps different pairs to different keys, so the counts are exact.
-    private var shapes = PostingIndex()
-
-    private static func shape(_ space: UInt16, _ arity: Int) -> UInt64 {
-        var hash = StableHash()
-        hash.mix(UInt64(space) << 8 | UInt64(truncatingIfNeeded: arity))
-        return hash.value
-    }
-
-    /// - Parameter keys: of the tuple's fields and its shape, by `FieldKeys.with`.
-    mutating func insert(_ id: UInt64, space: UInt16, keys: UnsafeBufferPointer<UInt64>) {
-        for i in 0..<keys.count - 1 { fields.insert(keys[i], id) }
-        shapes.insert(Self.shape(space, keys.count - 1), id)
-    }
-
-    /// Inserts many tuples. The keys of their fields are gathered: call `add` in the end.
-    mutating func insert(_ batch: UnindexedTuples, gathering postings: inout GatheredPostings) {
-        var start = 0
-        var byShape: [PostingGroups.Entry] = []
-        byShape.reserveCapacity(batch.count)
-        for tuple in batch.tuples {
-            // The last key is that of the shape.
-            for place in start..<tuple.end - 1 { postings.add(batch.keys[place], tuple.id, for: &fields) }
-            byShape.append(.init(key: Self.shape(tuple.space, tuple.end - start - 1), id: tuple.id))
-            start = tuple.end
-        }
-        var groups = PostingGroups()
-        byShape.withUnsafeMutableBufferPointer { groups.move($0, to: &shapes) }
-    }
-
-    mutating func add(_ postings: inout GatheredPostings) { postings.move(to: &fields) }
-
-    mutating func remove(_ id: UInt64, space: UInt16, named name: [UInt8], tuple: UnsafeRawBufferPointer) {
-        name.withUnsafeBytes { name in
-            FieldKeys.with(tuple: tuple, space: name) { keys in
-                for i in 0..<keys.count - 1 { fields.remove(keys[i], id) }
-                shapes.remove(Self.shape(space, keys.count - 1), id)
-            }
-        }
-    }
-
-    func count(space: UInt16, arity: Int) -> Int { shapes.count(Self.shape(space, arity)) }
-
-    /// The ids that may match: those under the literal with the fewest ids (the first such literal), or those of the shape if there is no literal.
-    func candidates(
-        _ template: UnsafeRawBufferPointer, space: UnsafeRawBufferPointer, _ number: UInt16
-    ) -> PostingIndex.Posting {
-        var best: (key: UInt64, count: Int)?
-        EncodedTemplate.forEachLiteral(template, space: space) { key, _ in
-            let count = fields.count(key)
-            if best.map({ count < $0.count }) ?? true { best = (key, count) }
-            // With at most one candidate, looking at other literals is useless.
-            return count > 1
-        }
-        guard let best else { return shapes[Self.shape(number, EncodedTuple.arity(template))] }
-        return best.count == 0 ? .none : fields[best.key]
-    }
-}
-
-/// Restored tuples that still have to be indexed, with their keys.
-public struct UnindexedTuples: Sendable {
-    fileprivate var tuples: ContiguousArray<(id: UInt64, space: UInt16, end: Int)> = []
-    fileprivate var keys: ContiguousArray<UInt64> = []
-
-    var count: Int { tuples.count }
-
-    init() {}
-
-    /// Creates an empty batch with room for a little more than another one has.
-    init(like other: Self) {
-        tuples.reserveCapacity(other.tuples.count + other.tuples.count / 8)
-        keys.reserveCapacity(other.keys.count + other.keys.count / 8)
-    }
-
-    /// Keeps the memory.
-    mutating func removeAll() {
-        tuples.removeAll(keepingCapacity: true)
-        keys.removeAll(keepingCapacity: true)
-    }
-}
-
 /// The tuples of all spaces, encoded and indexed. Held tuples are not in the index, so no search finds them.
 ///
-/// `records` has the only copy of each tuple, by id. The other parts hold ids or counts, and each change updates them together: `index` gives
+/// `records` has the tuples in memory, by id, and `disk` has the others. The other parts hold ids or counts, and each change updates them together: `index` gives
 /// a search its candidates, `leases` orders the tuples by their expiry, `spaces` turns names into two-byte numbers and counts their tuples, and
 /// `memory` charges each tuple to its owner. The index is keyed by hashes, so a search still compares each candidate with its template.
 struct TupleTable: Sendable {
-    private(set) var records = SlabStore()
-    private(set) var spaces = SpaceTable()
+    var records = SlabStore()
+    var disk = DiskTuples()
+    private(set) var spaces: SpaceTable
     private(set) var heldCount = 0
     private(set) var memory = MemoryUse()
+    /// Like `memory`, for the tuples that the `DiskRule` includes and that have no lease, wherever they are.
+    var diskUse = MemoryUse()
+    /// Whether the feature level allows a tuple file.
+    var mayHaveFile = false
+    let mutations: TupleMutations
     /// How many tuples without a match a search may examine. It must be the same on every server, so nothing but tests may change it.
     var examinedCandidates = Limits.examinedCandidates
-    private var index = TupleIndex()
+    var index = TupleIndex()
     /// The ends of leases, except those of held tuples whose lease has ended.
     private var leases = OrderedChunks<Deadline>()
 
+    init(rule: DiskRule = .standard, mutations: TupleMutations = []) {
+        spaces = SpaceTable(rule: rule)
+        self.mutations = mutations
+    }
+
     /// The number of all tuples, including held ones.
-    var count: Int { records.count }
+    var count: Int { records.count + disk.count }
+
+    /// A copy for a snapshot. It cannot search, so later changes need not copy the indexes.
+    var withoutIndexes: TupleTable {
+        var table = self
+        table.index = TupleIndex()
+        table.leases = OrderedChunks()
+        return table
+    }
+
+    @inline(__always)
+    private mutating func charge(_ tuple: UnsafeRawBufferPointer, in space: UInt16, hasLease: Bool, to owner: UInt64) {
+        let cost = MemoryCost.of(tuple: tuple)
+        if isForDisk(tuple, in: space, hasLease: hasLease) {
+            diskUse.add(cost, to: owner)
+        } else {
+            memory.add(cost, to: owner)
+        }
+    }
+
+    @inline(__always)
+    private mutating func refund(_ place: SlabStore.Place) {
+        let (space, hasLease, owner) = (records.label(place), records.trailer(place) != nil, records.owner(place))
+        let cost = records.withBytes(place, MemoryCost.of)
+        if records.withBytes(place, { isForDisk($0, in: space, hasLease: hasLease) }) {
+            diskUse.remove(cost, from: owner)
+        } else {
+            memory.remove(cost, from: owner)
+        }
+    }
+
+    /// Replaces the bytes, the lease or the owner of a tuple that the index does not need to know of.
+    private mutating func rewrite(_ place: SlabStore.Place, _ tuple: [UInt8], leaseEnd: UInt64?, owner: UInt64) {
+        refund(place)
+        let space = records.label(place)
+        tuple.withUnsafeBytes { charge($0, in: space, hasLease: leaseEnd != nil, to: owner) }
+        records.rewrite(place, tuple, trailer: leaseEnd, owner: owner)
+    }
 
     /// - Parameter owner: the new owner of the space, unless it has tuples.
     /// - Parameter mayGo: whether a space without tuples may lose its number to the new space.
@@ -134,7 +98,7 @@ struct TupleTable: Sendable {
         leaseEnd: UInt64? = nil, owner: UInt64
     ) {
         records.append(id, label: space, held: held, tuple, trailer: leaseEnd, owner: owner)
-        memory.add(MemoryCost.of(tuple: tuple), to: owner)
+        charge(tuple, in: space, hasLease: leaseEnd != nil, to: owner)
         spaces.grow(Int(space))
         if let leaseEnd { leases.insert(Deadline(time: leaseEnd, id: id)) }
         if held { heldCount += 1 } else { index.insert(id, space: space, keys: keys) }
@@ -146,7 +110,7 @@ struct TupleTable: Sendable {
         owner: UInt64, into batch: inout UnindexedTuples
     ) {
         records.append(id, label: space, held: held, tuple, trailer: leaseEnd, owner: owner)
-        memory.add(MemoryCost.of(tuple: tuple), to: owner)
+        charge(tuple, in: space, hasLease: leaseEnd != nil, to: owner)
         spaces.grow(Int(space))
         if let leaseEnd, !hasPassed { leases.insert(Deadline(time: leaseEnd, id: id)) }
         guard !held else { return heldCount += 1 }
@@ -156,6 +120,12 @@ struct TupleTable: Sendable {
         batch.tuples.append((id, space, batch.keys.count))
     }
 
+    /// Counts tuples that a snapshot leaves to the file.
+    mutating func restoreInFile(_ count: Int, of shape: ReservationTable.Shape, bytes: Int) {
+        disk.add(count, of: shape, bytes: bytes)
+        spaces.grow(Int(shape.space), by: UInt32(count))
+    }
+
     /// - Parameter index: an index of all tuples that are not held.
     mutating func adopt(_ index: consuming TupleIndex) { self.index = index }
 
@@ -163,7 +133,7 @@ struct TupleTable: Sendable {
 
     /// Hides a tuple.
     mutating func hold(_ id: UInt64) {
-        guard let place = records.place(of: id), !records.isHeld(place) else { return }
+        guard let place = placeToChange(id), !records.isHeld(place) else { return }
         let space = records.label(place)
         records.withBytes(place) { index.remove(id, space: space, named: spaces.names[Int(space)], tuple: $0) }
         records.setHeld(place, true)
@@ -172,16 +142,16 @@ struct TupleTable: Sendable {
 
     /// Makes a held tuple visible.
     mutating func unhold(_ id: UInt64, keys: UnsafeBufferPointer<UInt64>) {
-        guard let place = records.place(of: id), records.isHeld(place) else { return }
+        guard let place = placeToChange(id), records.isHeld(place) else { return }
         index.insert(id, space: records.label(place), keys: keys)
         records.setHeld(place, false)
         heldCount -= 1
     }
 
     mutating func remove(_ id: UInt64) {
-        guard let place = records.place(of: id) else { return }
+        guard let place = placeToChange(id) else { return }
         spaces.shrink(Int(records.label(place)))
-        memory.remove(records.withBytes(place, MemoryCost.of), from: records.owner(place))
+        refund(place)
         if let end = records.trailer(place) { leases.remove(Deadline(time: end, id: id)) }
         if records.isHeld(place) {
             heldCount -= 1
@@ -194,23 +164,29 @@ struct TupleTable: Sendable {
 
     /// The number of visible tuples in a space.
     func count(inSpace space: UInt16) -> Int {
-        (1...Limits.fieldsPerTuple).reduce(0) { $0 + index.count(space: space, arity: $1) }
+        (1...Limits.fieldsPerTuple).reduce(0) { $0 + count(inSpace: space, fields: $1) }
     }
 
-    func count(inSpace space: UInt16, fields: Int) -> Int { index.count(space: space, arity: fields) }
+    func count(inSpace space: UInt16, fields: Int) -> Int {
+        index.count(space: space, arity: fields) + (disk.counts[.init(space: space, fields: UInt8(fields))] ?? 0)
+    }
 
     /// - Returns: nil if there is no such tuple.
     func shape(of id: UInt64) -> ReservationTable.Shape? {
-        guard let place = records.place(of: id) else { return nil }
-        let fields = records.withBytes(place) { EncodedTuple.arity($0) }
-        return .init(space: records.label(place), fields: UInt8(truncatingIfNeeded: fields))
+        guard let place = records.place(of: id) else {
+            return inFile(id).map { row, space in row.bytes.withUnsafeBytes { .init(space: space, tuple: $0) } }
+        }
+        return records.withBytes(place) { .init(space: records.label(place), tuple: $0) }
     }
 
     /// Calls `body` with the space's name and the tuple's bytes; nil if there is no such tuple.
     func with<Result>(
         _ id: UInt64, _ body: (_ space: UnsafeRawBufferPointer, _ tuple: UnsafeRawBufferPointer) -> Result
     ) -> Result? {
-        guard let place = records.place(of: id) else { return nil }
+        guard let place = records.place(of: id) else {
+            guard let (row, space) = inFile(id) else { return nil }
+            return spaces.names[Int(space)].withUnsafeBytes { name in row.bytes.withUnsafeBytes { body(name, $0) } }
+        }
         return spaces.names[Int(records.label(place))].withUnsafeBytes { name in
             records.withBytes(place) { body(name, $0) }
         }
@@ -231,14 +207,19 @@ extension TupleTable {
     func leaseEnd(of id: UInt64) -> UInt64? { records.place(of: id).flatMap(records.trailer) }
 
     func isVisible(_ id: UInt64, in space: UnsafeRawBufferPointer) -> Bool {
-        guard let place = records.place(of: id), !records.isHeld(place) else { return false }
-        return spaces.number(of: space) == records.label(place)
+        var isVisible = false
+        withVisible(id, inSpace: spaces.number(of: space)) { _ in isVisible = true }
+        return isVisible
     }
 
     /// Calls `body` with a tuple's bytes if it is visible in that space.
     func withVisible(_ id: UInt64, inSpace space: UInt16?, _ body: (UnsafeRawBufferPointer) -> Void) {
-        guard let place = records.place(of: id), !records.isHeld(place), records.label(place) == space else { return }
-        records.withBytes(place, body)
+        guard let space else { return }
+        if let place = records.place(of: id) {
+            if !records.isHeld(place), records.label(place) == space { records.withBytes(place, body) }
+        } else if !spaces.rules[Int(space)].isEmpty, let row = inFile(id), row.space == space {
+            row.tuple.bytes.withUnsafeBytes(body)
+        }
     }
 
     /// Notes that a held tuple's lease has ended. The tuple stays with its holder, and is removed if the holder gives it back.
@@ -252,15 +233,14 @@ extension TupleTable {
 
     /// - Parameter end: nil for no lease.
     mutating func setLeaseEnd(of id: UInt64, _ end: UInt64?) {
-        guard let place = records.place(of: id) else { return }
+        guard let place = placeToChange(id) else { return }
         let old = records.trailer(place)
         if let old { leases.remove(Deadline(time: old, id: id)) }
         if let end { leases.insert(Deadline(time: end, id: id)) }
         if old != nil, let end {
             records.setTrailer(place, end)
         } else if old != end {
-            records.rewrite(
-                place, records.withBytes(place) { [UInt8]($0) }, trailer: end, owner: records.owner(place))
+            rewrite(place, records.withBytes(place) { [UInt8]($0) }, leaseEnd: end, owner: records.owner(place))
         }
     }
 
@@ -268,10 +248,8 @@ extension TupleTable {
     /// - Precondition: the tuple is held, so that it is not in the index.
     /// - Parameter owner: the owner of the new tuple.
     mutating func rewrite(_ id: UInt64, _ tuple: UnsafeRawBufferPointer, owner: UInt64) {
-        guard let place = records.place(of: id), records.isHeld(place) else { return }
-        memory.remove(records.withBytes(place, MemoryCost.of), from: records.owner(place))
-        memory.add(MemoryCost.of(tuple: tuple), to: owner)
-        records.rewrite(place, [UInt8](tuple), trailer: records.trailer(place), owner: owner)
+        guard let place = placeToChange(id), records.isHeld(place) else { return }
+        rewrite(place, [UInt8](tuple), leaseEnd: records.trailer(place), owner: owner)
     }
 }
 
@@ -306,6 +284,9 @@ extension TupleTable {
     ) -> UInt64? {
         guard let number = spaces.number(of: space) else { return nil }
         let limit = limit ?? examinedCandidates
+        if mayHaveFile, spaces.rules[Int(number)].concerns(fields: EncodedTuple.arity(template)) {
+            return searchWithFile(template, in: space, number, bounds, examining: limit, where: isAllowed, visit)
+        }
         var misses = 0
         var gaveUp: UInt64?
         index.candidates(template, space: space, number).forEach(
@@ -338,6 +319,6 @@ extension TupleTable {
     func countOfAll(_ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer) -> UInt64? {
         guard EncodedTemplate.isAllAny(template) else { return nil }
         guard let number = spaces.number(of: space) else { return 0 }
-        return UInt64(index.count(space: number, arity: EncodedTuple.arity(template)))
+        return UInt64(count(inSpace: number, fields: EncodedTuple.arity(template)))
     }
 }

@@ -4,7 +4,7 @@ import ByteCoding
 enum Decision: UInt64 {
     case batch = 1, malformedBatch, malformedCommand, reply, written, taken, held, gaveBack, waits, abandoned
     case sessionOpened, sessionEnded, keyExpired, settled, leased, leaseEnded, replaced, transaction
-    case reserved, lastWill, notDeposited, policy, token, level, dropped, memoryLimit
+    case reserved, lastWill, notDeposited, policy, token, level, dropped, memoryLimit, diskLimit
 }
 
 extension StateMachine {
@@ -197,6 +197,9 @@ extension StateMachine {
         case .limitMemory(let bytes)?:
             note(.memoryLimit, bytes)
             memoryLimit = bytes
+        case .limitDisk(let bytes)? where featureLevel >= FeatureLevels.disk:
+            note(.diskLimit, bytes)
+            diskLimit = bytes
         default: note(.malformedCommand, UInt64(command.operation.count))
         }
     }

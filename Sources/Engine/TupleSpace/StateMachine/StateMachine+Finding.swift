@@ -54,6 +54,20 @@ extension StateMachine {
         return try found.get()
     }
 
+    /// Like `find`, for the thread that owns the state.
+    /// - Returns: nil if too many of the tuples are in the tuple file. Look them up in a `picture` then.
+    package func findQuickly(
+        _ ids: ArraySlice<TupleID>, matching template: Template, in space: String, as credential: Credential
+    ) throws(Failure) -> FoundTuples? {
+        guard ids.contains(where: { $0.rawValue <= tuples.disk.lastID }) else {
+            return try find(ids, matching: template, in: space, as: credential)
+        }
+        let made = trial(reads: Self.readsPerQuery) { state in
+            Result { () throws(Failure) in try state.find(ids, matching: template, in: space, as: credential) }
+        }
+        return try made?.result.get()
+    }
+
     private func find(
         _ ids: ArraySlice<TupleID>, _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer,
         for caller: Caller

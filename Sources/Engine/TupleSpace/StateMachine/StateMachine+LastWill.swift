@@ -48,7 +48,9 @@ extension StateMachine {
                             identify(credential) { caller in
                                 let isRefused =
                                     refusal(.write, tuple, in: space, for: caller)
-                                    ?? refusalToKeep(MemoryCost.of(tuple: tuple), for: caller) != nil
+                                    ?? refusalToKeep(
+                                        footprint(of: tuple, in: space, hasLease: one.lease != .forever), for: caller)
+                                    != nil
                                 let isChecked = !mutations.contains(.failureTuplesAreNotChecked)
                                 return isRefused && isChecked ? nil : [UInt8](caller.name)
                             } ?? nil

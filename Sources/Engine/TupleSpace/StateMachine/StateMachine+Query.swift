@@ -16,7 +16,7 @@ extension StateMachine {
 
     /// Like `answer`, on the bytes of an encoded query, appending an encoded reply: the hot path of reads.
     /// - Parameter limit: how many tuples or names the query may examine here. Longer queries are answered from a `picture`, on another thread.
-    /// - Returns: false, with nothing appended, if the query must examine more than `limit`.
+    /// - Returns: false, with nothing appended, if the query must examine more than `limit`, or read much of the tuple file.
     @discardableResult
     public func answer(
         encoded query: UnsafeRawBufferPointer, as credential: Credential = .anonymous, lookingAt limit: Int = .max,
@@ -26,6 +26,18 @@ extension StateMachine {
             Reply.failed(.malformedQuery(query)).encode(into: &reply)
             return true
         }
+        guard limit < .max, tuples.mayHaveFile, tuples.spaces.rule.concerns(query.space) else {
+            return answer(query, as: credential, limit, into: &reply)
+        }
+        let start = reply.count
+        let made = trial(reads: Self.readsPerQuery) { $0.answer(query, as: credential, limit, into: &reply) }
+        if made == nil { reply.bytes.removeSubrange(start...) }
+        return made?.result ?? false
+    }
+
+    private func answer(_ query: QueryView, as credential: Credential, _ limit: Int, into reply: inout ByteWriter)
+        -> Bool
+    {
         if credential == .anonymous { return answer(query, for: Caller(name: Self.nobody), limit, into: &reply) }
         let isAnswered = credential.withBytes { identify($0) { answer(query, for: $0, limit, into: &reply) } }
         if isAnswered == nil { Reply.failed(.unknownToken).encode(into: &reply) }
@@ -44,8 +56,9 @@ extension StateMachine {
             guard rights.tokens.count <= limit else { return false }
             tokens(after: after, limit: page, for: caller).encode(into: &reply)
         case .memory(let users): memory(of: users, for: caller).encode(into: &reply)
+        case .disk(let users): disk(of: users, for: caller).encode(into: &reply)
         case .held(let space, let id):
-            guard tuples.heldCount == 0 || tuples.count <= limit else { return false }
+            guard tuples.heldCount == 0 || tuples.records.count <= limit else { return false }
             countHeld(in: space, before: id, for: caller).encode(into: &reply)
         case .hidden(let space, let selection, let page):
             guard hiddenExamined(in: space, for: caller) <= limit else { return false }
@@ -178,6 +191,7 @@ extension StateMachine {
         picture.keys = keys
         picture.lastWills = lastWills
         picture.memoryLimit = memoryLimit
+        picture.diskLimit = diskLimit
         return picture
     }
 }
@@ -192,6 +206,7 @@ struct QueryView {
         case policy(String)
         case tokens(after: TokenDigest?, limit: Int)
         case memory(of: [String])
+        case disk(of: [String])
         case held(String, before: TupleID)
         case hidden(String, HiddenSelection, limit: Int)
         case counts(String)
@@ -236,6 +251,7 @@ struct QueryView {
         case .policy(let space): return .policy(space)
         case .tokens(let after, let limit): return .tokens(after: after, limit: limit)
         case .memory(let users): return .memory(of: users)
+        case .disk(let users): return .disk(of: users)
         case .held(let space, let id): return .held(space, before: id)
         case .hidden(let space, let after, let limit):
             return .hidden(space, .all(after: after?.rawValue ?? 0), limit: limit)

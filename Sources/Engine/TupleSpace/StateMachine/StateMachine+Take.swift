@@ -88,9 +88,10 @@ extension StateMachine {
     mutating func takeOut(_ id: UInt64, _ hold: Hold = .none, caller: UnsafeRawBufferPointer) -> Outcome {
         note(hold == .none ? .taken : .held, id)
         let position = Position(index: appliedIndex, ordinal: ordinal)
+        let place = tuples.placeToChange(id)
         // Copying these two values lets the closures below read them while the rest of the state machine changes.
         let (records, names) = (tuples.records, tuples.spaces.names)
-        let outcome = records.place(of: id).map { place in
+        let outcome = place.map { place in
             names[Int(records.label(place))].withUnsafeBytes { space in
                 records.withBytes(place) { tuple in
                     ordinal &+= 1

@@ -18,9 +18,8 @@ extension StateMachine {
         guard let space = isFilled ? known : addSpace(write.space, for: command.who) else {
             return .failed(refusalOfSpaces(1, for: command.who) ?? .tooManySpaces)
         }
-        if write.lease != 0, let failure = refusalToKeep(MemoryCost.of(tuple: write.tuple), for: command.who) {
-            return .failed(failure)
-        }
+        let growth = footprint(of: write.tuple, in: write.space, hasLease: write.lease != nil)
+        if write.lease != 0, let failure = refusalToKeep(growth, for: command.who) { return .failed(failure) }
         let id = tupleID(after: lastTupleID)
         let position = enter(id, space: write.space, write.tuple, lease: write.lease, caller: command.caller)
         if write.lease == 0 { return .written(id: id, position) }
@@ -97,7 +96,7 @@ extension StateMachine {
         if let failure = refusal(.write, replacement.tuple, in: replacement.space, for: command.who) {
             return .failed(failure)
         }
-        let growth = MemoryCost.of(tuple: replacement.tuple) - (tuples.with(id) { MemoryCost.of(tuple: $1) } ?? 0)
+        let growth = footprint(ofTuple: id, as: replacement.tuple) - footprint(ofTuple: id)
         if let failure = refusalToKeep(growth, for: command.who) { return .failed(failure) }
         if mutations.contains(.replacementsMove) {
             tuples.remove(id)

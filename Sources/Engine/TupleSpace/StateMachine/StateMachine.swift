@@ -15,10 +15,14 @@ public struct StateMachine: Sendable {
     public var digest: UInt64 { decisions.value }
 
     /// The cluster's feature level, as set by the leader; 0 until then. Below a level, the state machine behaves as it did before that level.
-    public internal(set) var featureLevel: UInt32 = 0
+    public internal(set) var featureLevel: UInt32 = 0 {
+        didSet { tuples.mayHaveFile = featureLevel >= FeatureLevels.disk }
+    }
 
     /// How many bytes the tables may take together, by their own estimate; 0 until the leader sets a limit.
     public internal(set) var memoryLimit: UInt64 = 0
+    /// The same for the tuples that may move to disk. Until the leader sets it, they count against `memoryLimit`.
+    public internal(set) var diskLimit: UInt64 = 0
 
     var decisions = StableHash()
     var lastTupleID: UInt64 = 0
@@ -28,7 +32,7 @@ public struct StateMachine: Sendable {
     /// Hidden tuples that the entry being applied has written or returned. They are offered to the waiters before they become visible.
     var offers: [UInt64] = []
     var isOffering = false
-    var tuples = TupleTable()
+    var tuples: TupleTable
     var waiters = WaiterTable()
     var keys = IdempotencyTable()
     var table = SessionTable()
@@ -39,7 +43,13 @@ public struct StateMachine: Sendable {
     var rights = RightsTable()
     let mutations: TupleMutations
 
-    public init(mutations: TupleMutations = []) { self.mutations = mutations }
+    public init(mutations: TupleMutations = []) { self.init(mutations: mutations, rule: .standard) }
+
+    /// - Parameter rule: only tests use another rule than the standard one.
+    package init(mutations: TupleMutations, rule: DiskRule) {
+        self.mutations = mutations
+        tuples = TupleTable(rule: rule, mutations: mutations)
+    }
 
     /// Skips an entry that is not for the state machine. The digest stays.
     public mutating func skip(to index: UInt64) { appliedIndex = max(appliedIndex, index) }

@@ -1,8 +1,8 @@
 /// Deliberate faults, for tests only. Each switches off one safeguard, and the simulator must then find a violation.
 public struct TupleMutations: OptionSet, Sendable {
-    public let rawValue: UInt32
+    public let rawValue: UInt64
 
-    public init(rawValue: UInt32) { self.rawValue = rawValue }
+    public init(rawValue: UInt64) { self.rawValue = rawValue }
 
     // MARK: Leases
 
@@ -85,4 +85,13 @@ public struct TupleMutations: OptionSet, Sendable {
     public static let watchersSeeAll = TupleMutations(rawValue: 1 << 30)
     /// A snapshot restores no policies and no tokens.
     public static let snapshotsForgetRights = TupleMutations(rawValue: 1 << 31)
+
+    // MARK: The tuple file
+
+    /// The row of a removed or changed tuple still counts.
+    public static let changedRowsCount = TupleMutations(rawValue: 1 << 32)
+    /// A tuple is dropped from memory although it has changed since it was moved.
+    public static let changedTuplesAreEvicted = TupleMutations(rawValue: 1 << 33)
+    /// Only the tuples in memory count against the limit of the disk.
+    public static let evictedTuplesAreFree = TupleMutations(rawValue: 1 << 34)
 }

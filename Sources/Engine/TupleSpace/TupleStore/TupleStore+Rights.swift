@@ -58,6 +58,19 @@ extension TupleStore {
         return report
     }
 
+    /// The same for the limit that posts count against: see `Query.disk`.
+    public func disk(of users: [String] = [], consistency: Consistency = .local) async throws(Failure) -> MemoryReport {
+        do throws(Failure) {
+            let (reply, _) = try await ask(.disk(of: users), consistency: consistency)
+            guard case .memory(let report) = reply else { throw .unexpected(reply) }
+            return report
+        } catch {
+            // Servers before release 0.3.0 do not know the query. Their posts count against the memory.
+            guard error.code == .malformed else { throw error }
+            return try await memory(of: users, consistency: consistency)
+        }
+    }
+
     /// Removes all tuples that a user wrote to spaces without a policy of their own.
     /// - Returns: how many tuples were removed.
     public func clear(_ user: String) async throws(Failure) -> UInt64 {

@@ -33,12 +33,22 @@ extension StateMachine {
         if let failure = permission.failure { return .failure(failure) }
         guard let number = tuples.spaces.number(of: space) else { return .success(()) }
         var verdicts = Verdicts(permission, for: caller)
-        let rule = DiskRule.standard.part(for: space)
-        tuples.records.forEachVisible(labelled: number) { id, tuple in
-            if onlyResident, rule.includes(tuple) { return }
+        func examine(_ id: UInt64, _ tuple: UnsafeRawBufferPointer) {
             let encoded = EncodedFields(tuple)
             guard fields.contains(encoded.count), verdicts.allows(tuple, in: self) else { return }
             visit(TupleID(id), encoded)
+        }
+        let rule = tuples.spaces.rules[Int(number)]
+        let isInFile = tuples.disk.counts.keys.contains { $0.space == number && fields.contains(Int($0.fields)) }
+        if isInFile, !onlyResident {
+            tuples.forEachRecord { record in
+                if record.label == number, !record.isHeld { examine(record.id, record.bytes) }
+                return true
+            }
+        } else {
+            tuples.records.forEachVisible(labelled: number) {
+                if !onlyResident || !rule.includes($1) { examine($0, $1) }
+            }
         }
         return .success(())
     }

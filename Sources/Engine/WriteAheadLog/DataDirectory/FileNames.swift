@@ -23,6 +23,8 @@ enum FileNames {
     /// A folder of the file system itself, if the data directory is a disk of its own (ext4).
     static let lostAndFound = "lost+found"
     static let stagedPrefix = "recovery-"
+    /// Begins the name of the full copy of a thin snapshot.
+    static let fullPrefix = "full-"
     static let temporarySuffix = ".tmp"
     static let damagedSuffix = ".damaged"
 

@@ -12,6 +12,11 @@ public struct SnapshotInspection: Sendable, Equatable {
     public var node: NodeID?
     /// Why the file is unusable; nil if all checksums are right.
     public var problem: String?
+    /// The first bytes of the state.
+    package var beginning: [UInt8] = []
+
+    /// The path that a full copy has, if there is one: see `SnapshotStore.fullCopies`.
+    package var fullCopy: String { file.dropLast(place.fileName.count) + FileNames.fullPrefix + place.fileName }
 
     /// Reads every snapshot in an initialised data directory to its end, newest first.
     public static func inspect(_ path: String, files: some FileSystem) throws(LogError) -> [SnapshotInspection] {
@@ -58,7 +63,10 @@ public struct SnapshotInspection: Sendable, Equatable {
             place = SnapshotPlace(index: reader.metadata.index, term: reader.metadata.term)
             members = reader.metadata.configuration.members
             node = reader.node
-            while let chunk = try reader.nextChunk() { payloadBytes += UInt64(chunk.count) }
+            while let chunk = try reader.nextChunk() {
+                if payloadBytes == 0 { beginning = Array(chunk.prefix(64)) }
+                payloadBytes += UInt64(chunk.count)
+            }
         } catch {
             problem = error.description
         }

@@ -4,6 +4,11 @@ import Raft
 /// last one that was begun.
 public typealias SnapshotVisit = (SnapshotPlace, [UInt8]?) -> Void
 
+/// Called for a snapshot whose file is intact, after its chunks were visited.
+/// - Returns: why it is useless all the same; nil if it can be used.
+/// - Throws: to end the opening before any snapshot is given up.
+public typealias SnapshotCheck = (SnapshotMetadata) throws(LogError) -> String?
+
 /// Chooses the snapshot with which the log is opened, by the first rule that applies:
 ///
 /// 1. The snapshot that the log's last mark names, if its file is intact. The entries are those that the mark requires.
@@ -16,7 +21,7 @@ public typealias SnapshotVisit = (SnapshotPlace, [UInt8]?) -> Void
 extension LogOpening {
     /// - Returns: whether the choice differs from the log's mark, and must be written to the log.
     mutating func chooseSnapshot(
-        _ store: SnapshotStore<Files>, visit: SnapshotVisit
+        _ store: SnapshotStore<Files>, visit: SnapshotVisit, check: SnapshotCheck
     ) throws(LogError) -> Bool {
         let marked = replay.snapshot
         if let missing = replay.gap, let first = segments.first, !mutations.contains(.gapAccepted) {
@@ -26,10 +31,12 @@ extension LogOpening {
         }
         // A log that names no snapshot needs none, unless it is empty only because it was set aside.
         let isBeginning = marked.index == .zero && (directory.pendingRepair == nil || !replay.entries.isEmpty)
-        if !isDamaged, isBeginning || marked.index > .zero && usable(store, marked, visit) { return false }
+        if !isDamaged, isBeginning { return false }
+        let markedPlace = SnapshotPlace(index: marked.index, term: marked.term)
+        if !isDamaged, marked.index > .zero, try verified(store, markedPlace, visit, check) == marked { return false }
 
         for place in try listed(store) {
-            guard let metadata = verified(store, place, visit) else { continue }
+            guard let metadata = try verified(store, place, visit, check) else { continue }
             let agrees = replay.agrees(with: metadata) || mutations.contains(.gapAccepted)
             if agrees, !replay.entries.isEmpty || metadata.index >= marked.index {
                 replace(marked, by: metadata, keepsTail: true)
@@ -59,26 +66,27 @@ extension LogOpening {
         replay.mark(metadata, keepsTail: keepsTail)
     }
 
-    private mutating func usable(
-        _ store: SnapshotStore<Files>, _ marked: SnapshotMetadata, _ visit: SnapshotVisit
-    ) -> Bool {
-        verified(store, SnapshotPlace(index: marked.index, term: marked.term), visit) == marked
-    }
-
     private func listed(_ store: SnapshotStore<Files>) throws(LogError) -> [SnapshotPlace] {
         try step { () throws(FileSystemError) in try store.places() }
     }
 
     private mutating func verified(
-        _ store: SnapshotStore<Files>, _ place: SnapshotPlace, _ visit: SnapshotVisit
-    ) -> SnapshotMetadata? {
+        _ store: SnapshotStore<Files>, _ place: SnapshotPlace, _ visit: SnapshotVisit, _ check: SnapshotCheck
+    ) throws(LogError) -> SnapshotMetadata? {
         visit(place, nil)
+        let metadata: SnapshotMetadata
         do throws(SnapshotError) {
-            return try store.verify(place) { visit(place, $0) }
+            metadata = try store.verify(place) { visit(place, $0) }
         } catch {
-            let finding = OpenReport.Finding.snapshotDamaged(file: store.file(place), reason: error.description)
-            if !report.findings.contains(finding) { report.findings.append(finding) }
+            note(.snapshotDamaged(file: store.file(place), reason: error.description))
             return nil
         }
+        guard let problem = try check(metadata) else { return metadata }
+        note(.snapshotDamaged(file: store.file(place), reason: problem))
+        return nil
+    }
+
+    private mutating func note(_ finding: OpenReport.Finding) {
+        if !report.findings.contains(finding) { report.findings.append(finding) }
     }
 }

@@ -10,6 +10,8 @@ public struct SnapshotStore<Files: FileSystem>: Sendable {
     private let path: String
     private let identity: LogIdentity
     private let mutations: StorageMutations
+    /// Begins the names of the files.
+    private var prefix = ""
 
     /// Deletes unfinished snapshots of an earlier run, except partly received ones, which `receiver` continues.
     /// - Parameter mutations: deliberate faults, for tests only.
@@ -20,24 +22,35 @@ public struct SnapshotStore<Files: FileSystem>: Sendable {
         files = directory.files
         path = directory.path
         for name in try snapshotStep({ () throws(FileSystemError) in try files.list(path) }) {
-            guard name.hasPrefix("snapshot-"), name.hasSuffix(FileNames.temporarySuffix) else { continue }
+            let isSnapshot = name.hasPrefix("snapshot-") || name.hasPrefix(FileNames.fullPrefix + "snapshot-")
+            guard isSnapshot, name.hasSuffix(FileNames.temporarySuffix) else { continue }
             try snapshotStep { () throws(FileSystemError) in try files.remove(join(path, name)) }
         }
     }
 
+    /// The full copies of snapshots that only this server can use. The log is never opened with one, and `prune` deletes it with its snapshot.
+    package var fullCopies: SnapshotStore {
+        var store = self
+        store.prefix = FileNames.fullPrefix
+        return store
+    }
+
     /// The existing snapshots according to their names, newest first. Does not check the files.
     public func places() throws(FileSystemError) -> [SnapshotPlace] {
-        try files.list(path).reversed().compactMap { name in
-            FileNames.snapshotPlace(name).map { SnapshotPlace(index: LogIndex($0.index), term: Term($0.term)) }
+        try files.list(path).reversed().filter { $0.hasPrefix(prefix) }.compactMap { name in
+            FileNames.snapshotPlace(String(name.dropFirst(prefix.count))).map {
+                SnapshotPlace(index: LogIndex($0.index), term: Term($0.term))
+            }
         }
     }
 
-    public func file(_ place: SnapshotPlace) -> String { join(path, place.fileName) }
+    public func file(_ place: SnapshotPlace) -> String { join(path, prefix + place.fileName) }
 
     // MARK: - Writing
 
     public func writer(_ metadata: SnapshotMetadata) throws(SnapshotError) -> SnapshotWriter<Files> {
-        try SnapshotWriter(metadata, identity: identity, files: files, directory: path, mutations: mutations)
+        try SnapshotWriter(
+            metadata, identity: identity, files: files, directory: path, prefix: prefix, mutations: mutations)
     }
 
     /// Writes a whole snapshot from pieces of any length. `nextPiece` returns nil at the end.
@@ -102,7 +115,10 @@ public struct SnapshotStore<Files: FileSystem>: Sendable {
         try snapshotStep { () throws(FileSystemError) in
             let superfluous = try places().dropFirst(SnapshotStore.kept).filter { !needed.contains($0.index) }
             for place in superfluous { try files.remove(file(place)) }
-            if !superfluous.isEmpty { try files.syncDirectory(path) }
+            let remaining = try places()
+            let copies = try fullCopies.places().filter { !remaining.contains($0) }
+            for place in copies { try files.remove(fullCopies.file(place)) }
+            if !superfluous.isEmpty || !copies.isEmpty { try files.syncDirectory(path) }
             try removeOvertaken()
         }
     }

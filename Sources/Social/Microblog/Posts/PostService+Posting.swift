@@ -76,7 +76,7 @@ extension PostService {
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
         try await database.checkForSpam(post, draft.details)
-        if post.limited != nil { try await checkMemory(of: user) }
+        if post.limited != nil { try await checkRoom(of: user) }
         return (post, parent, draft)
     }
 
@@ -113,10 +113,10 @@ extension PostService {
         return index.read { $0.preferences(of: user.name).visibility }
     }
 
-    /// Checks the user's share of the memory. The state machine does not check it when a server writes a post for a user.
-    private func checkMemory(of user: SignedInUser) async throws {
-        let report = try await server.memory(of: [user.name.text])
-        if let refusal = report.refusal(to: 0) { throw refusal }
+    /// Checks the user's share of the room for posts. The state machine does not check it when a server writes a post for a user.
+    private func checkRoom(of user: SignedInUser) async throws {
+        let report = try await server.disk(of: [user.name.text])
+        if let refusal = report.refusalOfPost(by: 0) { throw refusal }
     }
 
     /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.

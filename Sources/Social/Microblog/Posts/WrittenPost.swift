@@ -21,6 +21,7 @@ enum WrittenPost {
         case .keyed(_, _, let inner): all(in: inner)
         case .openSession, .endSession, .expireSessions, .raiseLevel, .renew, .takeByID, .takeAll, .take, .cancel,
             .release, .releaseLater, .reserve, .reservation, .setPolicy, .setToken, .removeToken, .clear, .limitMemory,
+            .limitDisk,
             .dropHeld, .acknowledge:
             []
         }

@@ -9,7 +9,7 @@ struct ReferenceState {
     private var digests: [UInt64] = [0]
     private(set) var model = NaiveModel(grants: SimulatedClient.grants)
 
-    init(_ mutations: TupleMutations) { machine = StateMachine(mutations: mutations) }
+    init(_ mutations: TupleMutations, rule: DiskRule) { machine = StateMachine(mutations: mutations, rule: rule) }
 
     /// - Parameter level: the committed feature level.
     mutating func apply(_ entry: Entry, level: UInt32) {

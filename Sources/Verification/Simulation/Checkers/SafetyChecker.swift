@@ -30,8 +30,8 @@ struct SafetyChecker {
     /// The first configuration, and every committed one after it.
     private(set) var configurations: [PlacedConfiguration]
 
-    init(_ first: Configuration, _ mutations: TupleMutations = []) {
-        reference = ReferenceState(mutations)
+    init(_ first: Configuration, _ mutations: TupleMutations = [], rule: DiskRule = .standard) {
+        reference = ReferenceState(mutations, rule: rule)
         configurations = [PlacedConfiguration(index: .zero, configuration: first)]
     }
 

@@ -117,7 +117,9 @@ extension Query {
     var space: String? {
         switch self {
         case .read(let space, _), .readAll(let space, _, _), .count(let space, _): space
-        case .spaces, .policy, .tokens, .memory, .held, .hidden, .counts, .locate, .nextToAppear, .heldBySessions: nil
+        case .spaces, .policy, .tokens, .memory, .disk, .held, .hidden, .counts, .locate, .nextToAppear,
+            .heldBySessions:
+            nil
         }
     }
 }

@@ -5,7 +5,7 @@ import Replica
 extension SimulatedCluster {
     static func drawFaults(_ options: SimulationOptions, _ seed: UInt64, _ random: inout SeededRandom) -> Faults {
         var drawn: Faults = []
-        for (fault, _) in Faults.names where fault != .oldCopies && fault != .overload && !fault.isLasting {
+        for (fault, _) in Faults.names where ![.oldCopies, .overload, .tupleFiles].contains(fault) && !fault.isLasting {
             // Draw even if the fault is not allowed, so that this does not change the other draws.
             let isDrawn = random.chance(percent: 55)
             let isCertain = options.certainFaults.contains(fault)
@@ -26,6 +26,7 @@ extension SimulatedCluster {
         drawn.formUnion(options.certainFaults.intersection(options.allowedFaults))
         if let lasting = drawLastingFault(options, seed) { return lasting }
         if drawsOverload(options, seed) { return drawn.union(.overload).subtracting(.notWithOverload) }
+        if drawsTupleFiles(options, seed) { drawn.formUnion([.tupleFiles, .snapshots]) }
         return drawsOldCopies(options, seed) ? drawn.union(.oldCopies).subtracting(.notWithOldCopies) : drawn
     }
 
@@ -35,6 +36,14 @@ extension SimulatedCluster {
         if options.certainFaults.contains(.oldCopies) { return true }
         var random = SeededRandom(seed: seed ^ 0x0C0B1E5)
         return !options.usesPlainOperations && random.chance(percent: 8)
+    }
+
+    private static func drawsTupleFiles(_ options: SimulationOptions, _ seed: UInt64) -> Bool {
+        guard options.allowedFaults.contains(.tupleFiles) else { return false }
+        if options.certainFaults.contains(.tupleFiles) { return true }
+        var random = SeededRandom(seed: seed ^ 0xD15C)
+        return options.certainFaults.isEmpty && options.isComplete && !options.usesPlainOperations
+            && random.chance(percent: 20)
     }
 
     private static func drawLastingFault(_ options: SimulationOptions, _ seed: UInt64) -> Faults? {

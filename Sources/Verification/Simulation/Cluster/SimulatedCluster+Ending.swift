@@ -100,7 +100,7 @@ extension SimulatedCluster {
         ] {
             let expected = checker.reference.model.answer(query, at: checker.commit.rawValue, as: credential)
             let answer = machine.answer(query, as: credential)
-            if isSame(answer, expected) { continue }
+            if isSame(answer, expected) || server.process?.fileFailure.reason != nil { continue }
             checker.report(
                 "all replicas end equal",
                 "\(name(server)) answers \(query), asked by \(credential), with \(answer.words), by the log \(expected.words)"

@@ -88,6 +88,10 @@ extension SimulatedCluster {
             statistics.snapshotsInstalled += 1
         case .takeSnapshot: process.replica.takeSnapshot()
         case .answered(let answers): process.replica.answered(answers)
+        case .applied(let result):
+            process.replica.applied(result)
+            statistics.longEntries += 1
+        case .moved(let result): process.replica.moved(result)
         }
     }
 
@@ -101,6 +105,7 @@ extension SimulatedCluster {
     }
 
     private func finishPass(_ server: SimulatedServer, _ process: ServerProcess) {
+        guard !endsForTupleFile(server, process) else { return }
         observe(server, process)
         guard checker.violation == nil, !process.replica.effects.isEmpty else { return }
         swap(&process.replica.effects, &process.spareEffects)
@@ -123,6 +128,8 @@ extension SimulatedCluster {
         for i in effects.endedSubscriptions.indices { steps.append(.endedSubscription(i)) }
         for i in effects.clusterOutcomes.indices { steps.append(.outcome(i)) }
         if effects.longReads != nil { steps.append(.answerLongReads) }
+        if effects.entryToApply != nil { steps.append(.applyEntry) }
+        if effects.tuplesToMove != nil { steps.append(.moveTuples) }
         if effects.snapshotToTake != nil { steps.append(.takeSnapshot) }
         if effects.snapshotToLoad != nil { steps.append(.loadSnapshot) }
         for i in effects.snapshotReads.indices { steps.append(.readSnapshot(i)) }
@@ -192,7 +199,19 @@ extension SimulatedCluster {
             tell(outcome, of: request, server)
         case .answerLongReads:
             guard let reads = effects.longReads else { return }
-            plan(.longReadsDone(server: server.number, life: server.life, reads), after: diskDelay(server) * 2)
+            // Some reads of a tuple file outlast a whole snapshot and its move.
+            let isSlow = faults.contains(.tupleFiles) && server.random.chance(percent: 30)
+            plan(
+                .longReadsDone(server: server.number, life: server.life, reads),
+                after: diskDelay(server) * 2 + (isSlow ? 150_000_000 : 0))
+        case .applyEntry:
+            guard let entry = effects.entryToApply else { return }
+            plan(.entryApplied(server: server.number, life: server.life, entry), after: diskDelay(server) * 2)
+        case .moveTuples:
+            process.moveInFlight = effects.tuplesToMove
+            plan(
+                .tuplesMoved(server: server.number, life: server.life),
+                after: diskDelay(server) + server.random.below(30_000_000 as UInt64))
         case .takeSnapshot:
             guard let snapshot = effects.snapshotToTake else { return }
             process.snapshotInFlight = snapshot

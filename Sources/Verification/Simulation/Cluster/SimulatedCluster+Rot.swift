@@ -4,17 +4,20 @@ import WriteAheadLog
 
 /// Inverts bits on disks. Servers notice this when they start.
 extension SimulatedCluster {
-    /// Inverts some bits of a log segment or a snapshot. It chooses only places where this can be distinguished from a write that a crash has torn.
+    /// Inverts some bits of a log segment, a snapshot or a tuple file. It chooses only places where this can be distinguished from a write that a crash has torn.
     /// At most a minority of any set of voters may be damaged, because no system survives more.
     func rot(_ server: SimulatedServer) {
         guard server.hasStarted, !server.isRotten, !server.isDamaged, mayLose(server), membersRest else { return }
         let isInLog = faultRandom.chance(percent: 70)
-        let places = isInLog ? positionsInLog(server) : positionsInSnapshots(server)
+        var places = isInLog ? positionsInLog(server) : positionsInSnapshots(server)
+        if faults.contains(.tupleFiles), faultRandom.chance(percent: 50) { places = positionsInTupleFiles(server) }
         var rotten: [String] = []
         for _ in 0..<faultRandom.within(1...3) {
             guard let (file, range) = faultRandom.pick(places), !range.isEmpty else { continue }
             let offset = range.lowerBound + faultRandom.below(range.count)
-            if server.files.rot(file, at: offset, bit: faultRandom.below(8)) { rotten.append("\(file) at \(offset)") }
+            guard server.files.rot(file, at: offset, bit: faultRandom.below(8)) else { continue }
+            rotten.append("\(file) at \(offset)")
+            server.rottenFiles.append(file)
         }
         guard !rotten.isEmpty else { return }
         server.isRotten = true
@@ -59,8 +62,13 @@ extension SimulatedCluster {
     }
 
     private func positionsInSnapshots(_ server: SimulatedServer) -> [(file: String, range: Range<Int>)] {
+        positions(on: server) { ($0.hasPrefix("snapshot-") || $0.hasPrefix("full-")) && !$0.hasSuffix(".tmp") }
+    }
+
+    /// All places in the files whose names are chosen.
+    func positions(on server: SimulatedServer, _ isChosen: (String) -> Bool) -> [(file: String, range: Range<Int>)] {
         guard let names = try? server.files.list(SimulatedCluster.dataDirectory) else { return [] }
-        return names.filter { $0.hasPrefix("snapshot-") && !$0.hasSuffix(".tmp") }.compactMap { name in
+        return names.filter(isChosen).compactMap { name in
             let path = SimulatedCluster.dataDirectory + "/" + name
             guard let size = try? server.files.open(path, .read).size(), size > 0 else { return nil }
             return (path, 0..<Int(size))

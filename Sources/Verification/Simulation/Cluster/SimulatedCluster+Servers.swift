@@ -1,6 +1,7 @@
 import ByteCoding
 import Raft
 import Replica
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 
@@ -32,6 +33,10 @@ extension SimulatedCluster {
             server.isPaused = false
             trace.note(now, "\(name(server)) starts at \(process.issued.snapshot.index)...\(process.issued.last)")
             plan(.tick(server: server.number, life: server.life), after: random.below(10_000_000 as UInt64))
+        } catch  where mayFailToWrite(error) {
+            trace.fault(now, "\(name(server)) cannot start: \(error)")
+            server.files.crash(.nothing)
+            planRestart(server)
         } catch {
             checker.report("a server can start after any crash", "\(name(server)): \(error)")
         }
@@ -43,20 +48,58 @@ extension SimulatedCluster {
         try directory.initialise(
             clusterID: clusterID, nodeID: server.id, name: server.name, secret: server.id.rawValue)
         try directory.adopt(firstConfiguration: server.firstConfiguration)
-        let store = try SnapshotStore(directory, mutations: options.storageMutations)
-        let (log, recovered, report) = try WriteAheadLog.open(directory, snapshots: store, options: logOptions)
+        var settings = replicaSettings
+        let failure = TupleFileFailure()
+        let tuples = TupleFolder(
+            SimulatedCluster.dataDirectory, files: server.files, settings: drawTupleFile(server, &settings),
+            onFailure: failure.note)
+        let states = StateStore(
+            snapshots: try SnapshotStore(directory, mutations: options.storageMutations), tuples: tuples)
+        let (log, recovered, report, machine) = try open(directory, states)
         let image = LogImage(recovered)
         check(image, recovered, report, of: server)
-        var machine = StateMachine(mutations: options.tupleMutations)
-        if recovered.snapshot.index > .zero { machine = try restore(recovered.snapshot, from: store) }
-        var settings = replicaSettings
         settings.raft.supportedFeatureLevel = server.featureLevel
         // This is more memory than any run needs. It differs for each server, and the leader tells all servers the smallest value.
         settings.memoryForTuples = 1 << 30 + server.id.rawValue << 26
         let replica = Replica(
             id: server.id, cluster: clusterID, recovered: recovered, machine: machine, settings: settings,
             now: server.clock(now), seed: server.random.next())
-        return ServerProcess(replica: replica, log: log, store: store, directory: directory, issued: image)
+        return ServerProcess(
+            replica: replica, log: log, states: states, fileFailure: failure, directory: directory, issued: image)
+    }
+
+    private func open(
+        _ directory: LogDirectory<SimulatedFileSystem>, _ states: StateStore<SimulatedFileSystem>
+    ) throws -> (WriteAheadLog<SimulatedFileSystem>, RecoveredLog, OpenReport, StateMachine) {
+        var loaded: StateMachine?
+        var failure: TupleFileError?
+        do {
+            let (log, recovered, report) = try WriteAheadLog.open(
+                directory, snapshots: states.snapshots, options: logOptions,
+                visit: { _, chunk in if chunk == nil { loaded = nil } },
+                check: { (metadata) throws(LogError) in
+                    do throws(TupleFileError) {
+                        loaded = try states.load(SnapshotPlace(index: metadata.index, term: metadata.term))
+                        return nil
+                    } catch {
+                        if error.concernsOneSnapshot { return error.description }
+                        failure = error
+                        throw .notLoaded(error.description)
+                    }
+                })
+            let empty = StateMachine(mutations: options.tupleMutations, rule: Self.diskRule(faults))
+            return (log, recovered, report, recovered.snapshot.index > .zero ? loaded ?? empty : empty)
+        } catch {
+            throw failure ?? error
+        }
+    }
+
+    /// Whether a fault of this run explains why a new tuple file could not be filled.
+    func mayFailToWrite(_ error: any Error) -> Bool {
+        switch error as? TupleFileError {
+        case .noRoom?, .storage?: !faults.isDisjoint(with: [.failingSync, .fullDisks])
+        default: false
+        }
     }
 
     /// Checks what a disk has after a crash: everything that was durable, and perhaps the interrupted write, but nothing else.
@@ -85,7 +128,7 @@ extension SimulatedCluster {
         _ image: LogImage, _ recovered: RecoveredLog, _ report: OpenReport, of server: SimulatedServer
     ) {
         let wasRotten = server.isRotten
-        server.isRotten = false
+        server.isRotten = recovered.mayVote && hasRottenTupleFile(server)
         let versions = [server.durable, server.perhapsDurable].compactMap { $0 }
         if recovered.mayVote {
             let differences = versions.compactMap { $0.differenceAfterRot(from: image) }
@@ -102,17 +145,6 @@ extension SimulatedCluster {
             if wasRotten { server.lost.append(server.durable) }
             server.isDamaged = true
         }
-    }
-
-    func restore(
-        _ metadata: SnapshotMetadata, from store: SnapshotStore<SimulatedFileSystem>
-    ) throws -> StateMachine {
-        var reader = try store.reader(SnapshotPlace(index: metadata.index, term: metadata.term))
-        var restorer = StateMachine.Restorer(mutations: options.tupleMutations)
-        while let chunk = try reader.nextChunk() {
-            try restorer.consume(chunk)
-        }
-        return try restorer.finish()
     }
 
     /// Ends the process. `loss` decides which unsynced data the disk keeps.
@@ -164,8 +196,9 @@ extension SimulatedCluster {
             } else {
                 server.files.failSync(after: server.random.below(2))
             }
-            try? write(snapshot, to: process.store)
+            try? write(snapshot, in: process)
         }
+        interruptMove(server, process)
     }
 
     func pause(_ server: SimulatedServer, nanoseconds: UInt64) {
@@ -190,19 +223,4 @@ extension SimulatedCluster {
     /// The server's letter: "a", "b", …
     func name(_ server: SimulatedServer) -> String { server.name }
     func name(_ id: NodeID) -> String { numbers[id].map { name(servers[$0]) } ?? "\(id)" }
-}
-
-extension StateMachine.Restorer {
-    mutating func consume(_ piece: [UInt8]) throws(MalformedBytes) {
-        // `withUnsafeBytes` of an array does not support typed errors.
-        let result: Result<Void, MalformedBytes> = piece.withUnsafeBytes { raw in
-            do throws(MalformedBytes) {
-                try consume(raw)
-                return .success(())
-            } catch {
-                return .failure(error)
-            }
-        }
-        try result.get()
-    }
 }

@@ -1,5 +1,6 @@
 import Raft
 import Replica
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 
@@ -69,7 +70,7 @@ extension SimulatedCluster {
             process.writing.removeAll()
             crash(server, server.random.chance(percent: 50) ? .nothing : .some)
             planRestart(server)
-        case .invalidWrite, .directory:
+        case .invalidWrite, .directory, .notLoaded:
             checker.report("the log takes every write", "\(name(server)): \(error)")
         }
     }
@@ -97,28 +98,23 @@ extension SimulatedCluster {
     private func tidy(_ server: SimulatedServer, _ process: ServerProcess, marks: Bool) {
         if marks {
             _ = try? process.log.compact(before: process.keepFrom)
-            try? process.store.prune(keeping: process.replica.snapshotsBeingSent.union([server.durable.snapshot.index]))
+            try? process.states.prune(
+                keeping: process.replica.snapshotsBeingSent, marked: server.durable.snapshot.index)
         }
         if let preparation = process.log.preparation() { try? process.log.finish(preparation.run()) }
     }
 
     // MARK: - Snapshots
 
-    func write(
-        _ snapshot: ReplicaEffects.SnapshotToTake, to store: SnapshotStore<SimulatedFileSystem>
-    ) throws(SnapshotError) {
-        var writer = try store.writer(snapshot.metadata)
-        var pieces: [[UInt8]] = []
-        snapshot.image.encode { pieces.append([UInt8]($0)) }
-        for piece in pieces { try writer.write(piece) }
-        try writer.finish()
+    func write(_ snapshot: ReplicaEffects.SnapshotToTake, in process: ServerProcess) throws(TupleFileError) {
+        _ = try process.states.write(snapshot.image, as: snapshot.metadata, needsFull: snapshot.needsFull)
     }
 
     func writeSnapshot(_ server: SimulatedServer) {
         guard let process = server.process, let snapshot = process.snapshotInFlight else { return }
         process.snapshotInFlight = nil
-        do throws(SnapshotError) {
-            try write(snapshot, to: process.store)
+        do throws(TupleFileError) {
+            try write(snapshot, in: process)
             statistics.snapshotsTaken += 1
             process.keepFrom = snapshot.keepFrom
             trace.note(now, "\(name(server)) took a snapshot at \(snapshot.metadata.index)")
@@ -134,10 +130,10 @@ extension SimulatedCluster {
         var piece: [UInt8]?
         var total: UInt64 = 0
         if let place = (try? process.store.places())?.first(where: { $0.index == read.index }),
-            !read.verifiesWhole || (try? process.store.verify(place)) != nil,
-            let size = try? process.store.size(place)
+            let store = try? process.states.full(place, isBeginning: read.offset == 0),
+            !read.verifiesWhole || (try? store.verify(place)) != nil, let size = try? store.size(place)
         {
-            piece = try? process.store.range(place, offset: read.offset, count: read.maximumBytes)
+            piece = try? store.range(place, offset: read.offset, count: read.maximumBytes)
             total = size
         }
         receive(server, .snapshotRead(read, piece, total: total))
@@ -172,14 +168,14 @@ extension SimulatedCluster {
     func loadSnapshot(_ server: SimulatedServer, _ metadata: SnapshotMetadata) {
         guard let process = server.process else { return }
         do {
-            let machine = try restore(metadata, from: process.store)
+            let machine = try process.states.load(SnapshotPlace(index: metadata.index, term: metadata.term))
             process.keepFrom = metadata.index.next
             receive(server, .installed(machine, metadata))
         } catch  where !process.replica.isInstalling(metadata) {
             // A newer snapshot has arrived meanwhile, and this one was removed.
             trace.note(now, "\(name(server)) does not load the snapshot at \(metadata.index): \(error)")
-        } catch  where server.isRotten {
-            // The snapshot has rotted since it was received. The process ends, and its next start uses the data that is intact.
+        } catch  where server.isRotten || mayFailToWrite(error) {
+            // The snapshot has rotted since it was received, or its tuples cannot be written. The process ends, and its next start uses the data that is intact.
             trace.fault(now, "\(name(server)) stops: \(error)")
             crash(server, .nothing)
             planRestart(server)

@@ -94,7 +94,7 @@ package final class SimulatedCluster {
             return server
         }
         network = SimulatedNetwork(servers: count + spares, random: random.fork())
-        checker = SafetyChecker(first, options.tupleMutations)
+        checker = SafetyChecker(first, options.tupleMutations, rule: Self.diskRule(self.faults))
         trace = TraceLog(lines: options.traceLines)
         recorder = options.isRecorded ? Recorder() : nil
         faultRandom = random.fork()
@@ -200,6 +200,10 @@ package final class SimulatedCluster {
             if process(number, life) != nil { finishWriting(servers[number]) }
         case .longReadsDone(let number, let life, let reads):
             if process(number, life) != nil { receive(servers[number], .answered(reads.answer())) }
+        case .entryApplied(let number, let life, let entry):
+            if process(number, life) != nil { receive(servers[number], .applied(entry.apply())) }
+        case .tuplesMoved(let number, let life):
+            if process(number, life) != nil { moveTuples(servers[number]) }
         case .snapshotWritten(let number, let life):
             if process(number, life) != nil { writeSnapshot(servers[number]) }
         case .snapshotRead(let number, let life, let read):

@@ -1,5 +1,6 @@
 import Raft
 import Replica
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 
@@ -32,6 +33,8 @@ final class SimulatedServer {
     var isRotten = false {
         didSet { if isRotten { hasEverLostData = true } }
     }
+    /// The paths of the files in which they did.
+    var rottenFiles: [String] = []
     /// Whether bits have ever rotted on the disk, or it was restored from an older copy.
     var hasEverLostData = false
     /// Whether the server has found damage that its peers have not repaired yet.
@@ -98,6 +101,7 @@ final class SimulatedServer {
         isRotten = false
         isDamaged = false
         lost.removeAll()
+        rottenFiles.removeAll()
         copy = nil
         owed = .zero
         isRetired = false
@@ -146,7 +150,9 @@ final class SimulatedServer {
 final class ServerProcess {
     var replica: Replica
     let log: WriteAheadLog<SimulatedFileSystem>
-    let store: SnapshotStore<SimulatedFileSystem>
+    let states: StateStore<SimulatedFileSystem>
+    var store: SnapshotStore<SimulatedFileSystem> { states.snapshots }
+    let fileFailure: TupleFileFailure
     let directory: LogDirectory<SimulatedFileSystem>
 
     var inbox: [Inbound] = []
@@ -169,6 +175,7 @@ final class ServerProcess {
     private var nextToken: UInt64 = 1
 
     var snapshotInFlight: ReplicaEffects.SnapshotToTake?
+    var moveInFlight: TuplesToMove?
     var keepFrom: LogIndex = .zero
     var receiver: SnapshotReceiver<SimulatedFileSystem>?
 
@@ -209,6 +216,8 @@ final class ServerProcess {
         case installed(StateMachine, SnapshotMetadata)
         case takeSnapshot
         case answered(LongReadsToAnswer.Answers)
+        case applied(EntryToApply.Result)
+        case moved(MovedTuples?)
     }
 
     func takeToken() -> RequestToken {
@@ -217,12 +226,13 @@ final class ServerProcess {
     }
 
     init(
-        replica: Replica, log: WriteAheadLog<SimulatedFileSystem>, store: SnapshotStore<SimulatedFileSystem>,
-        directory: LogDirectory<SimulatedFileSystem>, issued: LogImage
+        replica: Replica, log: WriteAheadLog<SimulatedFileSystem>, states: StateStore<SimulatedFileSystem>,
+        fileFailure: TupleFileFailure, directory: LogDirectory<SimulatedFileSystem>, issued: LogImage
     ) {
         self.replica = replica
         self.log = log
-        self.store = store
+        self.states = states
+        self.fileFailure = fileFailure
         self.directory = directory
         self.issued = issued
         seenCommit = issued.snapshot.index
@@ -240,6 +250,8 @@ struct Performance {
         case endedSubscription(Int)
         case outcome(Int)
         case answerLongReads
+        case applyEntry
+        case moveTuples
         case takeSnapshot
         case loadSnapshot
         case readSnapshot(Int)

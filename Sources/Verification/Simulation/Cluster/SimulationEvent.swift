@@ -14,6 +14,8 @@ enum SimulationEvent {
     /// The current group of writes is finished.
     case writeDone(server: Int, life: Int)
     case longReadsDone(server: Int, life: Int, LongReadsToAnswer)
+    case entryApplied(server: Int, life: Int, EntryToApply)
+    case tuplesMoved(server: Int, life: Int)
     case snapshotWritten(server: Int, life: Int)
     case snapshotRead(server: Int, life: Int, ReplicaEffects.SnapshotRead)
     case chunkWritten(server: Int, life: Int, from: NodeID, SnapshotChunk)

@@ -90,6 +90,12 @@ struct Hunt: Sendable {
         certain: [.rot, .crashes, .distance], allowed: [.partitions, .delay], healing: 60_000)
     static let rotSnapshots = Hunt(
         certain: [.rot, .snapshots, .crashes, .powerLoss], allowed: [.partitions, .delay], milliseconds: 3_000)
+    static let tupleFiles = Hunt(
+        certain: [.tupleFiles, .snapshots, .crashes, .powerLoss], allowed: [.partitions, .slowDisks]
+    ).drawingAll()
+    static let rotTupleFiles = Hunt(
+        certain: [.tupleFiles, .snapshots, .crashes, .rot], allowed: [], milliseconds: 3_000
+    ).drawingAll()
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)

@@ -86,7 +86,8 @@ package struct KnownMutation: Sendable {
         return found.isEmpty ? nil : found
     }
 
-    package static let all = consensus + members + leadership + replica + storage + tuples + rights + lastingFaults
+    package static let all =
+        consensus + members + leadership + replica + storage + tuples + rights + lastingFaults + tupleFiles
 
     static let consensus: [KnownMutation] = [
         .init("ackBeforeDurable", 1, .ackBeforeDurable, .powerLoss),
@@ -235,6 +236,16 @@ package struct KnownMutation: Sendable {
         .init(
             "compactionIgnoresCatchUps", 0, .compactionIgnoresCatchUps,
             .snapshots.noting("A follower catches up as soon as the faults have ended.")),
+    ]
+
+    static let tupleFiles: [KnownMutation] = [
+        .init("changedRowsCount", .changedRowsCount, .tupleFiles),
+        .init("changedTuplesAreEvicted", .changedTuplesAreEvicted, .tupleFiles),
+        .init(
+            "evictedTuplesAreFree", .evictedTuplesAreFree, .tupleFiles.noting("No run reaches the limit of the disk.")),
+        .init("movesBeforeSnapshot", 0, .movesBeforeSnapshot, .tupleFiles),
+        .init("movesIgnoreReaders", 0, .movesIgnoreReaders, .tupleFiles),
+        .init("anyTupleFileFits", 0, .anyTupleFileFits, .rotTupleFiles),
     ]
 
     static let storage: [KnownMutation] = [

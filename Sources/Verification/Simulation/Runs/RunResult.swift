@@ -43,6 +43,9 @@ package struct RunStatistics: Sendable, Equatable {
     package var crashes: UInt64 = 0
     package var snapshotsTaken: UInt64 = 0
     package var snapshotsInstalled: UInt64 = 0
+    /// Moves of tuples to a tuple file, and entries that were applied on another thread.
+    package var moves: UInt64 = 0
+    package var longEntries: UInt64 = 0
     /// Events sent to subscribers.
     package var eventsTold: UInt64 = 0
     /// Committed configurations.
@@ -70,6 +73,8 @@ package struct RunStatistics: Sendable, Equatable {
         sum.crashes += b.crashes
         sum.snapshotsTaken += b.snapshotsTaken
         sum.snapshotsInstalled += b.snapshotsInstalled
+        sum.moves += b.moves
+        sum.longEntries += b.longEntries
         sum.eventsTold += b.eventsTold
         sum.configurations += b.configurations
         sum.transfers += b.transfers

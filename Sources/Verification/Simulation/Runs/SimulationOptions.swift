@@ -54,10 +54,13 @@ package struct Faults: OptionSet, Sendable, Hashable {
     /// An operator replaces the volumes of all servers in turn, each after all servers are ready. The servers have blobs.
     package static let newVolumes = Faults(rawValue: 1 << 23)
 
+    /// Servers move tuples to their tuple files, and take snapshots often.
+    package static let tupleFiles = Faults(rawValue: 1 << 24)
+
     /// The cluster must work while one of these faults lasts, so a run with one of them has no other fault.
     static let lasting: [Faults] = [.slowMachines, .floods, .newVolumes]
 
-    package static let all = Faults(rawValue: (1 << 24) - 1)
+    package static let all = Faults(rawValue: (1 << 25) - 1)
     package static let none: Faults = []
 
     /// With these faults, a restored server might not soon hear what it had.
@@ -76,7 +79,7 @@ package struct Faults: OptionSet, Sendable, Hashable {
         (.clientDeaths, "client deaths"), (.clientLoss, "client loss"), (.rot, "rot"), (.distance, "distance"),
         (.members, "members"), (.transfers, "transfers"), (.upgrades, "upgrades"),
         (.oldCopies, "old copies"), (.overload, "overload"), (.slowMachines, "slow machines"), (.floods, "floods"),
-        (.newVolumes, "new volumes"),
+        (.newVolumes, "new volumes"), (.tupleFiles, "tuple files"),
     ]
 
     /// The name on a command line, without spaces.
@@ -146,6 +149,12 @@ package struct SimulationOptions: Sendable {
     package var isRecorded = false
 
     package init() {}
+
+    /// Whether all safeguards are in place.
+    var isComplete: Bool {
+        mutations.isEmpty && replicaMutations.isEmpty && storageMutations.isEmpty && tupleMutations.isEmpty
+            && blobMutations.isEmpty
+    }
 }
 
 extension SimulationOptions {

@@ -36,11 +36,8 @@ package enum Simulator {
 
     /// Draws from a separate stream, so that the other random decisions of a seed stay.
     private static func drawsSleep(_ seed: UInt64, _ options: SimulationOptions) -> Bool {
-        let isComplete =
-            options.mutations.isEmpty && options.replicaMutations.isEmpty && options.storageMutations.isEmpty
-            && options.tupleMutations.isEmpty && options.blobMutations.isEmpty
         var random = SeededRandom(seed: seed ^ 0x51EE9)
-        return isComplete && !options.usesPlainOperations && random.chance(percent: 50)
+        return options.isComplete && !options.usesPlainOperations && random.chance(percent: 50)
     }
 
     private static func heal(_ cluster: SimulatedCluster, _ options: SimulationOptions) {
@@ -59,6 +56,7 @@ package enum Simulator {
 
     private static func judge(_ cluster: SimulatedCluster, _ options: SimulationOptions) {
         cluster.checkFinalStates()
+        cluster.checkFullSnapshots()
         for name in cluster.history.refused {
             guard let answer = cluster.checker.reference.model.answers[name] else { continue }
             if case .failed(_) = answer.reply { continue }

@@ -40,6 +40,7 @@ extension TupleSpace.Operation {
         case .setToken(let token): "set a token of \(token.user)"
         case .removeToken: "remove a token"
         case .clear(let user): "remove the tuples of \(user)"
+        case .limitDisk(let bytes): "limit the disk to \(bytes) bytes"
         case .limitMemory(let bytes): "limit the memory to \(bytes) bytes"
         case .dropHeld(let space, let id): "drop what is held of \(space) before \(id)"
         case .cancel(let sequence): "cancel \(sequence)"
@@ -58,6 +59,7 @@ extension Query {
         case .spaces: "list spaces"
         case .policy(let space): "ask for the policy of \(space)"
         case .tokens: "list tokens"
+        case .disk(let users): "ask for the disk of \(users.count) users"
         case .memory(let users): "ask for the memory of \(users.count) users"
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _):
             "list what is hidden of \(space)"
@@ -194,7 +196,7 @@ extension PeerMessage {
     var words: String? {
         switch self {
         case .raft(let message): "term \(message.term): \(message.body.words)"
-        case .status, .clock, .memory, .strain: nil
+        case .status, .clock, .memory, .disk, .strain: nil
         case .linkTest(let message): "link test: \(message.content)"
         case .forward(let commands): "\(commands.count) commands for the leader"
         case .refused(let keys): "\(keys.count) commands not taken"

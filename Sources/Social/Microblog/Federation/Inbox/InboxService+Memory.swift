@@ -1,13 +1,13 @@
 import Federation
 import TupleSpace
 
-/// Keeps other instances from filling the memory. Our servers write for them, so the tuplespace's quotas for users do
+/// Keeps other instances from filling the memory or the disk. Our servers write for them, so the tuplespace's quotas for users do
 /// not apply.
 extension InboxService {
-    /// Whether more remote data may be stored. The last eighth of the users' memory is reserved for local users.
+    /// Whether more remote data may be stored. The last eighth of the users' memory and disk is reserved for local users.
     func hasRoom() async throws(Failure) -> Bool {
-        let report = try await server.memory(of: [], consistency: .local)
-        return report.limit == 0 || report.total < report.shared - report.shared / 8
+        let reports = [try await server.memory(), try await server.disk()]
+        return reports.allSatisfy { $0.limit == 0 || $0.total < $0.shared - $0.shared / 8 }
     }
 
     /// Whether an author's quota has room for the approval of a remote quote or reply. No instance may hold more than is

@@ -1,0 +1,73 @@
+import Raft
+import StarlingCollections
+import TupleSpace
+
+/// An entry that reads much of the tuple file, and the state to apply it to, on any thread.
+package final class EntryToApply: Sendable {
+    package final class Result: Sendable {
+        let index: LogIndex
+        let machine: StateMachine
+        let applied: Applied
+
+        init(index: LogIndex, machine: StateMachine, applied: Applied) {
+            self.index = index
+            self.machine = machine
+            self.applied = applied
+        }
+    }
+
+    private let entry: Entry
+    private let machine: StateMachine
+
+    init(_ entry: Entry, to machine: StateMachine) {
+        self.entry = entry
+        self.machine = machine
+    }
+
+    /// This may take long.
+    package func apply() -> Result {
+        var (machine, applied) = (machine, Applied())
+        entry.payload.withUnsafeBytes { machine.apply($0, at: entry.index.rawValue, into: &applied) }
+        return Result(index: entry.index, machine: machine, applied: applied)
+    }
+}
+
+/// Another thread applies long entries, to a copy of the state. Later entries wait, and the state here must not change. But consensus goes on, so
+/// that no leader is lost, and reads are answered that do not need the entry.
+extension Replica {
+    /// A read of the tuple file takes as long as applying this many bytes, if the disk is slow.
+    private static let bytesPerRead = 1 << 10
+
+    /// - Returns: whether another thread applies the entry.
+    mutating func leavesToAnotherThread(_ entry: Entry) -> Bool {
+        guard entry.kind == .command, machine.tuplesInFile > 0, let limit = settings.tupleFile?.readsPerEntry else {
+            return false
+        }
+        let machine = machine
+        if let reads = entry.payload.withUnsafeBytes({ machine.fileReads(of: $0, atMost: limit) }) {
+            applying.bytesInPass += reads * Self.bytesPerRead
+            return false
+        }
+        applying.apart = entry.index
+        counters.longEntries += 1
+        effects.entryToApply = EntryToApply(entry, to: machine)
+        return true
+    }
+
+    /// Handles the result of `effects.entryToApply`.
+    package mutating func applied(_ result: EntryToApply.Result) {
+        // A snapshot from the leader may have replaced the entry.
+        guard applying.apart == result.index, let entry = applying.entries.popFirst() else { return }
+        applying.apart = nil
+        if isLeader { confirmProposed(through: entry.index) }
+        machine = result.machine
+        applied = result.applied
+        applying.offsetInEntry = entry.payload.count
+        publishApplied(of: entry)
+        announceCommit()
+        serveReads()
+        // Otherwise a series of long entries would keep the move waiting.
+        advanceMove()
+        considerSnapshot()
+    }
+}

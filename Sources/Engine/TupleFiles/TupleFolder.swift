@@ -1,0 +1,146 @@
+import Storage
+import Synchronization
+import TupleSpace
+import WriteAheadLog
+
+/// The tuple files in a data directory. A state needs at most one. A server that receives a snapshot has two for a while.
+package final class TupleFolder: Sendable {
+    package struct Settings: Sendable {
+        /// A full snapshot with more bytes does not fit into memory, so its tuples are loaded into a new file.
+        package var spilledAbove = UInt64.max
+        /// No write leaves less room on the disk.
+        package var freeBytesKept: UInt64 = 0
+        /// The time after which a move compares the whole file with its checksums.
+        package var checkMilliseconds: UInt64 = 7 * 86_400_000
+        package var rowsPerCommit = 100_000
+        /// Only tests change these.
+        package var rule = DiskRule.standard
+        package var tupleMutations: TupleMutations = []
+        package var mutations: StorageMutations = []
+
+        package init() {}
+    }
+
+    private struct Opened {
+        let name: UInt64
+        weak var file: TupleFile?
+    }
+
+    private static let prefix = "tuples-"
+    private static let suffix = ".sqlite"
+    /// Marks a file as damaged, and contains the reason. A start reads too little of a file to find the damage again.
+    private static let damagedSuffix = ".damaged"
+
+    let path: String
+    let files: any FileSystem
+    let settings: Settings
+    private let onFailure: @Sendable (String) -> Void
+    /// The lock also keeps a file from being removed while it is opened.
+    private let opened = Mutex<[Opened]>([])
+
+    /// - Parameter onFailure: called, on any thread, when a file that a state uses cannot be read or written. A read then finds nothing, so this
+    ///   must not let the caller's results leave the process.
+    package init(
+        _ path: String, files: any FileSystem, settings: Settings, onFailure: @escaping @Sendable (String) -> Void
+    ) {
+        self.path = path
+        self.files = files
+        self.settings = settings
+        self.onFailure = onFailure
+    }
+
+    private func file(_ name: UInt64) -> String {
+        let digits = String(name, radix: 16)
+        return "\(path)/\(Self.prefix)\(String(repeating: "0", count: 16 - digits.count))\(digits)\(Self.suffix)"
+    }
+
+    // MARK: - Opening
+
+    /// Makes an empty file, in place of any that has this name.
+    func create(_ name: UInt64) throws(TupleFileError) -> TupleFile {
+        try opened.withLock { (opened) throws(TupleFileError) in
+            guard !opened.contains(where: { $0.name == name && $0.file != nil }) else { throw .inUse(path: file(name)) }
+            try remove(name)
+            return try storing { () throws(StorageError) in
+                let database = try DatabaseFile(path: file(name), in: files)
+                try FileProgress.createTables(in: SQLiteDatabase(database))
+                return try register(name, database, in: &opened)
+            }
+        }
+    }
+
+    /// Opens the file of a thin snapshot.
+    /// - Parameter index: the log index of the snapshot's state.
+    func open(_ reference: TupleFileReference, at index: UInt64) throws(TupleFileError) -> (TupleFile, FileProgress) {
+        let file = file(reference.name)
+        let names = try accessing { () throws(FileSystemError) in try files.list(path) }.map { "\(path)/\($0)" }
+        if names.contains(file + Self.damagedSuffix) {
+            let reason = try? files.open(file + Self.damagedSuffix, .read).readAll()
+            throw .lost(
+                reason.flatMap { $0.isEmpty ? nil : String(decoding: $0, as: UTF8.self) } ?? "\(file) is damaged")
+        }
+        guard names.contains(file) else { throw .lost("\(file) is missing") }
+        let found: (file: TupleFile, progress: FileProgress)
+        do throws(StorageError) {
+            found = try opened.withLock { (opened) throws(StorageError) in
+                let database = try DatabaseFile(path: file, in: files)
+                let progress = try FileProgress(of: database, SQLiteDatabase(database))
+                return (try register(reference.name, database, in: &opened), progress)
+            }
+        } catch {
+            throw error.isLoss ? .lost(error.description) : .storage(error)
+        }
+        if let mismatch = found.progress.mismatch(with: reference, at: index),
+            !settings.mutations.contains(.anyTupleFileFits)
+        {
+            throw found.progress.deleting > index ? .overtaken("\(file) \(mismatch)") : .lost("\(file) \(mismatch)")
+        }
+        return found
+    }
+
+    private func register(_ name: UInt64, _ database: DatabaseFile, in opened: inout [Opened]) throws(StorageError)
+        -> TupleFile
+    {
+        let file = try TupleFile(name: name, database) { [self] file, error in
+            if error.isLoss { markDamaged(file, error) }
+            onFailure(error.description)
+        }
+        opened = opened.filter { $0.file != nil } + [Opened(name: name, file: file)]
+        return file
+    }
+
+    private func markDamaged(_ file: TupleFile, _ error: StorageError) {
+        // If this fails, the next start uses the file until it meets the damage again.
+        guard let mark = try? files.open(file.database.path + Self.damagedSuffix, .create) else { return }
+        try? mark.write(Array(error.description.utf8), at: 0)
+        try? mark.syncData()
+        try? files.syncDirectory(path)
+    }
+
+    // MARK: - Removing
+
+    /// Removes the files that no state of this process uses.
+    func removeUnused() throws(TupleFileError) {
+        try opened.withLock { (opened) throws(TupleFileError) in
+            let listed = try accessing { () throws(FileSystemError) in try files.list(path) }
+            let names = listed.filter { $0.hasPrefix(Self.prefix) }.compactMap {
+                UInt64($0.dropFirst(Self.prefix.count).prefix(16), radix: 16)
+            }
+            for name in Set(names).sorted() where !opened.contains(where: { $0.name == name && $0.file != nil }) {
+                try remove(name)
+            }
+        }
+    }
+
+    private func remove(_ name: UInt64) throws(TupleFileError) {
+        try storing { () throws(StorageError) in try DatabaseFile.remove(path: file(name), in: files) }
+        try accessing { () throws(FileSystemError) in
+            do throws(FileSystemError) {
+                try files.remove(file(name) + Self.damagedSuffix)
+                try files.syncDirectory(path)
+            } catch {
+                guard error.code == .notFound else { throw error }
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+import Testing
+
+@testable import Simulation
+
+@Suite("Clusters with tuple files")
+struct TupleFileTests {
+    @Test(
+        "Servers that keep none, some or all tuples in memory agree, through crashes, moves and transfers of snapshots")
+    func seeds() {
+        var options = SimulationOptions()
+        options.certainFaults = [.tupleFiles, .crashes, .powerLoss]
+        options.allowedFaults = options.certainFaults
+        options.servers = 3
+        var total = RunStatistics()
+        for seed in 1...4 as ClosedRange<UInt64> {
+            let result = Simulator.run(seed: seed, options: options)
+            #expect(
+                result.failure == nil,
+                "\(result.failure.map { "seed \($0.seed): \($0.invariant): \($0.details)" } ?? "")")
+            total = total + result.statistics
+        }
+        #expect(total.moves > 20 && total.longEntries > 20 && total.snapshotsInstalled > 0)
+    }
+}
