@@ -41,6 +41,22 @@ struct LongReadTests {
         #expect(world.reply(leader, long) == .count(20))
     }
 
+    @Test("With so many sessions that it is a long query, the list of held tuples is complete")
+    func holders() {
+        var (world, leader) = world()
+        for session in 2...8 as ClosedRange<UInt64> { world.open(leader, session: session) }
+        world.command(leader, take(), 21)
+        world.settle()
+        let listing = world.query(leader, .heldBySessions(space: "s", limit: 10), .local)
+        #expect(world.reply(leader, listing) == nil)
+        world.answerLongReads(leader)
+        guard case .hidden(let held, _)? = world.reply(leader, listing) else {
+            Issue.record("there is no list")
+            return
+        }
+        #expect(held.count == 1)
+    }
+
     @Test("Callers take turns, and one caller's identical queries are answered together")
     func turns() {
         var (world, leader) = world()

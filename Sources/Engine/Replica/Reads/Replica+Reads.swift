@@ -158,8 +158,10 @@ extension Replica {
             guard let (space, template) = Query.waitable(read.query) else { continue }
             if !watch(read, space, template, until: MonotonicTime(nanoseconds: .max)) { reads.long.forget(read.token) }
         }
+        let needsHolders = begun.contains { StateMachine.asksForHolders($0.question.query) }
         effects.longReads = LongReadsToAnswer(
-            picture: machine.picture(), questions: begun.map(\.question), position: position)
+            picture: needsHolders ? machine.pictureWithHolders() : machine.picture(), questions: begun.map(\.question),
+            position: position)
     }
 
     /// Handles the answers to `effects.longReads`.

@@ -194,6 +194,20 @@ extension StateMachine {
         picture.diskLimit = diskLimit
         return picture
     }
+
+    /// A `picture` that also knows who holds the hidden tuples. It makes the next command copy the table of sessions.
+    package func pictureWithHolders() -> StateMachine {
+        var picture = picture()
+        picture.wallStamp = wallStamp
+        picture.table = table
+        picture.reservations = reservations
+        return picture
+    }
+
+    /// Whether only a `pictureWithHolders` can answer an encoded query.
+    package static func asksForHolders(_ query: [UInt8]) -> Bool {
+        [QueryCode.hidden, QueryCode.nextToAppear, QueryCode.heldBySessions, QueryCode.locate].contains(query.first)
+    }
 }
 
 /// A view of an encoded query.
