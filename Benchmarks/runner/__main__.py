@@ -16,6 +16,7 @@ import delayed
 import failover
 import first_clients
 import idle
+import large
 import machine
 import microblog
 import mix
@@ -123,6 +124,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "first-clients": (first_clients.parse, first_clients.run),
     "microblog": (microblog.parse, microblog.run),
     "mix": (mix.parse, mix.run),
+    "large": (large.parse, large.run),
     "pages": (pages.parse, pages.run),
     "readers": (readers.parse, readers.run),
     "timelines": (timelines.parse, timelines.run),

@@ -23,13 +23,25 @@ T = TypeVar("T")
 class Cluster:
     """Data directories lie in `place`, plan files and logs in `directory`."""
 
-    def __init__(self, program: str, processes: Processes, directory: Path, say: Say, curve: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        program: str,
+        processes: Processes,
+        directory: Path,
+        say: Say,
+        curve: Sequence[str] = (),
+        names: Sequence[str] = NAMES,
+        planned_at: int | None = None,
+    ) -> None:
+        """`planned_at` is the first port of a cluster whose plan is in the directory already."""
         self.program, self.processes, self.directory, self.say = program, processes, directory, say
         self.curve = list(curve)
         self.servers: dict[str, Process] = {}
         self.place = directory
-        base = free_ports([offset + i for offset in (0, CLIENT_OFFSET, HTTP_OFFSET) for i in range(len(NAMES))])
-        self.ports = {name: base + i for i, name in enumerate(NAMES)}
+        base = planned_at or free_ports([offset + i for offset in (0, CLIENT_OFFSET, HTTP_OFFSET) for i in range(len(names))])
+        self.ports = {name: base + i for i, name in enumerate(names)}
+        if planned_at:
+            return
         plan = ",".join(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items())
         directory.mkdir(parents=True, exist_ok=True)
         processes.run([program, "cluster", "plan", "--servers", plan, "--out", str(directory)], 30)
@@ -39,8 +51,8 @@ class Cluster:
     def http_port(self, name: str) -> int:
         return self.ports[name] + HTTP_OFFSET
 
-    def client_addresses(self, names: Sequence[str] = NAMES) -> list[str]:
-        return [f"127.0.0.1:{self.ports[name] + CLIENT_OFFSET}" for name in names]
+    def client_addresses(self, names: Sequence[str] | None = None) -> list[str]:
+        return [f"127.0.0.1:{self.ports[name] + CLIENT_OFFSET}" for name in (self.ports if names is None else names)]
 
     def data(self, name: str) -> Path:
         return self.place / name
@@ -227,8 +239,9 @@ class Cluster:
 class Requests:
     """One connection to a server's HTTP door, made again until it answers."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, token: str | None = None) -> None:
         self.port = port
+        self.headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
         self.connection: http.client.HTTPConnection | None = None
 
     def post(self, path: str, body: object, timeout: float = 10) -> bool:
@@ -236,7 +249,7 @@ class Requests:
         try:
             if self.connection is None:
                 self.connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=timeout)
-            self.connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
+            self.connection.request("POST", path, json.dumps(body), self.headers)
             answer = self.connection.getresponse()
             answer.read()
             return 200 <= answer.status < 300
