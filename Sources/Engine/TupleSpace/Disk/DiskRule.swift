@@ -28,6 +28,7 @@ package struct DiskRule: Sendable {
         Shape("own", fields: 3, tags: ["bookmark"]),
     ])
 
+    package let shapes: [Shape]
     /// The names of the spaces that occur in the rule. A tuple file stores indices into this list.
     let spaces: [[UInt8]]
     private let parts: [SpaceRule]
@@ -36,6 +37,7 @@ package struct DiskRule: Sendable {
 
     /// - Parameter shapes: the names of their spaces have fewer than 64 bytes.
     package init(_ shapes: [Shape]) {
+        self.shapes = shapes
         let names = shapes.map(\.space).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
         spaces = names.map { Array($0.utf8) }
         parts = names.enumerated().map { number, name in SpaceRule(shapes.filter { $0.space == name }, number) }

@@ -17,7 +17,9 @@ extension TupleTable {
     /// - Precondition: memory has no tuple with this id.
     func inFile(_ id: UInt64) -> (tuple: FileTuple, space: UInt16)? {
         guard let tuple = disk.tuple(id), let space = spaces.number(ofFileSpace: tuple.space) else { return nil }
-        return (tuple, space)
+        // A write that the disk has lost can bring back a deleted row. Removing that tuple again must not make a count negative.
+        let shape = tuple.bytes.withUnsafeBytes { ReservationTable.Shape(space: space, tuple: $0) }
+        return disk.counts[shape] == nil ? nil : (tuple, space)
     }
 
     /// Calls `visit` with the tuples of memory and of the file, in the order of their ids, until it returns false.
