@@ -99,6 +99,10 @@ struct DamageTests {
         try site.perform(site.snapshot())
         site.newest = needsFirst
         #expect(try problem(site)?.contains("has changed since") == true)
+        // Without that check, the replay finds nothing to take.
+        site.settings.mutations = .anyTupleFileFits
+        try site.restart(losing: .nothing)
+        #expect(site.machine.digest != site.plain.digest)
     }
 
     @Test("A write that the disk has lost is found by the weekly check, and enters no full snapshot")

@@ -203,7 +203,7 @@ extension SimulatedCluster {
             let isSlow = faults.contains(.tupleFiles) && server.random.chance(percent: 30)
             plan(
                 .longReadsDone(server: server.number, life: server.life, reads),
-                after: diskDelay(server) * 2 + (isSlow ? 150_000_000 : 0))
+                after: diskDelay(server) * 2 + (isSlow ? 400_000_000 : 0))
         case .applyEntry:
             guard let entry = effects.entryToApply else { return }
             plan(.entryApplied(server: server.number, life: server.life, entry), after: diskDelay(server) * 2)
@@ -215,7 +215,9 @@ extension SimulatedCluster {
         case .takeSnapshot:
             guard let snapshot = effects.snapshotToTake else { return }
             process.snapshotInFlight = snapshot
-            plan(.snapshotWritten(server: server.number, life: server.life), after: diskDelay(server) * 4)
+            // A crash must be likely between the beginning of a snapshot and its move.
+            let pause = faults.contains(.tupleFiles) ? server.random.below(80_000_000 as UInt64) : 0
+            plan(.snapshotWritten(server: server.number, life: server.life), after: diskDelay(server) * 4 + pause)
         case .loadSnapshot:
             guard let metadata = effects.snapshotToLoad else { return }
             plan(.snapshotLoaded(server: server.number, life: server.life, metadata), after: diskDelay(server))

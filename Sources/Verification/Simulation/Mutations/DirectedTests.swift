@@ -56,6 +56,9 @@ extension KnownMutation {
         "Engine/ReplicaTests/TransferTests.swift": [
             "repairedStaysMute"
         ],
+        "Engine/TupleFilesTests/DamageTests.swift": [
+            "anyTupleFileFits"
+        ],
         "Engine/TupleFilesTests/PlacementTests.swift": [
             "changedRowsCount", "changedTuplesAreEvicted", "evictedTuplesAreFree",
         ],

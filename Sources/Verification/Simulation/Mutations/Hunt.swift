@@ -93,9 +93,8 @@ struct Hunt: Sendable {
     static let tupleFiles = Hunt(
         certain: [.tupleFiles, .snapshots, .crashes, .powerLoss], allowed: [.partitions, .slowDisks]
     ).drawingAll()
-    static let rotTupleFiles = Hunt(
-        certain: [.tupleFiles, .snapshots, .crashes, .rot], allowed: [], milliseconds: 3_000
-    ).drawingAll()
+    static let calmTupleFiles = Hunt(certain: [.tupleFiles, .snapshots], allowed: [], clients: 6, milliseconds: 3_000)
+        .drawingAll()
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)

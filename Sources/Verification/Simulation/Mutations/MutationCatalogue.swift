@@ -240,12 +240,14 @@ package struct KnownMutation: Sendable {
 
     static let tupleFiles: [KnownMutation] = [
         .init("changedRowsCount", .changedRowsCount, .tupleFiles),
-        .init("changedTuplesAreEvicted", .changedTuplesAreEvicted, .tupleFiles),
+        .init("changedTuplesAreEvicted", .changedTuplesAreEvicted, .calmTupleFiles),
         .init(
             "evictedTuplesAreFree", .evictedTuplesAreFree, .tupleFiles.noting("No run reaches the limit of the disk.")),
-        .init("movesBeforeSnapshot", 0, .movesBeforeSnapshot, .tupleFiles),
-        .init("movesIgnoreReaders", 0, .movesIgnoreReaders, .tupleFiles),
-        .init("anyTupleFileFits", 0, .anyTupleFileFits, .rotTupleFiles),
+        .init("movesBeforeSnapshot", 0, .movesBeforeSnapshot, .tupleFiles.from(20)),
+        .init("movesIgnoreReaders", 0, .movesIgnoreReaders, .calmTupleFiles),
+        .init(
+            "anyTupleFileFits", 0, .anyTupleFileFits,
+            .tupleFiles.noting("It needs rot in the newest snapshot right after a move that deleted a row.")),
     ]
 
     static let storage: [KnownMutation] = [
