@@ -43,6 +43,7 @@ def options() -> argparse.Namespace:
         action="store_true",
         help="no random faults: only check that writes succeed while links, disks or a caller hold them up",
     )
+    parser.add_argument("--posts", action="store_true", help="give the servers little memory, and also write posts that must move to disk")
     parser.add_argument("--keep", action="store_true", help="keep logs and history, which are kept anyway if something is wrong")
     return parser.parse_args()
 
@@ -87,6 +88,18 @@ class Run:
         with (self.directory / "clients.log").open("wb") as errors:
             return subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors, text=True)
 
+    def posts(self) -> subprocess.Popen[str]:
+        addresses = [f"{self.servers.network.address(name)}:7480" for name in NAMES]
+        words = self.servers.network.words("clients", [sys.executable, Path(__file__).with_name("post_load.py"), *addresses])
+        return subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def check_posts(self, posts: subprocess.Popen[str]) -> None:
+        output, _ = posts.communicate(timeout=600)
+        result = json.loads(output) if posts.returncode == 0 else {"written": 0, "problems": ["the writer of posts has failed"]}
+        moves = sum(self.servers.path(f"{name}.log").read_text(errors="replace").count("to the tuple file in") for name in NAMES)
+        say(f"{result['written']:,} posts were written, and the servers moved posts to disk {moves} times")
+        self.servers.unexpected += result["problems"] + ([] if moves else ["no posts have moved to disk"])
+
     def inject_faults(self, began: float, clients: subprocess.Popen[str]) -> None:
         """One fault after another, repaired before the next, until the time is up."""
         order: list[type[faults.Fault]] = []
@@ -111,13 +124,14 @@ class Run:
 
 def play(chosen: argparse.Namespace, network: Network, directory: Path) -> tuple[int, dict[str, Any], list[str]]:
     servers = Servers(Path(chosen.program).absolute(), network, NAMES, directory, say, chosen.transport)
+    servers.more_arguments = ["--memory-mebibytes", "16"] if chosen.posts else []
     try:
         servers.prepare()
         for name in NAMES:
             servers.start(name)
         say(f"three servers are ready after {servers.wait_ready():.1f} s; seed {chosen.seed}")
         run = Run(chosen, servers, directory)
-        clients = run.clients()
+        clients, posts = run.clients(), run.posts() if chosen.posts else None
         began = time.monotonic()
         try:
             run.inject_faults(began, clients)
@@ -125,10 +139,13 @@ def play(chosen: argparse.Namespace, network: Network, directory: Path) -> tuple
             healed = servers.wait_ready()
             say(f"{time.monotonic() - began:6.1f} s  all follow one leader after {healed:.1f} s; the clients finish")
             output, _ = clients.communicate(timeout=chosen.seconds + 180)
+            if posts:
+                run.check_posts(posts)
         finally:
-            if clients.poll() is None:
-                clients.kill()
-                clients.wait()
+            for process in (clients, posts):
+                if process and process.poll() is None:
+                    process.kill()
+                    process.wait()
         servers.check()
         result = json.loads(output)
         result["slowGap"] = longest_gap(directory / "history.jsonl", run.slow)

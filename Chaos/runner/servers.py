@@ -55,6 +55,7 @@ class Servers:
         self.transport = transport
         # Listed servers form their cluster and replace their predecessors by themselves, as under Compose and Kubernetes.
         self.are_listed = False
+        self.more_arguments: list[str] = []
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.writers: list[subprocess.Popen[bytes]] = []
         self.disks: dict[str, Disk] = {}
@@ -134,6 +135,7 @@ class Servers:
                 "1",
                 "--transport",
                 self.transport,
+                *self.more_arguments,
             ],
         )
         if name == GUEST and self.transport == "http" and not (plan := self.data(name) / "plan.json").exists():
