@@ -13,6 +13,8 @@ tests:
       - {series: 'starling_memory_limit_bytes{job="starling", instance="a"}', values: '1000x40'}
       - {series: 'starling_memory_bytes{job="starling", instance="b"}', values: '900x40'}
       - {series: 'starling_memory_limit_bytes{job="starling", instance="b"}', values: '0x40'}
+      - {series: 'starling_post_bytes{job="starling", instance="a"}', values: '700x4 900x36'}
+      - {series: 'starling_post_limit_bytes{job="starling", instance="a"}', values: '1000x40'}
       - {series: 'starling_may_vote{job="starling", instance="a"}', values: '1x4 0x36'}
       - {series: 'starling_clock_ahead_seconds{job="starling", instance="a", server="a"}', values: '0x40'}
       - {series: 'starling_clock_ahead_seconds{job="starling", instance="a", server="c"}', values: '-3600x40'}
@@ -58,6 +60,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, instance: a}
             exp_annotations: {summary: "The tuplespace takes more than 80 % of the memory that it may", description: "When it has all, writes are refused. docs/administration/troubleshooting.md"}
+      - eval_time: 8m
+        alertname: StarlingRoomForPostsNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, instance: a}
+            exp_annotations: {summary: "Posts take more than 80 % of their share of the disk", description: "When they have all, posts are refused. docs/administration/troubleshooting.md"}
       - eval_time: 8m
         alertname: StarlingWrongClock
         exp_alerts:

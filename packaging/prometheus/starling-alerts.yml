@@ -77,6 +77,13 @@ groups:
         annotations:
           summary: "The tuplespace takes more than 80 % of the memory that it may"
           description: "When it has all, writes are refused. docs/administration/troubleshooting.md"
+      - alert: StarlingRoomForPostsNearlyFull
+        expr: starling_post_bytes{job=~"starling.*"} > 0.8 * (starling_post_limit_bytes{job=~"starling.*"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Posts take more than 80 % of their share of the disk"
+          description: "When they have all, posts are refused. docs/administration/troubleshooting.md"
       - alert: StarlingMayNotVote
         expr: starling_may_vote{job=~"starling.*"} == 0
         for: 5m
