@@ -26,7 +26,8 @@ DESCRIPTION = """Fills three servers with 100,000 posts of `script/bench mix`. T
 own, for one or two words. In turn, one thread asks SQLite for the ids of the same posts, in a copy of the leader's file. Takes a minute."""
 SCRIPT = "Benchmarks/pages/search.lua"
 CONNECTIONS, PAGE = 16, 20
-STATEMENT = "SELECT rowid FROM posts WHERE posts MATCH ? ORDER BY rowid DESC LIMIT ?"
+# The first part of the search file has the first 500,000 posts.
+STATEMENT = "SELECT rowid FROM posts_0 WHERE posts_0 MATCH ? ORDER BY rowid DESC LIMIT ?"
 # The bytes of a page of the search file and of its checksum, and those of the headers of the log and of a frame: docs/formats/databases.md.
 FILE_PAGE, CHECKSUM, LOG_HEADER, FRAME_HEADER = 4096, 4, 32, 24
 
@@ -89,7 +90,7 @@ def search_file(cluster: Cluster, name: str) -> sqlite3.Connection:
 def is_indexed(cluster: Cluster, name: str, posts: int) -> bool:
     with contextlib.closing(search_file(cluster, name)) as database:
         try:
-            return bool(database.execute("SELECT count(*) FROM posts_docsize").fetchone()[0] >= posts)
+            return bool(database.execute("SELECT count(*) FROM posts_0_docsize").fetchone()[0] >= posts)
         except sqlite3.DatabaseError:
             # The server has written while the files were copied.
             return False

@@ -52,6 +52,8 @@ package final class Microblog: Sendable {
         package var passwordRounds = 17
         /// The directory for the search index and uploads; nil for a temporary place.
         package var directory: String?
+        /// Keeps the index in a file; nil for commands, and in most tests.
+        package var indexKeeper: IndexKeeper?
         /// The server's place for backups; nil for commands, and in most tests.
         package var backups: (any SiteBackups)?
         /// The data of another cluster, if this server began with it.
@@ -92,7 +94,9 @@ package final class Microblog: Sendable {
         let log = FailureLog(settings.log)
         let database = BlogDatabase(
             store: store,
-            index: BlogIndex(blobs: settings.blobs, clock: store.clock, onAbsentRead: settings.onAbsentIndexRead),
+            index: BlogIndex(
+                blobs: settings.blobs, clock: store.clock, keeper: settings.indexKeeper, log: log,
+                onAbsentRead: settings.onAbsentIndexRead),
             log: log, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,

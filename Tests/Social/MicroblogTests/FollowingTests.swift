@@ -5,11 +5,9 @@ import Testing
 import TupleSpace
 
 /// A store whose streams end after each batch, as they do for a slow reader. Counts how often everything is read.
-private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
+struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
     final class Counter: Sendable {
         let loads = Mutex(0)
-        /// The next stream of posts begins too far back.
-        let hasForgotten = Mutex(false)
         let isGone = Mutex(false)
         /// Whether change feeds fail instead of returning events.
         let overflows = Mutex(false)
@@ -17,8 +15,6 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         let whileLoading = Mutex<(@Sendable () async -> Void)?>(nil)
         /// The error with which linearizable queries fail, and how often they have.
         let trouble = Mutex<(code: Failure.Code?, count: Int)>((nil, 0))
-        /// The next query for recent changes fails.
-        let hidesChanges = Mutex(false)
     }
 
     private struct Feed: ChangeFeed {
@@ -63,11 +59,6 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         matching template: Template?, in space: String, after position: Position?
     ) async throws(Failure) -> EventStream {
         if counter.isGone.withLock({ $0 }) { throw Failure(.noLeader, "the cluster is gone") }
-        let hasForgotten = counter.hasForgotten.withLock { hasForgotten in
-            defer { if template != nil { hasForgotten = false } }
-            return hasForgotten && template != nil
-        }
-        if hasForgotten { throw Failure(.positionGone, "too long ago") }
         let events = try await base.events(matching: template, in: space, after: position)
         return EventStream { continuation in
             let reading = Task {
@@ -88,13 +79,6 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
             return consistency == .linearizable ? trouble.code : nil
         }
         if let trouble { throw Failure(trouble, "this server does not have everything") }
-        if case .readAll("relations", _, let page) = query, page.after != nil {
-            let isHidden = counter.hidesChanges.withLock { isHidden in
-                defer { isHidden = false }
-                return isHidden
-            }
-            if isHidden { throw Failure(.noLeader, "the cluster is gone for a moment") }
-        }
         return try await base.ask(query, consistency: consistency)
     }
 }
@@ -289,9 +273,6 @@ struct FollowingTests {
                 _ = try await store.write(Tuple(edit.fields), to: edit.space, key: nil)
                 _ = try await store.replace(post, in: "blog", with: Post.tuple(user: "a", topic: "t", message: word))
                 _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "later"), to: "blog", key: nil)
-                store.counter.hasForgotten.withLock { $0 = true }
-                // By then the later post is in the file.
-                store.counter.hidesChanges.withLock { $0 = true }
             }
             let blog = Microblog(store: store, settings: settings)
             let following = Task { await blog.run() }

@@ -12,7 +12,7 @@ struct IndexLoaderTests {
     private static let posts = UInt64(10)...UInt64(49)
 
     private struct Indexes {
-        var loader = IndexLoader(clock: ClusterClock())
+        var loader = IndexLoader(BlogIndex.State())
         var followed = BlogIndex.State()
 
         mutating func add(account name: AccountName, _ id: UInt64) {
@@ -52,7 +52,7 @@ struct IndexLoaderTests {
         }
     }
 
-    private func ids(_ list: IDList) -> [UInt64] {
+    private func ids(_ list: StoredList) -> [UInt64] {
         var ids: [UInt64] = []
         list.forEach(newestFirst: false) { id in
             ids.append(id)
@@ -88,7 +88,7 @@ struct IndexLoaderTests {
         for id in UInt64(100)..<300 {
             indexes.add(Tuple(anyFact(withReplies: true, &random).fields), id, in: BlogSpaces.relations)
         }
-        let loaded = indexes.loader.finish(at: nil)
+        let loaded = indexes.loader.finish()
         try compare(loaded, indexes.followed)
         #expect(!loaded.allReplies.isEmpty && loaded.person("ann")?.notifications.isEmpty == false)
         for id in UInt64(100)..<300 { #expect(loaded.facts[id]?.fields == indexes.followed.facts[id]?.fields) }
@@ -104,20 +104,48 @@ struct IndexLoaderTests {
         ]
         for (id, fields) in zip(UInt64(100)..., facts) { indexes.add(Tuple(fields), id, in: BlogSpaces.own) }
         let expected: [[Value]?] = facts.prefix(4).map { $0 } + [nil, nil]
-        for state in [indexes.loader.finish(at: nil), indexes.followed] {
+        for state in [indexes.loader.finish(), indexes.followed] {
             let ann = try #require(state.person("ann"))
             #expect(ids(ann.bookmarks) == [100, 101])
-            #expect((10...14).filter { ann.bookmarked.contains($0) } == [11, 12])
+            #expect((10...14).filter { state.hasBookmarked($0, "ann") } == [11, 12])
             #expect((100...105).map { state.facts[$0]?.fields } == expected)
         }
     }
 
+    @Test("gives the same follows as events do, with approvals and repeated tuples", arguments: UInt64(1)...8)
+    func follows(seed: UInt64) throws {
+        var (random, indexes) = (SeededGenerator(state: seed), withPosts())
+        let names = Self.people + ["eve"]
+        for id in UInt64(100)..<130 {
+            let (name, other) = (names[.random(in: 0..<5, using: &random)], names[.random(in: 0..<5, using: &random)])
+            var fact = Fact.follow(by: name, other)
+            if id == 110 { fact = .record(PersonalRecord(.approvesFollowers, by: name, [.bool(true)])) }
+            indexes.add(Tuple(fact.fields), id, in: fact.space)
+        }
+        let (loaded, followed) = (indexes.loader.finish(), indexes.followed)
+        try compare(loaded, followed)
+        #expect(loaded.requests.waiting == followed.requests.waiting)
+        for name in names {
+            #expect(loaded.followers[name] == followed.followers[name])
+            #expect(loaded.person(name)?.following == followed.person(name)?.following)
+            let lists = [loaded, followed].map { state in
+                state.person(name)?.followed.map { state.people[Int($0)].name }.sorted()
+            }
+            #expect(lists[0] == lists[1])
+        }
+        for id in UInt64(100)..<130 { #expect(loaded.facts[id] == followed.facts[id]) }
+    }
+
     @Test("loses no mark if there are more than are gathered at a time")
     func many() throws {
-        var (random, indexes) = (SeededGenerator(state: 1), withPosts())
-        for id in UInt64(100)..<180_000 {
-            indexes.add(Tuple(anyFact(withReplies: false, &random).fields), id, in: BlogSpaces.relations)
+        let marks = UInt64(100)..<66_000
+        var (loader, writer) = (withPosts().loader, ByteWriter())
+        Tuple(Fact.favourite(by: "bob", post: 12, author: "ann").fields).encode(into: &writer)
+        writer.bytes.withUnsafeBytes { bytes in
+            for id in marks { loader.add(TupleID(id), EncodedFields(bytes), in: BlogSpaces.relations) }
         }
-        try compare(indexes.loader.finish(at: nil), indexes.followed)
+        let state = loader.finish()
+        #expect(state.person("bob").map { ids($0.favourites) } == Array(marks))
+        #expect(state.person("ann")?.notifications.map(\.id) == Array(marks.suffix(BlogLimits.notifications)))
     }
 }

@@ -35,7 +35,8 @@ struct IndexTableTests {
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
             #expect(last.map { Array("\($0)".utf8) } == expected.map { Array("\($0)".utf8) })
         }
-        #expect(state.facts.edits(by: "ann").map(\.message) == ["before"] && state.facts.edits(by: "bob").isEmpty)
+        let edits = (["ann", "bob"] as [AccountName]).map { state.numbers[$0].map(state.facts.edits)?.map(\.message) }
+        #expect(edits == [["before"], []])
         for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: false) }
         #expect(zip(UInt64(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
         #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.followed.isEmpty)

@@ -1,4 +1,3 @@
-import Synchronization
 import Testing
 import TupleSpace
 
@@ -6,70 +5,101 @@ import TupleSpace
 
 @Suite("The posts of the latest state")
 struct LocalPostsTests {
-    @Test("a save looks only at the posts that have changed")
-    func cost() async throws {
+    private func post(_ count: Int, _ test: TestMicroblog, as user: SignedInUser) async throws -> [TupleID] {
+        var posts: [TupleID] = []
+        for _ in 0..<count { posts.append(try await test.microblog.posts.post(.init(message: "hello"), as: user)) }
+        return posts
+    }
+
+    @Test("a small site lists all its posts, and their last edits")
+    func small() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            var posts: [TupleID] = []
-            for _ in 0..<50 { posts.append(try await blog.posts.post(.init(message: "hello"), as: bob)) }
-            func lookedAt() -> Int { blog.restoring.saved.posts.withLock { $0.lookedAt } }
-            #expect(try await blog.restoring.latestState().posts == posts.map(\.rawValue) && lookedAt() == 50)
-            try await blog.posts.mark(posts[0], .favourite, true, as: bob)
-            #expect(try await blog.restoring.latestState().posts.count == 50 && lookedAt() == 50)
+            var posts = try await post(5, test, as: bob)
             try await blog.posts.edit(posts[1], "edited", PostDetails(), as: bob)
-            _ = try await blog.posts.delete(posts.remove(at: 7), as: bob)
-            posts.append(try await blog.posts.post(.init(message: "new"), as: bob))
+            _ = try await blog.posts.delete(posts.remove(at: 3), as: bob)
             let state = try await blog.restoring.latestState()
-            #expect(state.posts == posts.map(\.rawValue) && lookedAt() == 53)
+            #expect(state.posts == posts.map(\.rawValue) && state.older == nil)
             #expect(state.rights.map { Array($0.edits.keys) } == [posts[1].rawValue])
         }
     }
 
-    @Test(
-        "all posts are looked at again after a rebuild of the index, or after too many changes",
-        arguments: [false, true])
-    func unknownChanges(isRebuilt: Bool) {
-        var (state, posts) = (BlogIndex.State(), LocalPosts())
-        let index = BlogIndex()
-        state.add(Post(id: TupleID(1), user: "ann", topic: "tea", message: "old"))
-        index.adopt(state, isComplete: true)
-        posts.update(from: index)
-        #expect(posts.ids.ids == [1])
-        let new = Post(id: TupleID(2), user: "ann", topic: "tea", message: "new")
-        if isRebuilt {
-            state.add(new)
-            index.adopt(state, isComplete: true)
-        } else {
-            index.change { state in
-                for id in 0...UInt64(ChangedPosts.limit) { state.changedLocalPosts.note(1_000 + id) }
-                state.add(new)
-            }
+    @Test("a large site lists its newest posts, and tells a restore the same as a whole list", arguments: [1, 4, 7])
+    func large(limit: Int) async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let posts = try await post(8, test, as: bob)
+            let backup = try await blog.restoring.latestState(limit: nil)
+            _ = try await post(3, test, as: bob)
+            try await blog.posts.edit(posts[1], "edited", PostDetails(), as: bob)
+            for post in [posts[0], posts[7]] { _ = try await blog.posts.delete(post, as: bob) }
+            let state = try await blog.restoring.latestState(limit: limit)
+            let later = try #require(LatestState(state.encoded([1]), [1]))
+            #expect(later == state && later.posts.count == limit && later.older?.count == 9 - limit)
+            #expect(backup.posts(deletedIn: later, blog.clock) == [posts[0], posts[7]])
+            #expect(backup.lostPosts(of: later) == 3)
         }
-        posts.update(from: index)
-        #expect(posts.ids.ids == [1, 2] && posts.lookedAt == 3)
     }
 
-    @Test("packed ids equal a set after any changes, and are read back", arguments: UInt64(1)...3)
-    func packed(seed: UInt64) {
-        var (random, packed, model) = (SeededGenerator(state: seed), PackedIDs(), Set<UInt64>())
-        for round in 0..<12 {
-            let ids = Set(
-                (0..<(round % 3 == 0 ? 5_000 : 5)).map { _ in UInt64.random(in: 1...20_000, using: &random) << 16 })
-            let changes = ids.sorted().map { (id: $0, isPresent: Int.random(in: 0..<4, using: &random) > 0) }
-            let (before, former) = (packed, model)
-            packed.apply(changes)
-            for (id, isPresent) in changes { if isPresent { model.insert(id) } else { model.remove(id) } }
-            var read: [UInt64] = []
-            for value in packed.values { #expect(PackedIDs.unpack(value, into: &read)) }
-            #expect(read == model.sorted() && packed == PackedIDs(read) && (packed == before) == (model == former))
+    @Test("a new index lists all posts until there is a backup after which it has seen all removals")
+    func newIndex() {
+        let index = BlogIndex()
+        index.write { state in for id in UInt64(1)...12_000 { state.localPosts.add(id) } }
+        var state = LatestState(time: 1)
+        (state.rights, state.lastBackup) = (CarriedRights(), nil)
+        state.updatePosts(from: index, limit: 10)
+        let since = state.older?.since ?? 0
+        #expect(since > 0 && state.posts == Array(11_991...12_000))
+        for (time, count) in [(since - 1, 12_000), (since, 10)] {
+            state.lastBackup = Backup(file: "a", machine: "m")
+            state.lastBackup?.time = time
+            state.updatePosts(from: index, limit: 10)
+            #expect(state.posts == Array((UInt64(1)...12_000).suffix(count)))
         }
-        packed.apply(model.sorted().map { ($0, false) })
-        #expect(packed.values.isEmpty)
+        // Release 0.2.0 may have to read a state without rights.
+        state.rights = nil
+        state.updatePosts(from: index, limit: 10)
+        #expect(state.posts.count == 12_000 && state.older == nil)
+    }
+
+    @Test("the oldest removals are forgotten, and the state then says since when it has all")
+    func manyRemovals() {
+        let posts = LocalPosts()
+        posts.removalsSince.value = 0
+        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(id, at: id) }
+        let forgotten = UInt64(LocalPosts.removalLimit / 4)
+        #expect(posts.removalsSince.value == forgotten && posts.removals.oldest(1, above: 0) == [forgotten + 1])
+    }
+
+    @Test("a large site carries only the quote policies that were changed, and a restore repeats these")
+    func quotePolicies() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            var draft = Draft(message: "hello")
+            draft.quotePolicy = .followers
+            let (_, changed) = (try await blog.posts.post(draft, as: bob), try await blog.posts.post(draft, as: bob))
+            try await eventually("a millisecond has passed") { blog.clock.now > blog.clock.time(of: changed) }
+            try await blog.posts.setQuotePolicy(.nobody, of: changed, as: bob)
+            let later = try #require(try await blog.restoring.latestState(limit: 1).rights)
+            func policies(_ records: [CarriedRights.Record]) -> [[Value]] {
+                records.map(\.fields).filter { $0[0].text == FactKind.quotePolicy.rawValue }
+            }
+            func fields(_ policy: QuotePolicy) -> [Value] {
+                Fact.quotePolicy(by: "bob", post: changed.rawValue, policy).fields
+            }
+            #expect(policies(later.records) == [fields(.nobody)])
+            // Now the site is as in a backup from before the change.
+            try await blog.posts.setQuotePolicy(.followers, of: changed, as: bob)
+            let changes = try await blog.restoring.changes(toReach: later, at: .max)
+            #expect(policies(changes.removed.map(\.record)) == [fields(.followers)])
+            #expect(policies(changes.added) == [fields(.nobody)])
+        }
     }
 
     @Test("the stored distances continue from one value to the next, as those of release 0.2.0 do")
     func format() {
         #expect(PackedIDs([3, 4, 304]).values == [.bytes([3, 1, 0xAC, 2])])
         #expect(PackedIDs(Array(5...4_102)).values.last == .bytes([1, 1]))
+        #expect(PackedIDs(Array(5...9_000)).ids == Array(5...9_000))
     }
 }

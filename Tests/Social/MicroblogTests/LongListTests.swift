@@ -10,8 +10,10 @@ struct LongListTests {
     func pages(seed: UInt64) {
         var random = SeededGenerator(state: seed)
         let lists = (0..<Int.random(in: 1...6, using: &random)).map { _ in
-            var list = IDList()
-            for _ in 0..<Int.random(in: 0...200, using: &random) { list.insert(.random(in: 1...500, using: &random)) }
+            var list = StoredLists().list()
+            for _ in 0..<Int.random(in: 0...200, using: &random) {
+                list.set(.random(in: 1...500, using: &random), isPresent: true)
+            }
             return list
         }
         let (above, below) = (UInt64.random(in: 0...100, using: &random), UInt64.random(in: 400...501, using: &random))

@@ -4,10 +4,10 @@ import TupleSpace
 
 @Suite("A server that has just started")
 struct NewIndexTests {
-    private static let names: [AccountName] = ["alice", "bob", "carol", "mallory"]
+    static let names: [AccountName] = ["alice", "bob", "carol", "mallory"]
 
     /// Performs the next action of one of the users. Some actions may be refused.
-    private func act(
+    func act(
         _ test: TestMicroblog, as users: [SignedInUser], _ posts: inout [(id: TupleID, author: SignedInUser)],
         _ random: inout SeededGenerator
     ) async throws {
@@ -93,15 +93,29 @@ struct NewIndexTests {
                 do { try await act(test, as: users, &posts, &random) } catch is BlogError {}
             }
             let next = Microblog(store: test.store)
-            try await test.following(next) {
-                for name in Self.names {
-                    for blog in [test.microblog, next] { try await blog.database.catchUp(.linearizable) }
-                    let (old, new) = (try await view(test.microblog, name), try await view(next, name))
-                    #expect(old.notifications == new.notifications, "\(name)")
-                    #expect(old.lists == new.lists, "\(name)")
-                    for (table, text) in old.tables { #expect(text == new.tables[table], "\(table) for \(name)") }
-                }
-            }
+            try await test.following(next) { try await compare(test.microblog, with: next) }
+        }
+    }
+
+    /// Expects that all users see the same at two servers.
+    func compare(_ one: Microblog, with other: Microblog) async throws {
+        for name in Self.names {
+            let (old, new) = try await atOnePosition(one, other) { try await view($0, name) }
+            #expect(old.notifications == new.notifications, "\(name)")
+            #expect(old.lists == new.lists, "\(name)")
+            for (table, text) in old.tables { #expect(text == new.tables[table], "\(table) for \(name)") }
+        }
+    }
+
+    /// Looks at two servers while the site's work in the background writes nothing.
+    func atOnePosition<Result>(
+        _ one: Microblog, _ other: Microblog, _ look: (Microblog) async throws -> Result
+    ) async throws -> (Result, Result) {
+        try await eventually("no tuple changes") {
+            let position = try await one.database.catchUp(.linearizable)
+            try await other.database.catchUp(.linearizable)
+            let results = (try await look(one), try await look(other))
+            return try await one.database.catchUp(.linearizable) == position ? results : nil
         }
     }
 

@@ -245,7 +245,7 @@ struct PolicyBypassTests {
     func traces() async throws {
         try await TestMicroblog.use { test in
             let (blog, mallory) = (test.microblog, test.raw("mallory"))
-            let before = blog.index.read { ($0.topics.topics.count, $0.people.count) }
+            let before = blog.index.read { ($0.topics.count, $0.people.count) }
             var last = try await test.signIn("mallory").account.id
             for round in 0..<20 {
                 let words = (0..<100).map { "#w\(round)x\($0)" }.joined(separator: " ")
@@ -268,7 +268,7 @@ struct PolicyBypassTests {
             try await eventually("the index has seen it all") {
                 blog.index.read { $0.facts[mark.id.rawValue] != nil && $0.topics["end"] != nil }
             }
-            let after = blog.index.read { ($0.topics.topics.count, $0.people.count) }
+            let after = blog.index.read { ($0.topics.count, $0.people.count) }
             // At most one post's words at a time; and mallory.
             #expect(after.0 <= before.0 + 52 && after.1 <= before.1 + 2, "\(before) \(after)")
             #expect(blog.index.read { $0.marks.isEmpty && $0.followers.followed.count == 1 })

@@ -68,7 +68,17 @@ struct RepeatedTupleTests {
         var new = beginning
         for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
-        #expect(old.picturedPosts == new.picturedPosts && old.allReplies.count == new.allReplies.count)
+        func pictured(_ state: BlogIndex.State) -> [[UInt64]] {
+            state.numbers.keys.sorted().map { name in
+                var posts: [UInt64] = []
+                state.picturedPosts.forEach(showing: 0...UInt64.max, by: name) { post in
+                    posts.append(post)
+                    return true
+                }
+                return posts
+            }.filter { !$0.isEmpty }
+        }
+        #expect(pictured(old) == pictured(new) && old.allReplies.count == new.allReplies.count)
         for (id, fact) in left { old.change(fact, id, isPresent: false) }
         #expect(old.marks.isEmpty && old.quotes.isEmpty && old.picturedPosts.isEmpty && old.allReplies.isEmpty)
     }

@@ -64,7 +64,7 @@ struct ReportedPostTests {
             try await blog.moderation.resolveReports(about: "bob", by: alice)
             await test.store.pass(milliseconds: 500_000)
             #expect(try await copies(test) == 0)
-            try await eventually("the picture is not needed") { blog.index.read { $0.media.blobs.isEmpty } }
+            try await eventually("the picture is not needed") { blog.index.referredBlobs.isEmpty }
         }
     }
 

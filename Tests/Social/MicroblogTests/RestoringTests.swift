@@ -284,13 +284,13 @@ struct RestoringTests {
                 try await test.signIn("alice"), try await test.signIn("bob"), try await test.signIn("carol")
             )
             let stays = try await blog.posts.post(.init(message: "stays"), as: bob)
-            let post = try await blog.posts.post(.init(message: "a mistake"), as: bob)
+            _ = try await blog.posts.post(.init(message: "a mistake"), as: bob)
             let newer = try await PasswordHasher(cost: .init(rounds: 4)).hash("another horse on a battery")
             try await restore(test) { later in
                 later.sessions[carol.session.digest] = nil
                 later.accounts["mallory"]?.standing = .suspended
                 later.accounts["dora"]?.role = .user
-                later.packedPosts.apply([(post.rawValue, false)])
+                later.packedPosts = PackedIDs([stays.rawValue])
                 later.passwords["carol"] = [.string("carol")] + newer.fields
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
@@ -312,9 +312,30 @@ struct RestoringTests {
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended)
                 #expect(blog.accounts.account(named: "dora")?.role == .user)
                 #expect(blog.index.user(by: carol.session.digest) == nil)
-                #expect(blog.index.read { $0.posts.ids } == [stays.rawValue])
+                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == [stays.rawValue])
                 _ = try await blog.sessions.signIn(
                     name: "carol", password: "another horse on a battery", application: "")
+            }
+        }
+    }
+
+    @Test(
+        "A large site withholds an old post that was deleted, and stays closed if its state may miss removals",
+        arguments: [false, true])
+    func largeSite(missesRemovals: Bool) async throws {
+        try await TestMicroblog.use { test in
+            let bob = try await test.signIn("bob")
+            var posts: [UInt64] = []
+            for _ in 0..<3 { posts.append(try await test.microblog.posts.post(.init(message: "hi"), as: bob).rawValue) }
+            try await restore(test) { later in
+                later.packedPosts = PackedIDs([posts[2]])
+                later.older = .init(
+                    below: posts[2], count: 1, removed: [posts[0]], since: missesRemovals ? later.time + 1 : 0)
+            } _: { blog in
+                let (actions, stage) = (try await blog.restoring.undoneActions(), try await blog.restoring.stage())
+                #expect(actions.map(\.posts) == [[TupleID(posts[0])]])
+                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == Array(posts[1...]))
+                #expect(stage == (missesRemovals ? .awaitsAdmin : nil))
             }
         }
     }
@@ -331,7 +352,7 @@ struct RestoringTests {
                 let actions = try await blog.restoring.undoneActions()
                 #expect(actions.map(\.kind) == [.suspension, .deletedPosts], "\(actions)")
                 try await blog.restoring.doAllAgain(by: alice)
-                #expect(blog.index.read { $0.posts.ids }.isEmpty)
+                #expect(blog.index.read { $0.localPosts.ids.lowest(9) }.isEmpty)
             }
         }
     }

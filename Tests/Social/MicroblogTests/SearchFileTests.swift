@@ -24,16 +24,27 @@ struct SearchFileTests {
 
         var log: [String] { messages.withLock { $0 } }
 
+        /// Keeps an index up to date for the time of the body. It stands for one that survives restarts in its own file.
+        func withIndex(_ body: (BlogIndex) async throws -> Void) async throws {
+            let index = BlogIndex()
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { await index.follow(self.store) }
+                defer { group.cancelAll() }
+                try await body(index)
+            }
+        }
+
         /// Runs a search index for the time of the body.
+        /// - Parameter kept: one from `withIndex`; nil for an index that is built anew.
         func run(
-            following other: (any SharedTupleStore)? = nil, restored: UInt64? = nil,
+            following other: (any SharedTupleStore)? = nil, restored: UInt64? = nil, kept: BlogIndex? = nil,
             _ body: (SearchIndex) async throws -> Void
         ) async throws {
-            let (store, index) = (other ?? self.store, BlogIndex())
+            let (store, index) = (other ?? self.store, kept ?? BlogIndex())
             let log = FailureLog { message in self.messages.withLock { $0.append(message) } }
             let words = SearchIndex(directory: "data", restored: restored, in: disk, log: log)
             try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { await index.follow(store) }
+                if kept == nil { group.addTask { await index.follow(store) } }
                 group.addTask { await words.follow(store, index) }
                 defer { group.cancelAll() }
                 try await body(words)
@@ -62,43 +73,92 @@ struct SearchFileTests {
         }
     }
 
-    @Test("survives a reboot, and goes on where it ended")
+    private func compact(_ words: SearchIndex) async throws {
+        #expect(try await words.compact(at: 1) > SearchIndex.earlyCompaction)
+    }
+
+    @Test("survives a reboot, and looks only at the posts that have changed meanwhile")
     func reboot() async throws {
         let machine = try Machine()
         let (first, second) = (try await machine.post("needle"), try await machine.post("needle"))
-        try await machine.run { words in
-            try await waitUntil(words, finds: "needle", in: [first, second])
-            #expect(try await words.compact(machine.store))
-        }
-        // No rebuilt file has this row.
-        try machine.database().run("INSERT INTO posts (rowid, message) VALUES (7, 'witness')")
-        #expect(try machine.database().checkpoint())
-        machine.disk.crash(.everything)
-        _ = try await machine.store.take(first, from: "blog")
-        let third = try await machine.post("needle")
-        try await machine.run { words in
-            try await waitUntil(words, finds: "needle", in: [second, third])
-            try await waitUntil(words, finds: "witness", in: [TupleID(7)])
-            #expect(words.nextCompaction.withLock { $0 } <= .now + SearchIndex.earlyCompaction)
+        try await machine.withIndex { index in
+            try await machine.run(kept: index) { try await waitUntil($0, finds: "needle", in: [first, second]) }
+            // A review would remove this row.
+            try machine.database().run("INSERT INTO posts_0 (rowid, message) VALUES (7, 'witness')")
+            #expect(try machine.database().checkpoint())
+            machine.disk.crash(.everything)
+            _ = try await machine.store.take(first, from: "blog")
+            let third = try await machine.post("needle")
+            try await machine.run(kept: index) { words in
+                try await waitUntil(words, finds: "needle", in: [second, third])
+                try await waitUntil(words, finds: "witness", in: [TupleID(7)])
+                #expect(words.nextCompaction.withLock { $0 } <= .now + SearchIndex.earlyCompaction)
+            }
         }
         #expect(machine.log == [])
     }
 
-    @Test("has all posts up to its position after a power cut, and then gets the others", arguments: UInt64(1)...6)
+    @Test("gets the posts again that a power cut has taken", arguments: UInt64(1)...6)
     func powerCut(seed: UInt64) async throws {
         let machine = try Machine(seed: seed)
         var posts = [try await machine.post("needle")]
-        try await machine.run { words in
-            for round in 0..<3 {
-                try await waitUntil(words, finds: "needle", in: posts)
-                if round == seed % 3 { #expect(try await words.compact(machine.store)) }
-                for _ in 0..<5 { posts.append(try await machine.post("needle")) }
-                _ = try await machine.store.take(posts.remove(at: round), from: "blog")
+        try await machine.withIndex { index in
+            try await machine.run(kept: index) { words in
+                for round in 0..<3 {
+                    try await waitUntil(words, finds: "needle", in: posts)
+                    if round == seed % 3 { try await compact(words) }
+                    for _ in 0..<5 { posts.append(try await machine.post("needle")) }
+                    _ = try await machine.store.take(posts.remove(at: round), from: "blog")
+                }
             }
+            machine.disk.crash(seed <= 3 ? .everything : .some)
+            try await machine.run(kept: index) { try await waitUntil($0, finds: "needle", in: posts) }
         }
-        machine.disk.crash(seed == 1 ? .everything : .some)
-        try await machine.run { try await waitUntil($0, finds: "needle", in: posts) }
         #expect(machine.log == [])
+    }
+
+    @Test("lets the backlog forget posts only once it is durable, and is reviewed if it is an older copy")
+    func manyPosts() async throws {
+        let machine = try Machine()
+        let first = try await machine.post("needle")
+        try await machine.withIndex { index in
+            var last = first
+            try await machine.run(kept: index) { words in
+                try await waitUntil(words, finds: "needle", in: [first])
+                for _ in 0..<5_000 { _ = try await machine.post("hay") }
+                last = try await machine.post("needle")
+                try await waitUntil(words, finds: "needle", in: [first, last])
+                try await eventually("it has synced") { index.read(\.searchBacklog.mark.syncs) == 1 }
+            }
+            #expect(index.read(\.searchBacklog.takenCount) <= 1)
+            machine.disk.crash(.everything)
+            #expect(try machine.database().searchedPosts(.max, above: 0).count >= 5_001)
+            try machine.database().execute("UPDATE following SET syncs = 0; DELETE FROM posts_0")
+            try await machine.run(kept: index) { try await waitUntil($0, finds: "needle", in: [first, last]) }
+        }
+    }
+
+    @Test("finds posts in all its parts, and rewrites a large part only when its deleted words are due")
+    func parts() async throws {
+        let machine = try Machine()
+        let words = SearchIndex(directory: "data", in: machine.disk)
+        _ = try words.file.open()
+        func row(_ id: Int64) -> SearchRow {
+            SearchRow(Post(id: TupleID(UInt64(id)), user: "a", topic: "t", message: "needle\(id) hay"), .init())
+        }
+        let rows = ([10, 20, 30, 40, 50, 60, 70, 15] as [Int64]).map { (id: $0, row: Optional(row($0))) }
+        try words.file.write { database in
+            try database.update(rows, at: 1, postLimit: 3)
+            try database.update([(50, nil)], at: 1_000, postLimit: 3)
+        }
+        func stale() throws -> [Int64] { try words.file.read { try $0.searchParts().map(\.staleSince) } }
+        #expect(try words.file.read { try $0.search("hay", above: 10, below: 70, limit: 4) } == [60, 40, 30, 20])
+        #expect(try words.file.read { try $0.searchedPosts(4, above: 15) } == [20, 30, 40, 60])
+        #expect(try words.file.read { try $0.completions(of: "needle")?.count } == 7)
+        let due = UInt64(1_000 + SearchIndex.staleMilliseconds)
+        #expect(try await words.compact(at: due - 7, smallPart: 1) == .milliseconds(7) && stale() == [0, 1_000, 0])
+        try await words.compact(at: due, smallPart: 1)
+        #expect(try stale() == [0, 0, 0])
     }
 
     @Test("is rebuilt with a message if a page is damaged, also one that only searches read", arguments: [false, true])
@@ -108,7 +168,7 @@ struct SearchFileTests {
         for number in 0..<300 { posts.append(try await machine.post("needle word\(number)of\(number)")) }
         try await machine.run { words in
             try await waitUntil(words, finds: "needle", in: posts)
-            #expect(try await words.compact(machine.store))
+            try await compact(words)
         }
         // The lists of words have the columns' words in a row. The content has spaces between them.
         let bytes = try machine.disk.open(Self.path, .read).readAll()
@@ -148,13 +208,14 @@ struct SearchFileTests {
         let machine = try Machine()
         let post = try await machine.post("needle")
         try await machine.run { try await waitUntil($0, finds: "needle", in: [post]) }
-        try machine.database().run("INSERT INTO posts (rowid, message) VALUES (7, 'witness')")
+        try machine.database().execute("CREATE TABLE witness (number)")
         machine.disk.refuseToOpen(.tooManyOpen)
         try await machine.run { words in
             try await eventually("the file cannot be opened") { !machine.log.isEmpty }
             machine.disk.refuseToOpen(nil)
-            try await waitUntil(words, finds: "witness", in: [TupleID(7)])
+            try await waitUntil(words, finds: "needle", in: [post])
         }
+        #expect(try machine.hasOnDisk("witness"))
     }
 
     @Test("loses the posts that the cluster has lost", arguments: [false, true])
@@ -169,8 +230,9 @@ struct SearchFileTests {
         try await machine.run(following: other.store, restored: isRestored ? 1 : nil) { words in
             try await waitUntil(words, finds: "thread", in: posts)
             try await waitUntil(words, finds: "needle", in: [])
+            if !isRestored { try await compact(words) }
         }
-        #expect(try !machine.hasOnDisk("needle") && machine.log.count == (isRestored ? 0 : 1))
+        #expect(try !machine.hasOnDisk("needle") && machine.log == [])
     }
 
     @Test(
@@ -196,22 +258,22 @@ struct SearchFileTests {
         details.warning = "jackdaw"
         let fact = Fact.details(by: "a", post: warned.rawValue, details)
         let warning = try await machine.store.write(Tuple(fact.fields), to: fact.space, key: nil).id
-        try await machine.run { words in
-            try await waitUntil(words, finds: "jackdaw", in: [warned])
-            #expect(try await words.compact(machine.store))
-        }
         let secrets = ["ylophone", "uagmire", "ackdaw"]
-        #expect(try secrets.allSatisfy(machine.hasOnDisk))
-        _ = try await machine.store.take(deleted, from: "blog")
-        _ = try await machine.store.take(warning, from: fact.space)
-        _ = try await machine.store.replace(
-            replaced, in: "blog", with: Post.tuple(user: "a", topic: "t", message: "new"))
-        if missesEvents { try machine.database().forgetPositions() }
-        try await machine.run { words in
-            try await waitUntil(words, finds: "xylophone", in: [])
-            if !missesEvents { try await waitUntil(words, finds: "quagmire OR jackdaw", in: []) }
-            #expect(try await words.compact(machine.store))
-            try await waitUntil(words, finds: "new OR needle", in: [replaced, warned])
+        try await machine.withIndex { index in
+            try await machine.run(kept: index) { words in
+                try await waitUntil(words, finds: "jackdaw", in: [warned])
+                try await compact(words)
+            }
+            #expect(try secrets.allSatisfy(machine.hasOnDisk))
+            _ = try await machine.store.take(deleted, from: "blog")
+            _ = try await machine.store.take(warning, from: fact.space)
+            _ = try await machine.store.replace(
+                replaced, in: "blog", with: Post.tuple(user: "a", topic: "t", message: "new"))
+            try await machine.run(kept: missesEvents ? nil : index) { words in
+                try await waitUntil(words, finds: "xylophone OR quagmire OR jackdaw", in: [])
+                try await waitUntil(words, finds: "new OR needle", in: [replaced, warned])
+                try await compact(words)
+            }
         }
         machine.disk.crash(.everything)
         #expect(try secrets.filter(machine.hasOnDisk) == [])

@@ -1,3 +1,4 @@
+import Foundation
 import InputFiles
 @testable import Microblog
 import Testing
@@ -26,6 +27,11 @@ struct TestMicroblog {
         store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore(holding: machine)
         var settings = Microblog.Settings()
         settings.passwordRounds = 4
+        if ProcessInfo.processInfo.environment["STARLING_SMALL_INDEX_CACHE"] != nil {
+            settings.indexKeeper = IndexKeeper(
+                directory: "data", in: try? IndexProcess.newDisk(), cacheBytes: ChunkCache.blobBytes, tell: { _ in },
+                endProcess: { fatalError($0) })
+        }
         configure(&settings)
         microblog = Microblog(store: ActionCheckingStore(store, actions), settings: settings)
     }

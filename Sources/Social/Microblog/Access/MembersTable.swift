@@ -3,21 +3,22 @@ import TupleSpace
 /// The site's access, and the members-only posts that timelines show.
 ///
 /// These posts have their own lists, so that visitors learn neither their ids nor the names of their topics.
-struct MembersTable: Sendable {
-    private(set) var posts = IDList()
+struct MembersTable {
+    private let ids = StoredLists()
     /// A post's own topic is its first word here.
     private(set) var topics = TopicTable()
     private var choice = Latest<SiteAccess>()
 
+    var posts: StoredList { ids.list() }
     var access: SiteAccess { choice.value ?? .open }
 
     mutating func insert(_ post: UInt64, under words: [String]) {
-        posts.insert(post)
+        ids.set(post, isPresent: true)
         for word in words { topics.insert(post, underWord: word) }
     }
 
     mutating func remove(_ post: UInt64) {
-        posts.remove(post)
+        ids.set(post, isPresent: false)
         topics.remove(wordsOf: post)
     }
 
@@ -29,16 +30,16 @@ struct MembersTable: Sendable {
 /// Joins public and members-only posts for signed-in readers.
 extension BlogIndex.State {
     /// The lists of the local timeline.
-    func localLists(for reader: AccountName?) -> [IDList] {
+    func localLists(for reader: AccountName?) -> [StoredList] {
         reader == nil || members.posts.isEmpty ? [everything] : [everything, members.posts]
     }
 
     /// The lists of the local posts in a topic.
-    func localLists(under key: String, for reader: AccountName?) -> [IDList] {
+    func localLists(under key: String, for reader: AccountName?) -> [StoredList] {
         [topics[key]?.posts, reader == nil ? nil : membersPosts(under: key)].compactMap { $0 }
     }
 
-    func membersPosts(under key: String) -> IDList? { members.posts.isEmpty ? nil : members.topics[key]?.posts }
+    func membersPosts(under key: String) -> StoredList? { members.posts.isEmpty ? nil : members.topics[key]?.posts }
 
     /// Whether a local post has this topic or hashtag.
     func hasTopic(_ id: UInt64, _ name: String) -> Bool {
@@ -67,9 +68,8 @@ extension BlogIndex.State {
 
     /// The topics whose keys begin with a text.
     func topicsBeginning(with start: String, for reader: AccountName?) -> [TopicTable.Topic] {
-        let others = reader == nil ? [] : members.topics.topics
-        return topics.topics.filter { $0.key.hasPrefix(start) }
-            + others.filter { $0.key.hasPrefix(start) && topics.number(ofKey: $0.key) == nil }
+        let others = reader == nil ? [] : members.topics.topics(beginningWith: start)
+        return topics.topics(beginningWith: start) + others.filter { topics.number(ofKey: $0.key) == nil }
     }
 
     /// The numbers of a listed post's topics for `topic(numbered:)`, its own topic first. Topics without public posts have negative numbers.
@@ -81,6 +81,6 @@ extension BlogIndex.State {
     }
 
     func topic(numbered number: Int32) -> TopicTable.Topic {
-        number < 0 ? members.topics.topics[Int(~number)] : topics.topics[Int(number)]
+        number < 0 ? members.topics.topic(numbered: ~number) : topics.topic(numbered: number)
     }
 }

@@ -127,7 +127,7 @@ extension BlogIndex.State {
         -> Bool
     {
         if rule.keepsPinned, personal[author.name]?.pins[post] != nil { return true }
-        if rule.keepsBookmarked, author.bookmarked.contains(post) { return true }
+        if rule.keepsBookmarked, hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, limited.visibility(of: post) == .direct { return true }
         // People may still vote.
         return details(of: post)?.poll?.end ?? 0 > now

@@ -77,10 +77,13 @@ extension BlogDatabase {
         try await server.readAllPages(template, from: space, consistency: .local)
     }
 
+    /// The tuples that one command takes. They may be on disk, and all other writes wait while they are read.
+    static let tuplesAtOnce = 200
+
     /// Returns when this server's index knows of the deletions, too.
     func takeAll(_ template: Template, _ space: String) async throws {
         while true {
-            let taken = try await server.takeAll(template, from: space, page: Page(limit: 1_000))
+            let taken = try await server.takeAll(template, from: space, page: Page(limit: Self.tuplesAtOnce))
             guard taken.more else {
                 if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
                 return

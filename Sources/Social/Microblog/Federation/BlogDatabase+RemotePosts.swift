@@ -4,7 +4,8 @@ import TupleSpace
 extension BlogDatabase {
     typealias StoredFact = (space: String, stored: StoredTuple)
 
-    private static let factsAtOnce = 500
+    /// Each step may examine a few tuples more than it takes.
+    private static let factsAtOnce = tuplesAtOnce / 2
 
     /// All facts about a post, such as its likes, its parent and its bookmarks.
     func facts(about post: UInt64) async throws -> [StoredFact] {

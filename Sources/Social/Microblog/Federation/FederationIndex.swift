@@ -9,7 +9,7 @@ import TupleSpace
 /// the admins' decisions, and `suspensions` the actors whom they hide.
 ///
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the tables are bounded.
-struct FederationIndex: Sendable {
+struct FederationIndex {
     struct Known: Sendable {
         var tuple: UInt64
         /// The person as pages and apps show them. `remote` is never nil.
@@ -50,7 +50,7 @@ struct FederationIndex: Sendable {
     /// The remote actors whom a local user follows, or has asked to follow.
     private var wanted: Set<AccountName> = []
     private(set) var rules = HostRules()
-    private(set) var posts = RemotePostTable()
+    let posts = RemotePostTable()
     var timeline = RemoteTimeline()
     private(set) var approvals: [Approval.Key: String] = [:]
     /// The authors of these approvals, by id.
@@ -58,7 +58,7 @@ struct FederationIndex: Sendable {
     /// By host.
     private(set) var relays: [String: Relay] = [:]
     /// The handles of remote users that local posts mention.
-    private(set) var mentions: [UInt64: [AccountName]] = [:]
+    let mentions = StoredValues<[AccountName]>()
     /// By post, the remote actors who boosted it for their followers only.
     private(set) var closedBoosts: [UInt64: Set<AccountName>] = [:]
 

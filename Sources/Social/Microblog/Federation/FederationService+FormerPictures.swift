@@ -8,7 +8,7 @@ extension FederationService {
     /// The posts or accounts, by the hashes of their pictures' URLs. The caller checks each entry, so an outdated one reveals nothing.
     typealias PictureSubjects = [Int: UInt64]
 
-    /// The list reads all remote posts with pictures, so it is made at most once in this time.
+    /// The list reads the oldest remote posts with pictures, so it is made at most once in this time.
     private static let subjectsLifetime = Duration.seconds(3_600)
     private static let postsPerRead = 500
 
@@ -36,7 +36,8 @@ extension FederationService {
             if let url, subjects[url.hashValue] == nil { subjects[url.hashValue] = subject }
         }
         var last: UInt64 = 0
-        while true {
+        // That release kept no more posts than this.
+        for _ in 0..<FederationLimits.posts / Self.postsPerRead {
             let (end, tuples) = index.read { state in
                 let posts = state.federation.posts.oldest(Self.postsPerRead, above: last)
                 let pictured = posts.compactMap { state.limited[$0] }.filter { !$0.details.images.isEmpty }

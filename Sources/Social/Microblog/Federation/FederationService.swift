@@ -79,8 +79,8 @@ final class FederationMemory: Sendable {
 
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
-    /// What the last sweep has decided; nil before the first one.
-    let retention = Mutex<(ledger: RetentionLedger, posts: IndexedRemotePosts)?>(nil)
+    /// Only one `RetentionSweep` may run at a time.
+    let sweeping = Mutex(())
     /// The remote posts that were within a quota at the last sweep.
     let retainedPosts = Mutex((count: 0, bytes: 0))
     /// See `FederationAdmin.quotaHolders`.

@@ -2,10 +2,10 @@ import Federation
 
 /// The remote posts, and the addresses by which their instances know them.
 ///
-/// There may be 200,000, so this table has only hashes of the addresses. The addresses themselves are in the tuples.
-/// Each process has hashes of its own: otherwise, another instance could choose addresses by which its posts hide those
+/// There may be millions, so this table has only hashes of the addresses. The addresses themselves are in the tuples.
+/// Each index has hashes of its own: otherwise, another instance could choose addresses by which its posts hide those
 /// of others.
-struct RemotePostTable: Sendable {
+struct RemotePostTable {
     /// The hashes of a post's addresses.
     struct Row: BitwiseCopyable, Sendable {
         fileprivate var uri: UInt64
@@ -32,29 +32,31 @@ struct RemotePostTable: Sendable {
         var key: Key
     }
 
-    private var rows = IDTable<Row>()
-    private var posts = IDTable<UInt64>()
+    private let rows = StoredIDTable<Row>()
+    private let posts = StoredIDTable<UInt64>()
     /// The same by the addresses of pages. These prove nothing, so a page never hides the post with the same address.
-    private var pages = IDTable<UInt64>()
-    private var answers = FlatTable<Answer>()
+    private let pages = StoredIDTable<UInt64>()
+    private let answers = StoredTable<Answer>()
+    private let hashes = StoredHash()
+    private let totalMemory = StoredTotal(0)
 
     /// The memory that a post takes in addition to its tuple's bytes: its places in all tables and indexes, and its
     /// `SeenActivity` (`script/bench mix --elsewhere`).
     private static let overhead = 830
 
     /// The estimated memory of all posts, in bytes.
-    private(set) var memory = 0
+    var memory: Int { totalMemory.value }
 
     var isEmpty: Bool { rows.isEmpty }
     var count: Int { rows.count }
 
     subscript(post: UInt64) -> Row? { rows[post] }
 
-    func post(uri: String) -> UInt64? { posts[Self.hash(uri)] }
+    func post(uri: String) -> UInt64? { posts[digest(uri)] }
 
     /// - Parameter address: that of the post itself, or of its page.
     func post(at address: String) -> UInt64? {
-        let hash = Self.hash(address)
+        let hash = digest(address)
         return posts[hash] ?? pages[hash]
     }
 
@@ -63,7 +65,7 @@ struct RemotePostTable: Sendable {
 
     /// The replies to the post with this address, the oldest first.
     func answers(to uri: String) -> [UInt64] {
-        let hash = Self.hash(uri)
+        let hash = digest(uri)
         var found: [UInt64] = []
         answers.forEach(from: .init(id: hash, answer: 0), to: .init(id: hash, answer: .max)) { row in
             found.append(row.key.answer)
@@ -75,32 +77,31 @@ struct RemotePostTable: Sendable {
     /// The ids of the oldest posts above an id.
     func oldest(_ limit: Int, above id: UInt64) -> [UInt64] { rows.oldest(limit, above: id) }
 
+    /// The ids of the newest posts below an id, the newest first.
+    func newest(_ limit: Int, below id: UInt64) -> [UInt64] { rows.newest(limit, above: nil, below: id).map(\.id) }
+
     /// - Parameter bytes: the size of the post's encoded tuple.
-    mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
+    func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
         remove(post)
         // A post may name any page, but only a page on its own host is trusted.
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
         let row = Row(
-            uri: Self.hash(origin.uri), page: page.map(Self.hash) ?? 0, answered: origin.answers.map(Self.hash) ?? 0,
+            uri: digest(origin.uri), page: page.map(digest) ?? 0, answered: origin.answers.map(digest) ?? 0,
             memory: UInt32(clamping: bytes + Self.overhead), isRelayed: origin.isRelayed)
         rows[post] = row
-        memory += Int(row.memory)
+        totalMemory.value += Int(row.memory)
         posts[row.uri] = post
         if row.page != 0 { pages[row.page] = post }
         if row.answered != 0 { answers.set(Answer(key: .init(id: row.answered, answer: post))) }
     }
 
-    mutating func remove(_ post: UInt64) {
+    func remove(_ post: UInt64) {
         guard let row = rows.removeValue(forKey: post) else { return }
-        memory -= Int(row.memory)
+        totalMemory.value -= Int(row.memory)
         if posts[row.uri] == post { posts[row.uri] = nil }
         if pages[row.page] == post { pages[row.page] = nil }
         answers.remove(.init(id: row.answered, answer: post))
     }
 
-    private static func hash(_ address: String) -> UInt64 {
-        var (hasher, address) = (Hasher(), address)
-        address.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
-        return max(1, UInt64(bitPattern: Int64(hasher.finalize())))
-    }
+    private func digest(_ address: String) -> UInt64 { max(1, hashes.of(address)) }
 }

@@ -1,24 +1,24 @@
-import TupleSpace
-
 /// The public remote posts, and their hashtags. Only signed-in users get them, so they are apart from the local topics.
-struct RemoteTimeline: Sendable {
-    private(set) var posts = IDList()
+struct RemoteTimeline {
+    private let ids = StoredLists()
     private(set) var hashtags = TopicTable()
 
+    var posts: StoredList { ids.list() }
+
     mutating func insert(_ post: UInt64, under words: some Sequence<String>) {
-        posts.insert(post)
+        ids.set(post, isPresent: true)
         for word in words { hashtags.insert(post, underWord: word) }
     }
 
     mutating func remove(_ post: UInt64) {
-        posts.remove(post)
+        ids.set(post, isPresent: false)
         hashtags.remove(wordsOf: post)
     }
 }
 
 extension BlogIndex.State {
     /// The remote posts with a hashtag. A topic with limited access has none.
-    func remotePosts(under key: String) -> IDList? {
+    func remotePosts(under key: String) -> StoredList? {
         topicRights[key] == nil ? federation.timeline.hashtags[key]?.posts : nil
     }
 

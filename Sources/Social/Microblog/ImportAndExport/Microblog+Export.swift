@@ -23,7 +23,7 @@ extension Microblog {
         index.read { state in
             guard let person = state.person(user.name) else { return }
             let canRead = state.canRead(.member(user.name))
-            func posts(_ marks: IDList) -> [AccountExport.Reference] {
+            func posts(_ marks: StoredList) -> [AccountExport.Reference] {
                 var posts: [AccountExport.Reference] = []
                 marks.forEach(newestFirst: false) { mark in
                     guard let post = state.facts[mark]?.markedPost, canRead(post),

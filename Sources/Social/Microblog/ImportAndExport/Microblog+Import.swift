@@ -112,7 +112,7 @@ extension Microblog {
 
     /// The texts of the user's posts before they were edited.
     private func formerMessages(of name: AccountName) -> [(id: TupleID, message: String)] {
-        index.read { $0.facts.edits(by: name) }.map { (TupleID($0.post), $0.message) }
+        index.read { $0.numbers[name].map($0.facts.edits) ?? [] }.map { (TupleID($0.post), $0.message) }
     }
 
     /// - Parameter then: called for one result after the other.

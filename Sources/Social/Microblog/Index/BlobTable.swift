@@ -1,16 +1,16 @@
 import Blobs
 
 /// The blobs that pictures use. Uploads of the same file share one.
-struct BlobTable: Sendable {
+struct BlobTable {
     private struct Row: FlatRow {
         var key: BlobID
         /// The number of pictures that use the blob.
         var uses: UInt64
     }
 
-    private var rows = FlatTable<Row>()
+    private let rows = StoredTable<Row>()
     /// By folder.
-    private var summaries = IDTable<BlobSummary>()
+    private let summaries = StoredIDTable<BlobSummary>()
     /// Changes that the blob store has not heard of yet; nil while it need not hear of any, as when an index is loaded.
     private var changes: [BlobReferences]?
 

@@ -46,7 +46,7 @@ extension BlogIndex.State {
         guard let other = record[.user].name else { return }
         let since = isPresent ? FollowOptions.notifiesSince(record, id) : nil
         followers.set(watcher: record.by, of: other, since: since)
-        guard let since, let posts = person(other)?.posts else { return }
+        guard let since, !isReopening, let posts = person(other)?.posts else { return }
         // While the index is being built, it reads the posts before these records.
         var newer: [UInt64] = []
         posts.forEach(above: since, newestFirst: true) { post in

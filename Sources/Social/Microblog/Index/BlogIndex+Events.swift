@@ -36,6 +36,9 @@ extension BlogIndex.State {
         let suspended = accounts.suspended.count
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
         if accounts.suspended.count != suspended { knownConversations.forgetAll() }
+        if account.standing == .deleted, let person = numbers[account.name] {
+            people[Int(person)].notifications.removeAll { _ in true }
+        }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
         notifyOfOpenReports(account)
@@ -98,6 +101,8 @@ extension BlogIndex.State {
             members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
             previews.set(choice, id, isPresent: isPresent)
+        } else if RebuildRequests.layout.matches(fields) {
+            rebuildRequests.change(id, isPresent: isPresent)
         } else {
             settings.change(fields, id, isPresent: isPresent)
         }

@@ -7,13 +7,13 @@ extension BlogIndex.State {
     mutating func change(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
         let person = number(of: fact.by)
         if isPresent { keep(fact, id, by: Int32(person)) }
-        noteChange(by: fact)
+        if !isReopening { noteChange(by: fact, id, isPresent: isPresent) }
         switch fact {
         case .boost(let name, let post, let author):
-            if isPresent { people[person].boosts.insert(id) } else { people[person].boosts.remove(id) }
+            people[person].boosts.set(id, isPresent: isPresent)
             mark(post, .boost, id, by: name, of: author, isPresent: isPresent)
         case .favourite(let name, let post, let author):
-            if isPresent { people[person].favourites.insert(id) } else { people[person].favourites.remove(id) }
+            people[person].favourites.set(id, isPresent: isPresent)
             mark(post, .favourite, id, by: name, of: author, isPresent: isPresent)
         case .follow(let name, let other): follow(other, id, by: name, isPresent: isPresent)
         case .reply(let name, let post, _, _):
@@ -43,13 +43,7 @@ extension BlogIndex.State {
             marks.set(.withdrawal, id, by: Int32(person), on: post, isPresent: isPresent)
         case .bookmark(_, let post):
             bookmarks.set(post, by: Int32(person), isPresent: isPresent)
-            if isPresent {
-                people[person].bookmarks.insert(id)
-                people[person].bookmarked.insert(post)
-            } else {
-                people[person].bookmarks.remove(id)
-                people[person].bookmarked.remove(post)
-            }
+            people[person].bookmarks.set(id, isPresent: isPresent)
         case .mute(let name, let other):
             people[person].muted[other] = repeated.change(
                 .init(.mute, by: name, other.text), id, isPresent: isPresent, former: people[person].muted[other])
@@ -73,7 +67,7 @@ extension BlogIndex.State {
             }
         case .record(let record): change(record, id, isPresent: isPresent)
         }
-        if !isPresent { facts.remove(fact, id) }
+        if !isPresent { facts.remove(fact, id, by: Int32(person)) }
     }
 
     private mutating func keep(_ fact: Fact, _ id: UInt64, by person: Int32) {
@@ -160,7 +154,7 @@ extension BlogIndex.State {
     ) {
         marks.set(answer: post, to: parent.post, isPresent: true)
         noteChange(of: parent.post)
-        allReplies.insert(post)
+        replies.set(post, isPresent: true)
         if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
         notify(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
@@ -169,7 +163,7 @@ extension BlogIndex.State {
     private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {
         marks.set(answer: post, to: parent.post, isPresent: false)
         noteChange(of: parent.post)
-        allReplies.remove(post)
+        replies.set(post, isPresent: false)
         retract(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
     }
 }

@@ -1,4 +1,5 @@
 import Federation
+import Synchronization
 import TupleSpace
 
 /// The index is the log up to one position. It is built from the state at a position, and then applies whole log entries in their order.
@@ -7,7 +8,7 @@ extension BlogIndex {
     ///
     /// Accounts come first, because only users with an account get notifications. The settings come before the posts, because links to the site's
     /// own addresses get no previews. Facts come last: more of them are then about known people.
-    private static let spaces: [(space: String, fields: ClosedRange<Int>)] =
+    static let spaces: [(space: String, fields: ClosedRange<Int>)] =
         [
             (BlogSpaces.accounts, 5...5), (BlogSpaces.settings, 2...Int.max), (BlogSpaces.posts, 3...3),
             (BlogSpaces.limited, 5...5), (BlogSpaces.sessions, 6...6), (BlogSpaces.topics, 2...3),
@@ -35,16 +36,17 @@ extension BlogIndex {
         while !Task.isCancelled {
             var loading: (start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
             do throws(Failure) {
-                let isComplete = try await hasLeader(store)
-                let began = ContinuousClock.now
-                guard let feed = try await rebuild(from: store, isComplete: isComplete) else { break }
-                if isComplete {
+                if let current = try await positionOfCluster(store) {
+                    let began = ContinuousClock.now
+                    var next = try await load(from: store, upTo: current)
                     loading = (began, .now)
-                    try await apply(feed)
+                    while let build = next.take() {
+                        next = try await follow(begin(build, isComplete: true), rebuildingFrom: store)
+                    }
                 } else {
                     // An index that was built without a leader is meant to be replaced soon.
                     pauses.reset()
-                    try await apply(feed, untilLeaderOf: store)
+                    try await follow(untilLeaderOf: store)
                 }
             } catch {
                 // A policy keeps the servers from reading the microblog's tuples, so nobody must wait for them.
@@ -58,19 +60,19 @@ extension BlogIndex {
             // The sleep throws only if the task is cancelled, which ends the loop.
             try? await Task.sleep(until: loading.map { max(next, $0.end + ($0.end - $0.start)) } ?? next)
         }
+        keeper?.enter(.stopped)
         progress.end()
     }
 
     /// Waits until this server has applied everything that the cluster has, which may be a lot after a restart. The index is then built from the
     /// state, and not event by event.
-    /// - Returns: false if there is no leader. The index is then built from what this server has now.
-    private func hasLeader(_ store: any TupleStore) async throws(Failure) -> Bool {
+    /// - Returns: nil if there is no leader. The index is then built from what this server has now.
+    private func positionOfCluster(_ store: any TupleStore) async throws(Failure) -> Position? {
         do throws(Failure) {
-            _ = try await position(of: store, .linearizable)
-            return true
+            return try await position(of: store, .linearizable)
         } catch {
             guard error.code == .noLeader else { throw error }
-            return false
+            return nil
         }
     }
 
@@ -79,55 +81,117 @@ extension BlogIndex {
         try await store.count(Template([.any]), in: BlogSpaces.posts, consistency: consistency).position
     }
 
-    /// Replaces the index by one of all tuples that this server has now.
-    /// - Returns: the changes after these tuples; nil if the task is cancelled.
-    private func rebuild(from store: any TupleStore, isComplete: Bool) async throws(Failure) -> (any ChangeFeed)? {
-        let (tuples, feed) = try await store.changeSource().follow(Self.spaces.map(\.space))
-        var loader = IndexLoader(clock: clock)
-        for (space, fields) in Self.spaces {
-            // Loading takes seconds on a large site, and other tasks need this thread, too.
-            await Task.yield()
-            guard !Task.isCancelled else { return nil }
-            try tuples.forEachTuple(in: space, fields: fields, as: .user(BlogSpaces.server)) {
-                loader.add($0, $1, in: space)
+    /// Continues the index in its file, or else builds it from all tuples.
+    /// - Parameter current: a position that this server has applied.
+    /// - Returns: nil if the task is cancelled.
+    private func load(from store: any TupleStore, upTo current: Position) async throws(Failure) -> IndexBuild? {
+        if let start = keeper?.takeStart() {
+            do throws(Failure) {
+                guard let (tuples, feed) = start.source else {
+                    throw Failure(.positionGone, "this server has skipped log index \(start.head.position)")
+                }
+                let build = try await IndexBuild.reopening(self, start.file, start.head, tuples, feed)
+                return try await build?.catchUp(to: current) == true ? build : nil
+            } catch {
+                keeper?.tell("\(start.file.path) is removed, because it cannot be continued: \(error)")
+                start.file.isKept.store(false, ordering: .releasing)
             }
         }
-        adopt(loader.finish(at: clock.certainNow), isComplete: isComplete)
+        keeper?.enter(.building)
+        return try await IndexBuild.building(self, from: store, isComplete: true)
+    }
+
+    /// Replaces the index.
+    /// - Returns: the changes after the new one.
+    private func begin(_ build: IndexBuild, isComplete: Bool) -> any ChangeFeed {
+        adopt(build.takeState(), isComplete: isComplete)
         // The new index has the changes since the last feed ended, but no stream has them.
         if progress.isComplete { changeFeed.interrupt() }
-        progress.begin(at: tuples.lastPosition, following: feed, isComplete: isComplete)
-        return feed
+        progress.begin(at: build.position, following: build.feed, isComplete: isComplete)
+        return build.feed
     }
 
     /// Applies each batch under one lock, so that no reader sees a part of a transaction.
-    private func apply(_ feed: any ChangeFeed) async throws(Failure) {
-        while let batch = try await feed.next() {
-            if !batch.events.isEmpty { changeFeed.publish(apply(batch.events)) }
-            if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { reportReferences() }
-            progress.reached(batch.position)
+    /// - Parameter rebuild: is called while an operator wants a new index.
+    private func apply(_ feed: any ChangeFeed, rebuild: () -> Void = {}) async throws(Failure) {
+        if read(\.rebuildRequests.isPending) { rebuild() }
+        try await IndexSaver.saving(self, following: feed) { saver throws(Failure) in
+            while let batch = try await feed.next() {
+                var backlog = IndexStore.Backlog.small
+                if !batch.events.isEmpty {
+                    if saver != nil { readAhead(for: batch.events) }
+                    let result = await apply(batch)
+                    changeFeed.publish(result.changes)
+                    if result.mustRebuild { rebuild() }
+                    backlog = result.backlog
+                }
+                if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { reportReferences() }
+                progress.reached(batch.position)
+                await saver?.applied(upTo: batch.position.index, backlog: backlog)
+            }
         }
     }
 
-    /// Follows the feed until there is a leader. Everything is read again then, even if an earlier index was complete: only then does the blob store
-    /// hear which pictures are needed.
-    private func apply(_ feed: any ChangeFeed, untilLeaderOf store: any TupleStore) async throws(Failure) {
-        let failure = await withTaskGroup(of: Failure?.self) { group -> Failure? in
-            group.addTask { [self] in
-                do throws(Failure) { try await apply(feed) } catch { return error }
-                return nil
+    /// Loads the most important chunks about old tuples that change. A reader does that without the lock, and a writer cannot.
+    private func readAhead(for events: [Event]) {
+        _ = read(each: events.filter { $0.kind != .write }) { state, event in
+            let id = event.tuple.id.rawValue
+            let post = state.facts.post(marked: id) ?? id
+            return state.claims(of: post) != nil || state.limited.tuple(of: post) != nil
+        }
+    }
+
+    /// Follows the feed. If an operator asks for it, this builds a new index meanwhile.
+    /// - Returns: the new index; nil if the task is cancelled or the server stops.
+    private func follow(_ feed: any ChangeFeed, rebuildingFrom store: any TupleStore) async throws(Failure)
+        -> IndexBuild?
+    {
+        let (requests, request) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        let build = try await Self.first { [self] () throws(Failure) -> IndexBuild? in
+            try await apply(feed) { request.yield() }
+            return nil
+        } or: { [self] () throws(Failure) -> IndexBuild? in
+            guard await requests.first(where: { true }) != nil,
+                let build = try await IndexBuild.building(self, from: store, isComplete: true)
+            else { return nil }
+            return try await build.catchUp(to: try await position(of: store, .local)) ? build : nil
+        }
+        // The present index has advanced meanwhile, and readers must never go back in time.
+        guard let build, try await build.catchUp(to: try await position(of: store, .local)) else { return nil }
+        return build
+    }
+
+    /// Builds an index from what this server has, and follows it until there is a leader. The index is loaded again then, even if an earlier one
+    /// was complete: only then does the blob store hear which pictures are needed.
+    private func follow(untilLeaderOf store: any TupleStore) async throws(Failure) {
+        try await Self.first { [self] () throws(Failure) in
+            guard let build = try await IndexBuild.building(self, from: store, isComplete: false) else { return }
+            try await apply(begin(build, isComplete: false))
+        } or: { [self] () throws(Failure) in
+            // The request itself waits for a leader. The pause is for requests that are refused at once. Each failure means "not yet".
+            var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
+            while !Task.isCancelled, (try? await position(of: store, .linearizable)) == nil {
+                try? await Task.sleep(for: pauses.next())
             }
-            group.addTask { [self] in
-                // The request itself waits for a leader. The pause is for requests that are refused at once. Each failure means "not yet".
-                var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
-                while !Task.isCancelled, (try? await position(of: store, .linearizable)) == nil {
-                    try? await Task.sleep(for: pauses.next())
+        }
+    }
+
+    /// Runs two jobs until one ends. Then it cancels the other one, and waits for it.
+    private static func first<Value: Sendable>(
+        _ one: @escaping @Sendable () async throws(Failure) -> Value,
+        or other: @escaping @Sendable () async throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        let result = await withTaskGroup(of: Result<Value, Failure>.self) { group in
+            for job in [one, other] {
+                group.addTask {
+                    do throws(Failure) { return .success(try await job()) } catch { return .failure(error) }
                 }
-                return nil
             }
             defer { group.cancelAll() }
-            return await group.next() ?? nil
+            return await group.next()
         }
-        if let failure { throw failure }
+        guard let result else { preconditionFailure("the group has two tasks") }
+        return try result.get()
     }
 }
 

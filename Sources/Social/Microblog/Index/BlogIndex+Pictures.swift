@@ -6,20 +6,15 @@ import TupleSpace
 extension BlogIndex.State {
     /// Notes that a user claims to show an image in a post, or no longer does.
     mutating func picture(_ image: UInt64, in post: UInt64, by name: AccountName, isPresent: Bool) {
-        if isPresent {
-            picturedPosts[name, default: [:]][image, default: []].insert(post)
-        } else {
-            picturedPosts[name]?[image]?.remove(post)
-            if picturedPosts[name]?[image]?.isEmpty ?? false { picturedPosts[name]?[image] = nil }
-            if picturedPosts[name]?.isEmpty ?? false { picturedPosts[name] = nil }
-        }
+        picturedPosts.set(image, in: post, by: name, isPresent: isPresent)
     }
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
-        guard let posts = picturedPosts[owner]?[image] else { return false }
+        let posts = picturedPosts.posts(showing: image, by: owner)
+        guard !posts.isEmpty else { return false }
         let canRead = canRead(reader)
         return posts.contains { author(ofPost: $0) == owner && canRead($0) }
     }
@@ -41,17 +36,27 @@ extension BlogIndex.State {
 
     /// Whether any post by the owner shows the image, whoever may read that post.
     func isPosted(picture image: UInt64, of owner: AccountName) -> Bool {
-        picturedPosts[owner]?[image]?.contains { author(ofPost: $0) == owner } ?? false
+        picturedPosts.posts(showing: image, by: owner).contains { author(ofPost: $0) == owner }
     }
 
-    /// The user's posts that show pictures.
-    func picturedPosts(by name: AccountName) -> Set<UInt64> {
-        Set((picturedPosts[name] ?? [:]).values.joined().filter { author(ofPost: $0) == name })
+    /// Some of the user's posts that show pictures.
+    func picturedPosts(by name: AccountName, limit: Int) -> Set<UInt64> {
+        var posts: Set<UInt64> = []
+        picturedPosts.forEach(showing: 0...UInt64.max, by: name) { post in
+            if author(ofPost: post) == name { posts.insert(post) }
+            return posts.count < limit
+        }
+        return posts
     }
 
     /// The owner's pictures that no profile, post or scheduled post shows.
     func loosePictures(of owner: AccountName) -> [TupleID] {
-        media.records.filter { $0.value.owner == owner }.keys.sorted().map { TupleID($0) }.filter { picture in
+        var pictures: [TupleID] = []
+        media.pictures(of: owner).forEach(newestFirst: false) { picture in
+            pictures.append(TupleID(picture))
+            return true
+        }
+        return pictures.filter { picture in
             !isPosted(picture: picture.rawValue, of: owner) && !isShown(picture: picture.rawValue, of: owner, to: nil)
                 && !isScheduled(picture: picture, by: owner)
         }

@@ -78,6 +78,7 @@ extension BlogIndex.State {
 
     /// Notifies the authors and voters of polls that have ended.
     mutating func endPolls(upTo now: UInt64) {
+        polls.forgetEnds(upTo: now - min(now, BlogLimits.finalTotalsMilliseconds))
         // All polls are handled now. If some were left over when the index is built, they would count as news a second later.
         while case let due = polls.ends.due(at: now), !due.isEmpty {
             for (post, end) in due {
@@ -104,6 +105,8 @@ extension BlogIndex.State {
 extension BlogIndex {
     /// Notifies people of the polls that have ended by now.
     package func endPolls(upTo now: UInt64) {
+        // This runs every second, and a change would have to wait for readers of the disk.
+        guard read({ !$0.polls.ends.due(at: now, limit: 1).isEmpty }) else { return }
         change { $0.endPolls(upTo: now) }
     }
 }

@@ -8,7 +8,7 @@ extension BlogIndex.State {
         let id = post?.id ?? event.tuple.id
         let key = id.rawValue
         // A post that gets a warning moves from `posts` to `limited`. Its new tuple may be written before the old one is taken.
-        let hasOtherTuple = limited[key].map { $0.tuple != event.tuple.id.rawValue } ?? false
+        let hasOtherTuple = limited.tuple(of: key).map { $0 != event.tuple.id.rawValue } ?? false
         guard !hasOtherTuple || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)
         let new = isPresent ? post : nil
@@ -45,15 +45,15 @@ extension BlogIndex.State {
     mutating func add(_ post: Post) {
         let id = post.id.rawValue
         let person = number(of: post.user)
-        people[person].posts.insert(id)
+        list(post: id, by: Int32(person), isPresent: true)
         if let limited = post.limited { add(limited, post) }
         if post.visibility.isClosed || !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic)) {
-            people[person].closedPosts += 1
+            countClosedPosts(1, of: Int32(person))
         }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
         let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
-        if isPublic { everything.insert(id) }
+        if isPublic { publicPosts.set(id, isPresent: true) }
         let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
         posts[id] = PostTable.Place(author: Int32(person), topic: topic)
         noteArrivalOrRemoval(of: id)
@@ -68,9 +68,15 @@ extension BlogIndex.State {
         for key in references.users where !post.isBackfilled {
             guard let account = accounts[key], account.name != post.user else { continue }
             notify(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
-            marks.set(.mention, id, by: Int32(number(of: account.name)), on: id, isPresent: true)
+            mention(Int32(number(of: account.name)), in: id, isPresent: true)
         }
         if !post.isBackfilled { notifyWatchers(of: post.user, posted: id) }
+    }
+
+    private mutating func mention(_ person: Int32, in post: UInt64, isPresent: Bool) {
+        guard (marks.id(of: .mention, by: person, on: post) != nil) != isPresent else { return }
+        marks.set(.mention, post, by: person, on: post, isPresent: isPresent)
+        facts.names.use(person, isPresent: isPresent)
     }
 
     /// A post is listed under at most this many of its `#words`.
@@ -101,11 +107,11 @@ extension BlogIndex.State {
         federation.remove(post: id)
         sharedPosts[id] = nil
         let author = people[Int(header.author)].name
-        people[Int(header.author)].posts.remove(id)
+        list(post: id, by: header.author, isPresent: false)
         let old = limited.removeValue(forKey: id)
         let isClosed = old?.visibility.isClosed ?? false
         if isClosed || !topicRights.isEmpty && isPrivate(topic: old?.topic ?? topics.key(of: header.topic)) {
-            people[Int(header.author)].closedPosts -= 1
+            countClosedPosts(-1, of: header.author)
         }
         if let old {
             for image in old.details.images where !isRemote {
@@ -119,11 +125,11 @@ extension BlogIndex.State {
             }
         }
         if header.topic != PostTable.noTopic {
-            everything.remove(id)
+            publicPosts.set(id, isPresent: false)
             topics.remove(id, header.topic)
         }
         for (person, _) in marks.all(.mention, on: id) {
-            marks.set(.mention, id, by: person, on: id, isPresent: false)
+            mention(person, in: id, isPresent: false)
             retract(people[Int(person)].name, mentionIn: id, by: author)
         }
         retractFromWatchers(of: author, posted: id)

@@ -86,7 +86,7 @@ extension BlogIndex.State {
         // Authors can withdraw their post from every quote, so they also find those by people whom they mute.
         let isShown = author(ofPost: post) == reader.name ? canRead(reader) : isListed(for: reader)
         let refusal = refusal(ofQuotesOf: post)
-        return page.merge([quotes[post] ?? IDList()]) { isShown($0) && refusal($0) == nil }
+        return page.merge([quotes.list(post)]) { isShown($0) && refusal($0) == nil }
     }
 
     /// The maximum number of quotes that are checked in order to count them.
@@ -107,7 +107,7 @@ extension BlogIndex.State {
     }
 
     mutating func connect(quote post: UInt64, by name: AccountName, to quoted: UInt64) {
-        quotes[quoted, default: IDList()].insert(post)
+        quotes.set(post, in: quoted, isPresent: true)
         noteChange(of: quoted)
         if let author = author(ofPost: quoted), !(limited[post]?.isBackfilled ?? false) {
             notify(author, .init(id: post, kind: .quote, from: name, post: post))
@@ -115,9 +115,8 @@ extension BlogIndex.State {
     }
 
     mutating func disconnect(quote post: UInt64, from quoted: UInt64) {
-        quotes[quoted]?.remove(post)
+        quotes.set(post, in: quoted, isPresent: false)
         noteChange(of: quoted)
-        if quotes[quoted]?.isEmpty ?? false { quotes[quoted] = nil }
         if let author = author(ofPost: quoted) { retract(author, post, only: .quote) }
     }
 

@@ -114,7 +114,9 @@ extension BlogIndex.State {
     /// The same test for posts from the tuplespace. If the index no longer has a limited post, it was just deleted, and nobody may read it.
     func isPresent(for reader: Reader?) -> (Post) -> Bool {
         let canRead = canRead(reader)
-        return { post in canRead(post.id.rawValue) && (post.limited == nil || limited[post.id.rawValue] != nil) }
+        return { post in
+            canRead(post.id.rawValue) && (post.limited == nil || limited.tuple(of: post.id.rawValue) != nil)
+        }
     }
 
     /// Whether a reader may read a post that is not public.

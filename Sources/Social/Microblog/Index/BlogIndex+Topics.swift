@@ -6,7 +6,7 @@ extension BlogIndex.State {
     /// - Parameter id: the id of the tuple that states the right.
     mutating func changeRights(by id: UInt64, _ fields: [String], isPresent: Bool) {
         guard let (key, wasPrivate) = topicRights.change(fields, id, isPresent: isPresent) else { return }
-        if isPrivate(topic: key) != wasPrivate { count(postsUnder: key, asClosed: !wasPrivate) }
+        if isPrivate(topic: key) != wasPrivate, !isReopening { count(postsUnder: key, asClosed: !wasPrivate) }
         knownConversations.forgetAll()
     }
 
@@ -17,11 +17,11 @@ extension BlogIndex.State {
         let number = topics.number(ofKey: key)
         var found = limited.open(inTopic: key)
         topics[key]?.posts.forEach(newestFirst: true) { post in
-            if posts[post]?.topic == number, limited[post] == nil { found.append(post) }
+            if posts[post]?.topic == number, limited.tuple(of: post) == nil { found.append(post) }
             return true
         }
         for post in found {
-            if let header = posts[post] { people[Int(header.author)].closedPosts += isClosed ? 1 : -1 }
+            if let header = posts[post] { countClosedPosts(isClosed ? 1 : -1, of: header.author) }
         }
     }
 
@@ -91,7 +91,7 @@ extension BlogIndex.State {
     }
 
     /// Avoids looking the topic up again on a site without members-only posts.
-    private func lists(of topic: TopicTable.Topic, for reader: AccountName?) -> [IDList] {
+    private func lists(of topic: TopicTable.Topic, for reader: AccountName?) -> [StoredList] {
         members.posts.isEmpty ? [topic.posts] : localLists(under: topic.key, for: reader)
     }
 
@@ -113,7 +113,7 @@ extension BlogIndex.State {
         // Posts in private topics may name this one, too.
         var rest = StatusPage.lookedAt
         for number in topicRights.keys.filter({ !isVisible($0, to: reader.name) }).compactMap(topics.number(ofKey:)) {
-            topics.topics[Int(number)].posts.forEach(newestFirst: true) { id in
+            topics.topic(numbered: number).posts.forEach(newestFirst: true) { id in
                 if posts[id]?.topic == number, topic.posts.contains(id) { summary.posts -= 1 }
                 rest -= 1
                 return rest > 0

@@ -3,24 +3,29 @@ import Synchronization
 import TupleSpace
 
 /// Everything that one server derives from the tuples of the microblog: who wrote what, topics, follows, notifications. It holds ids, not messages.
-/// It is never the source of truth: each server rebuilds it at start from all matching tuples, whichever client wrote them.
+/// It is never the source of truth: a server can rebuild it from all matching tuples, whichever client wrote them.
+///
+/// Whatever follows from the tuples that `DiskRule` includes must be in stored containers, such as `StoredTable`. The index file keeps these, and
+/// a start applies only the other tuples. `IndexFileTests` checks that nothing is lost, and that memory does not grow with the posts.
 ///
 /// `State` is a set of tables. The index follows the log, and applies each entry whole under one lock, so a reader never sees half a
 /// transaction. A table gets each of its tuples twice: when it is written, and when it is removed. It must end up the same for any history that
 /// leaves the same tuples, because a server that starts sees only those. `NewIndexTests` checks that.
 package final class BlogIndex: Sendable {
     /// One server's view at one moment. All its functions run under one lock, so they must be quick.
-    struct State: Sendable {
+    struct State {
         var clock = ClusterClock()
         var people: [Person] = []
         var numbers: [AccountName: Int32] = [:]
+        let personTables = PersonTables()
         var topics = TopicTable()
         /// The hashtags of posts that are not public. Only their authors' profiles list them.
         var hashtagsOutsideTimelines = TopicTable()
         var topicRights = TopicAccess()
         var posts = PostTable()
         /// All public posts.
-        var everything = IDList()
+        var everything: StoredList { publicPosts.list() }
+        let publicPosts = StoredLists()
         /// Posts whose tuples are in `BlogSpaces.limited`.
         var limited = LimitedTable()
         var members = MembersTable()
@@ -28,20 +33,20 @@ package final class BlogIndex: Sendable {
         var marks = MarkTable()
         var bookmarks = BookmarkTable()
         /// By post, the posts that quote it, as their authors claim. Posts without quotes have no entry.
-        var quotes: [UInt64: IDList] = [:]
+        let quotes = StoredLists()
         /// All posts that reply to another one.
-        var allReplies = IDList()
+        var allReplies: StoredList { replies.list() }
+        let replies = StoredLists()
         var accounts = AccountTable()
         var settings = SiteSettings()
         /// Reports that no moderator has resolved yet.
         var openReports: [UInt64: (about: AccountName, reporter: AccountName)] = [:]
         var moderation = ModerationTable()
-        /// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
-        var picturedPosts: [AccountName: [UInt64: Set<UInt64>]] = [:]
+        let picturedPosts = PicturedPosts()
         /// By tuple id.
         var facts = FactTable()
         /// By the id of the boost.
-        var boosts: IDTable<FactTable.Mark> { facts.boosts }
+        var boosts: StoredIDTable<FactTable.Mark> { facts.boosts }
         /// By user name. Users without such records have no entry.
         var personal: [AccountName: Personal] = [:]
         var autoDeletions: [AccountName: ConfirmedRule] = [:]
@@ -55,30 +60,35 @@ package final class BlogIndex: Sendable {
         /// Follows, mutes and blocks that several tuples state.
         var repeated = RepeatedFacts()
         /// Posts for followers that also went to followers at other instances.
-        var sharedPosts: [UInt64: [AccountName]] = [:]
+        let sharedPosts = StoredValues<[AccountName]>()
         var polls = PollTable()
         let knownConversations = KnownConversations()
         /// Tuples of scheduled posts, by the time of the post.
         var scheduledPosts = Agenda()
-        /// For `LocalPosts`, and for `RetentionLedger`.
-        var changedLocalPosts = ChangedPosts()
-        var changedRemotePosts = ChangedPosts()
+        /// For the latest state, the sweeps of remote posts, and the search.
+        let localPosts = LocalPosts()
+        let ledger = RetentionLedger()
+        let searchBacklog = SearchBacklog()
         /// The notifications that the current event causes; nil while the index is being built.
         var notified: [(name: AccountName, notification: Notification)]?
+        /// True while a start applies the tuples in memory again. The file has their effects already, so the stored containers ignore changes.
+        var isReopening = false
+        /// Nil for an index that is only in memory.
+        var store: IndexStore?
+        var rebuildRequests = RebuildRequests()
     }
 
     /// A user who has an account, wrote a post, or is named in a tuple.
-    struct Person: Sendable {
+    struct Person {
         var name: AccountName
-        var posts = IDList()
+        var posts = StoredList.empty
         /// The number of `posts` that not everybody may read.
         var closedPosts = 0
-        var boosts = IDList()
+        var boosts = StoredList.empty
         /// Direct posts that this user wrote or received.
-        var directs = IDList()
-        var favourites = IDList()
-        var bookmarks = IDList()
-        var bookmarked: Set<UInt64> = []
+        var directs = StoredList.empty
+        var favourites = StoredList.empty
+        var bookmarks = StoredList.empty
         /// The followed names, each with the id of the tuple.
         var following: [AccountName: UInt64] = [:]
         /// The indexes in `people` of the followed users who have an entry there. The home timeline reads all of them.
@@ -118,7 +128,9 @@ package final class BlogIndex: Sendable {
         var quoteTuples = (quoted: UInt64(0), policy: UInt64(0))
     }
 
-    private let state: Mutex<State>
+    /// `lock` guards the state. The results of `read` and `write` are `Sendable`, so no stored table can leave it.
+    private nonisolated(unsafe) let state = UnsafeMutablePointer<State>.allocate(capacity: 1)
+    let lock = IndexLock()
     let clock: ClusterClock
     private let changes = Atomic<UInt64>(0)
     /// Changes whenever visible content changes. A caller that reads the revision before the index sees at least all changes up to it.
@@ -129,31 +141,68 @@ package final class BlogIndex: Sendable {
     private let onAbsentRead: (@Sendable (String) -> Void)?
     let progress = IndexProgress()
     let changeFeed = BlogChanges()
+    /// Nil for an index that is only in memory.
+    let keeper: IndexKeeper?
+    let log: FailureLog
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
-    package init(
-        blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(),
-        onAbsentRead: (@Sendable (String) -> Void)? = nil
+    init(
+        blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(), keeper: IndexKeeper? = nil,
+        log: FailureLog = FailureLog(), onAbsentRead: (@Sendable (String) -> Void)? = nil
     ) {
+        self.keeper = keeper
+        self.log = log
         self.onAbsentRead = onAbsentRead
         self.blobs = blobs
         self.clock = clock
-        state = Mutex(State(clock: clock))
+        state.initialize(to: State(clock: clock))
     }
 
-    func read<Result>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
+    deinit {
+        state.deinitialize(count: 1)
+        state.deallocate()
+    }
+
+    /// Without `inout`, Swift would copy the whole state for the call.
+    @inline(__always)
+    private static func lend<Result>(_ state: inout State, to body: (State) -> Result) -> Result { body(state) }
+
+    /// Changes the state without an event. No stream or cache hears of it.
+    func write<Result: Sendable>(_ body: (inout State) -> Result) -> Result { lock.writing { body(&state.pointee) } }
+
+    func read<Result: Sendable>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
         onAbsentRead?("\(file):\(line)")
-        return state.withLock { body($0) }
+        return lock.reading { Self.lend(&state.pointee, to: body) }
+    }
+
+    /// Reads something about each item. If an item needs the disk, waiting changes are applied before the next one. So results for different
+    /// items may be from different positions.
+    func read<Items: Collection, Result: Sendable>(
+        each items: Items, _ body: (State, Items.Element) -> Result
+    ) -> [Result] {
+        var (results, next) = ([Result](), items.startIndex)
+        results.reserveCapacity(items.count)
+        while next < items.endIndex {
+            read { state in
+                let cache = state.store?.cache
+                let reads = cache?.reads
+                repeat {
+                    results.append(body(state, items[next]))
+                    items.formIndex(after: &next)
+                } while next < items.endIndex && cache?.reads == reads
+            }
+        }
+        return results
+    }
+
+    /// Like `write`, but does not block its thread while readers wait for the disk.
+    func writeSoon<Result: Sendable>(_ body: @escaping @Sendable (inout State) -> Result) async -> Result {
+        await lock.writingSoon { body(&self.state.pointee) }
     }
 
     /// Like `read`, for code that commands run, too. Returns nil in a program without an index.
-    func readIfPresent<Result>(_ body: (State) -> Result?) -> Result? {
-        onAbsentRead == nil ? state.withLock { body($0) } : nil
-    }
-
-    /// Empties a list of changed posts. See `ChangedPosts.take`.
-    func take(_ list: WritableKeyPath<State, ChangedPosts>) -> Set<UInt64>? {
-        state.withLock { $0[keyPath: list].take() }
+    func readIfPresent<Result: Sendable>(_ body: (State) -> Result?) -> Result? {
+        onAbsentRead == nil ? read(body) : nil
     }
 
     /// False until the index has been built for the first time. Until then, it is incomplete.
@@ -185,9 +234,12 @@ package final class BlogIndex: Sendable {
         var new = new
         _ = new.media.takeChanges()
         // The old index is returned, so that its memory is freed only after the lock is released. That takes a while.
-        _ = state.withLock { state in
-            let former = state
-            state = new
+        _ = lock.writing {
+            let former = state.pointee
+            former.store?.cache.file.isKept.store(false, ordering: .releasing)
+            new.store?.cache.file.isKept.store(new.store?.origin != nil, ordering: .releasing)
+            new.store?.cache.lock = lock
+            state.pointee = new
             changes.add(1, ordering: .releasing)
             return former
         }
@@ -198,32 +250,32 @@ package final class BlogIndex: Sendable {
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.
     func reportReferences() {
         referring.withLock { _ in
-            for change in state.withLock({ $0.media.takeChanges() }) { blobs.refer(change) }
+            for change in write({ $0.media.takeChanges() }) { blobs.refer(change) }
         }
     }
 
-    /// - Returns: the changes that open pages and streams may show.
-    func apply(_ events: [Event]) -> [BlogChange] {
-        state.withLock { state in
+    /// - Returns: the changes that open pages and streams may show, and what the index needs next.
+    func apply(_ batch: EventBatch) async -> (changes: [BlogChange], backlog: IndexStore.Backlog, mustRebuild: Bool) {
+        await writeSoon { [self] state in
             var changes: [BlogChange] = []
-            for event in events {
+            for event in batch.events {
                 state.notified = []
                 if let change = state.apply(event) { changes.append(change) }
                 for (name, notification) in state.notified ?? [] { changes.append(.notified(name, notification)) }
             }
             state.notified = nil
+            state.store?.position = batch.position.index
             self.changes.add(1, ordering: .releasing)
-            return changes
+            return (changes, state.store?.backlog ?? .small, state.rebuildRequests.isPending)
         }
     }
 
     /// Makes a change that comes from the passing of time, and not from an event.
     func change(_ body: (inout State) -> Void) {
         changeFeed.publish(
-            state.withLock { state in
+            write { state in
                 state.notified = []
                 body(&state)
-                // This runs every second, and nearly always changes nothing.
                 if state.notified?.isEmpty == false { changes.add(1, ordering: .releasing) }
                 defer { state.notified = nil }
                 return (state.notified ?? []).map { .notified($0.name, $0.notification) }
@@ -232,23 +284,6 @@ package final class BlogIndex: Sendable {
 }
 
 extension BlogIndex.State {
-    mutating func number(of name: AccountName) -> Int {
-        if let number = numbers[name] { return Int(number) }
-        let personNumber = Int32(people.count)
-        numbers[name] = personNumber
-        facts.add(name)
-        people.append(BlogIndex.Person(name: name))
-        // A user can have followers before this entry exists.
-        for follower in (followers[name] ?? [:]).keys {
-            if let number = numbers[follower] { people[Int(number)].followed.append(personNumber) }
-        }
-        return people.count - 1
-    }
-
-    func person(_ name: AccountName) -> BlogIndex.Person? { numbers[name].map { people[Int($0)] } }
-
-    // MARK: - Accounts
-
     /// The account with this name, ignoring case. A name that has posts but no account belongs to a stranger.
     func account(_ name: AccountName) -> Account? {
         let key = name.key

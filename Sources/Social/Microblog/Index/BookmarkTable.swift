@@ -1,5 +1,5 @@
 /// The people who have bookmarked each post.
-struct BookmarkTable: Sendable {
+struct BookmarkTable {
     private struct Row: FlatRow, FlatKey {
         var post: Halves
         var person: Int32
@@ -14,12 +14,14 @@ struct BookmarkTable: Sendable {
         }
     }
 
-    private var rows = FlatTable<Row>()
+    private let rows = StoredTable<Row>()
 
     mutating func set(_ post: UInt64, by person: Int32, isPresent: Bool) {
         let row = Row(post: Halves(post), person: person)
         if isPresent { rows.set(row) } else { rows.remove(row) }
     }
+
+    func contains(_ post: UInt64, by person: Int32) -> Bool { rows[Row(post: Halves(post), person: person)] != nil }
 
     func readers(of post: UInt64) -> [Int32] {
         var people: [Int32] = []

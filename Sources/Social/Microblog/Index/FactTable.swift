@@ -2,10 +2,10 @@ import TupleSpace
 
 /// The content of all tuples in `BlogSpaces.relations` and `BlogSpaces.own`, by tuple id.
 ///
-/// There are several facts for each post, so each common kind has a table of small rows. A row names people by their numbers in
-/// `BlogIndex.State.people`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rows of
-/// details refer to `allDetails`, where common values are shared. Rare kinds stay whole in `others`. The subscript assembles the `Fact` again.
-struct FactTable: Sendable {
+/// Facts about posts are in the index file, and each common kind has a table of small rows. A row names people by their numbers in
+/// `BlogIndex.State.people`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rare kinds
+/// are stored whole. Follows and other facts about people stay in memory. The subscript assembles the `Fact` again.
+struct FactTable {
     /// A favourite, boost or bookmark.
     struct Mark: BitwiseCopyable, Sendable {
         var post: UInt64
@@ -24,8 +24,9 @@ struct FactTable: Sendable {
 
     private struct Details: BitwiseCopyable, Sendable {
         var post: UInt64
+        /// The number in `allDetails`.
+        var details: UInt64
         var by: Int32
-        var details: Int32
     }
 
     private struct Follow: BitwiseCopyable, Sendable {
@@ -36,45 +37,45 @@ struct FactTable: Sendable {
     /// Stands for somebody without a number, whose name is in `strangers`.
     private static let stranger: Int32 = -1
 
-    private(set) var boosts = IDTable<Mark>()
-    private var favourites = IDTable<Mark>()
-    private var bookmarks = IDTable<Mark>()
-    private var replies = IDTable<Reply>()
-    private var details = IDTable<Details>()
-    private var follows = IDTable<Follow>()
-    private var allDetails = SharedValues<PostDetails>()
+    let boosts = StoredIDTable<Mark>()
+    private let favourites = StoredIDTable<Mark>()
+    private let bookmarks = StoredIDTable<Mark>()
+    private let replies = StoredIDTable<Reply>()
+    private let details = StoredIDTable<Details>()
+    private let allDetails = DetailsTable()
+    /// The other facts about posts.
+    private let rare = StoredValues<Fact>()
+    /// By the number of their author.
+    private let edits = StoredLists()
     /// The names in tuples about people who have no number, by tuple id.
-    private var strangers: [UInt64: AccountName] = [:]
-    /// Facts of other kinds.
-    private var others: [UInt64: Fact] = [:]
-    /// The people's names by number, as in `BlogIndex.State.people`.
-    private var names: ContiguousArray<AccountName> = []
+    private let strangers = StoredValues<AccountName>()
+    var names = PersonNames()
 
-    /// Gives the next number to a name.
-    mutating func add(_ name: AccountName) { names.append(name) }
+    private let follows = UnsavedTable<Follow>()
+    /// Follows of people who have no number, and facts of other kinds.
+    private var others: [UInt64: Fact] = [:]
 
     // MARK: - Reading
 
     subscript(id: UInt64) -> Fact? {
         if let fact = others[id] { return fact }
+        if let row = follows[id] { return .follow(by: names[row.by], names[row.other]) }
         if let row = favourites[id] {
-            return .favourite(by: name(row.by), post: row.post, author: name(row.author, id))
+            return .favourite(by: names[row.by], post: row.post, author: name(row.author, id))
         }
         if let row = details[id] {
-            return .details(by: name(row.by), post: row.post, allDetails[row.details] ?? PostDetails())
+            return .details(by: names[row.by], post: row.post, allDetails[row.details, id] ?? PostDetails())
         }
         if let row = replies[id] {
-            return .reply(by: name(row.by), post: row.post, to: row.parent, author: name(row.author, id))
+            return .reply(by: names[row.by], post: row.post, to: row.parent, author: name(row.author, id))
         }
-        if let row = boosts[id] { return .boost(by: name(row.by), post: row.post, author: name(row.author, id)) }
-        if let row = bookmarks[id] { return .bookmark(by: name(row.by), post: row.post) }
-        return follows[id].map { .follow(by: name($0.by), name($0.other, id)) }
+        if let row = boosts[id] { return .boost(by: names[row.by], post: row.post, author: name(row.author, id)) }
+        if let row = bookmarks[id] { return .bookmark(by: names[row.by], post: row.post) }
+        return rare[id]
     }
 
-    private func name(_ number: Int32) -> AccountName { names[Int(number)] }
-
     private func name(_ number: Int32, _ id: UInt64) -> AccountName {
-        number == Self.stranger ? strangers[id] ?? "" : names[Int(number)]
+        number == Self.stranger ? strangers[id] ?? "" : names[number]
     }
 
     /// The parent of a reply, and its author as the reply claims.
@@ -83,23 +84,26 @@ struct FactTable: Sendable {
     }
 
     func quoted(in id: UInt64) -> UInt64? {
-        if case .quote(_, _, let quoted)? = others[id] { quoted } else { nil }
+        if case .quote(_, _, let quoted)? = rare[id] { quoted } else { nil }
     }
 
     func quotePolicy(in id: UInt64) -> QuotePolicy? {
-        if case .quotePolicy(_, _, let policy)? = others[id] { policy } else { nil }
+        if case .quotePolicy(_, _, let policy)? = rare[id] { policy } else { nil }
     }
 
-    func details(in id: UInt64) -> PostDetails? { details[id].flatMap { allDetails[$0.details] } }
+    func details(in id: UInt64) -> PostDetails? { details[id].flatMap { allDetails[$0.details, id] } }
 
     /// The post that a favourite or bookmark marks.
     func post(marked id: UInt64) -> UInt64? { (favourites[id] ?? bookmarks[id])?.post }
 
     /// The earlier versions of all posts by a person.
-    func edits(by author: AccountName) -> [(post: UInt64, message: String)] {
-        var edits: [(id: UInt64, post: UInt64, message: String)] = []
-        for case (let id, .edit(author, let post, let message, _)) in others { edits.append((id, post, message)) }
-        return edits.sorted { $0.id < $1.id }.map { ($0.post, $0.message) }
+    func edits(by person: Int32) -> [(post: UInt64, message: String)] {
+        var found: [(post: UInt64, message: String)] = []
+        edits[UInt64(person)]?.forEach(newestFirst: false) { id in
+            if case .edit(_, let post, let message, _)? = rare[id] { found.append((post, message)) }
+            return true
+        }
+        return found
     }
 
     // MARK: - Changing
@@ -115,60 +119,102 @@ struct FactTable: Sendable {
             return Self.stranger
         }
         switch fact {
-        case .boost(_, let post, let author): boosts[id] = Mark(post: post, by: person, author: other(author))
-        case .favourite(_, let post, let author): favourites[id] = Mark(post: post, by: person, author: other(author))
+        case .boost(_, let post, let author): add(.boost, id, on: post, by: person, author: other(author))
+        case .favourite(_, let post, let author): add(.favourite, id, on: post, by: person, author: other(author))
         case .bookmark(_, let post): add(bookmark: id, of: post, by: person)
         case .reply(_, let post, let parent, let author):
-            replies[id] = Reply(post: post, parent: parent, by: person, author: other(author))
-        case .details(_, let post, let details):
-            let number = allDetails.add(details, isCommon: details.areCommon)
-            self.details[id] = Details(post: post, by: person, details: number)
-        case .follow(_, let name): follows[id] = Follow(by: person, other: other(name))
-        default: others[id] = fact
+            add(reply: id, in: post, by: person, to: parent, author: other(author))
+        case .details(_, let post, let new):
+            details[id] = Details(post: post, details: allDetails.add(new, id), by: person)
+            use(person, isPresent: true)
+        case .edit, .quote, .quotePolicy, .withdrawnQuote:
+            rare[id] = fact
+            if case .edit = fact { edits.set(id, in: UInt64(person), isPresent: true) }
+            use(person, isPresent: true)
+        case .follow(_, let name):
+            if let other = number(name) { add(follow: id, by: person, of: other) } else { others[id] = fact }
+        case .mute, .block, .followedTopic, .cleared, .dismissed, .record: others[id] = fact
         }
+    }
+
+    /// Notes the people whom a stored row names.
+    private func use(_ person: Int32, _ author: Int32 = stranger, isPresent: Bool) {
+        names.use(person, isPresent: isPresent)
+        if author != Self.stranger { names.use(author, isPresent: isPresent) }
     }
 
     /// Adds a favourite or boost.
     /// - Parameters:
     ///   - person: the number of the person who marked the post.
     ///   - author: that of the post's author, as the tuple claims.
-    mutating func add(_ kind: MarkTable.Kind, _ id: UInt64, on post: UInt64, by person: Int32, author: Int32) {
+    func add(_ kind: MarkTable.Kind, _ id: UInt64, on post: UInt64, by person: Int32, author: Int32) {
         let mark = Mark(post: post, by: person, author: author)
         if kind == .boost { boosts[id] = mark } else { favourites[id] = mark }
+        use(person, author, isPresent: true)
     }
 
-    mutating func add(bookmark id: UInt64, of post: UInt64, by person: Int32) {
-        bookmarks[id] = Mark(post: post, by: person, author: person)
+    func add(bookmark id: UInt64, of post: UInt64, by person: Int32) {
+        bookmarks[id] = Mark(post: post, by: person, author: Self.stranger)
+        use(person, isPresent: true)
     }
 
     /// Adds the fact that a post replies to another one.
     /// - Parameter author: the number of the parent post's author, as the tuple claims.
-    mutating func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
+    func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
         replies[id] = Reply(post: post, parent: parent, by: person, author: author)
+        use(person, author, isPresent: true)
     }
 
-    /// The number of the details in this tuple.
-    func number(ofDetailsIn id: UInt64) -> Int32? { details[id]?.details }
+    func add(follow id: UInt64, by person: Int32, of other: Int32) {
+        follows[id] = Follow(by: person, other: other)
+    }
+
+    /// The number of the details in this tuple; nil unless other tuples may share them.
+    func number(ofDetailsIn id: UInt64) -> UInt64? {
+        details[id].flatMap { $0.details == DetailsTable.unshared ? nil : $0.details }
+    }
 
     /// Adds details that are the same as others.
     /// - Parameter number: of these others.
-    mutating func add(detailsLike number: Int32, _ id: UInt64, of post: UInt64, by person: Int32) {
+    func add(detailsLike number: UInt64, _ id: UInt64, of post: UInt64, by person: Int32) {
         allDetails.use(number)
-        details[id] = Details(post: post, by: person, details: number)
+        details[id] = Details(post: post, details: number, by: person)
+        use(person, isPresent: true)
     }
 
-    mutating func remove(_ fact: Fact, _ id: UInt64) {
-        switch fact {
-        case .boost: boosts[id] = nil
-        case .favourite: favourites[id] = nil
-        case .bookmark: bookmarks[id] = nil
-        case .reply: replies[id] = nil
-        case .details:
-            if let row = details.removeValue(forKey: id) { allDetails.remove(row.details) }
-        case .follow: follows[id] = nil
-        default: others[id] = nil
+    /// - Parameter person: the number of the fact's user.
+    mutating func remove(_ fact: Fact, _ id: UInt64, by person: Int32) {
+        func forget(author: Int32?) {
+            guard let author else { return }
+            use(person, author, isPresent: false)
+            if author == Self.stranger { strangers[id] = nil }
         }
-        strangers[id] = nil
+        switch fact {
+        case .boost: forget(author: boosts.removeValue(forKey: id)?.author)
+        case .favourite: forget(author: favourites.removeValue(forKey: id)?.author)
+        case .bookmark: forget(author: bookmarks.removeValue(forKey: id)?.author)
+        case .reply: forget(author: replies.removeValue(forKey: id)?.author)
+        case .details:
+            guard let row = details.removeValue(forKey: id) else { return }
+            allDetails.remove(row.details, id)
+            use(person, isPresent: false)
+        case .edit, .quote, .quotePolicy, .withdrawnQuote:
+            guard rare.contains(id) else { return }
+            rare[id] = nil
+            edits.set(id, in: UInt64(person), isPresent: false)
+            use(person, isPresent: false)
+        case .follow: (follows[id], others[id]) = (nil, nil)
+        case .mute, .block, .followedTopic, .cleared, .dismissed, .record: others[id] = nil
+        }
+    }
+}
+
+extension Fact: StorableValue {
+    var stored: Value { .list(fields) }
+
+    init?(stored: Value) {
+        guard case .list(let fields) = stored else { return nil }
+        self.init(fields)
     }
 }
 

@@ -41,6 +41,9 @@ struct FollowRequests: Sendable {
     /// Whether the person approves each new follower.
     func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
 
+    /// The people for whose follows, or follows of whom, `limit` may be below its maximum. Remote people who are followed are not listed.
+    var peopleWithRules: Set<AccountName> { Set(approving.keys).union(limited.keys).union(held.keys.map(\.followed)) }
+
     /// The id above which follows must wait for approval; nil if none must.
     private func start(of pair: Pair) -> UInt64? {
         var oldest = held[pair]
@@ -137,7 +140,7 @@ extension BlogIndex.State {
         }
         setFollow(pair, counting, isNews: isNews)
         setRequest(pair, counting == nil ? latest : nil, isNews: isNews)
-        if pair.followed.isRemote, federation.want(pair.followed, isWanted(pair.followed)) {
+        if pair.followed.isRemote, federation.want(pair.followed, isWanted(pair.followed)), !isReopening {
             noteChanges(of: person(pair.followed)?.posts)
         }
     }

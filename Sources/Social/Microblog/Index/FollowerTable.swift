@@ -5,7 +5,7 @@ struct FollowerTable: Sendable {
     private(set) var watchers: [AccountName: [AccountName: UInt64]] = [:]
 
     /// The remote actors whom lists of followers leave out.
-    private var hidden: Set<AccountName> = []
+    private(set) var hidden: Set<AccountName> = []
     /// For each user, the number of hidden followers, and of hidden actors whom the user follows. Each post on a timeline
     /// has its author's numbers, so they are not counted there.
     private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
@@ -24,6 +24,13 @@ struct FollowerTable: Sendable {
             if hidden.contains(followed) { countHidden(of: follower, following: step) }
         }
         Self.set(follower, of: followed, to: id, in: &followers)
+    }
+
+    /// Adds the first followers of a user. None of these people may be hidden.
+    mutating func add(_ new: [(follower: AccountName, id: UInt64)], of followed: AccountName) {
+        var all = [AccountName: UInt64](minimumCapacity: new.count)
+        for (follower, id) in new { all[follower] = id }
+        followers[followed] = all
     }
 
     /// - Parameter following: the users whom the actor follows.

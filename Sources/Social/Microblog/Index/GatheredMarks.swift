@@ -31,9 +31,9 @@ struct GatheredMarks {
         sort(among: state.people.count) { $0.by }
         for mark in sorted {
             if mark.isBoost {
-                state.people[Int(mark.by)].boosts.insert(mark.id)
+                state.people[Int(mark.by)].boosts.set(mark.id, isPresent: true)
             } else {
-                state.people[Int(mark.by)].favourites.insert(mark.id)
+                state.people[Int(mark.by)].favourites.set(mark.id, isPresent: true)
             }
         }
         sort(among: state.people.count) { $0.notified }

@@ -1,23 +1,29 @@
 import ByteCoding
 import TupleSpace
 
-/// Builds an index from all tuples.
+/// Adds existing tuples to an index: all of them, or at a start from the index file only those that it lacks.
 ///
 /// There may be millions. Nearly all are posts, or say that somebody liked, replied to or described one. These are read
 /// from their encodings, with names that are looked up by their bytes, in a third of the time. For all others, it does
 /// the same as for a change.
 struct IndexLoader {
+    /// The most topics and details whose numbers are remembered. Further ones take the slower way.
+    private static let remembered = 50_000
+
     private var state: BlogIndex.State
+    private var follows = GatheredFollows()
     private var gathered = GatheredMarks()
     /// The numbers of people and topics in the index.
     private var people = TextNumbers()
     private var topics = TextNumbers()
-    /// The numbers of details in `FactTable`, by their encoding.
+    private var topicCount = 0
+    /// The numbers of shared details in `FactTable`, and the places in that array by the encoding of the details.
+    private var detailNumbers: [UInt64] = []
     private var details = TextNumbers()
     /// By person, the id of the account, which is older than what its owner is notified of; `max` for people without an account.
     private var accounts: ContiguousArray<UInt64?> = []
 
-    init(clock: ClusterClock) { state = BlogIndex.State(clock: clock) }
+    init(_ state: BlogIndex.State) { self.state = state }
 
     // MARK: - Any tuple
 
@@ -35,14 +41,18 @@ struct IndexLoader {
             if let post = Post(stored, in: space) { state.add(post) }
             return
         }
+        if [BlogSpaces.relations, BlogSpaces.own].contains(space) {
+            // An event would first look for an earlier fact with this id, in all stored tables.
+            if let fact = Fact(tuple.fields), fact.space == space { state.change(fact, id.rawValue, isPresent: true) }
+            return
+        }
         let start = Position(index: 0, ordinal: 0)
         _ = state.apply(Event(position: start, kind: .write, space: space, tuple: stored, caller: ""))
     }
 
-    /// - Parameter now: polls that have ended by this time are not news. Nil if the time is not known.
-    mutating func finish(at now: UInt64?) -> BlogIndex.State {
+    mutating func finish() -> BlogIndex.State {
         gathered.move(to: &state)
-        if let now { state.endPolls(upTo: now) }
+        follows.move(to: &state)
         return state
     }
 
@@ -61,6 +71,13 @@ struct IndexLoader {
         guard let number = state.numbers[AccountName(String(decoding: name, as: UTF8.self))] else { return nil }
         people.add(name, number)
         return number
+    }
+
+    /// The number of a person who has an account; nil for all others.
+    private mutating func accountOwner(_ text: UnsafeRawBufferPointer) -> Int32? {
+        if let known = knownPerson(text) { return account(of: known) == .max ? nil : known }
+        let name = AccountName(String(decoding: text, as: UTF8.self))
+        return state.accounts[name.key]?.name == name ? person(text) : nil
     }
 
     private mutating func account(of person: Int32) -> UInt64 {
@@ -86,7 +103,8 @@ struct IndexLoader {
             state.topics.insert(id, at: number)
         } else {
             number = state.topics.insert(id, under: String(decoding: topic, as: UTF8.self))
-            topics.add(topic, number)
+            if topicCount < Self.remembered { topics.add(topic, number) }
+            topicCount += 1
         }
         state.add(plainPost: id, by: person(author), at: number)
         return true
@@ -97,9 +115,9 @@ struct IndexLoader {
     /// - Returns: false for a rare kind of fact, and for one about people whom the index does not know yet.
     private mutating func addFact(_ id: UInt64, _ fields: EncodedFields) -> Bool {
         var rest = fields
-        guard let kind = rest.nextString(), let name = rest.nextString(), let number = rest.nextInt(),
-            let post = UInt64(exactly: number)
-        else { return false }
+        guard let kind = rest.nextString(), let name = rest.nextString() else { return false }
+        if fields.count == 3 { return kind.spells("follow") && addFollow(id, by: name, rest) }
+        guard let post = rest.nextInt().flatMap({ UInt64(exactly: $0) }) else { return false }
         switch fields.count {
         case 4 where kind.spells("favourite"): return addMark(.favourite, id, by: name, on: post, rest)
         case 4 where kind.spells("boost"): return addMark(.boost, id, by: name, on: post, rest)
@@ -107,6 +125,16 @@ struct IndexLoader {
         case 5 where kind.spells("reply"): return addReply(id, by: name, in: post, rest)
         default: return false
         }
+    }
+
+    /// - Returns: false unless the followed user has an account here.
+    private mutating func addFollow(_ id: UInt64, by name: UnsafeRawBufferPointer, _ rest: EncodedFields) -> Bool {
+        var rest = rest
+        guard let followed = rest.nextString(), let other = accountOwner(followed) else { return false }
+        let person = person(name)
+        state.facts.add(follow: id, by: person, of: other)
+        follows.add(id, by: person, of: other)
+        return true
     }
 
     private mutating func addMark(
@@ -117,7 +145,7 @@ struct IndexLoader {
         let person = person(name)
         state.facts.add(kind, id, on: post, by: person, author: author)
         state.marks.set(kind, id, by: person, on: post, isPresent: true)
-        var notified = state.posts.seek(post)?.author
+        var notified = state.posts[post]?.author
         if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }
         gathered.add(.init(id: id, post: post, by: person, notified: notified, isBoost: kind == .boost))
         if gathered.isFull { gathered.move(to: &state) }
@@ -132,8 +160,7 @@ struct IndexLoader {
         else { return false }
         let person = person(name)
         state.facts.add(bookmark: id, of: post, by: person)
-        state.people[Int(person)].bookmarks.insert(id)
-        state.people[Int(person)].bookmarked.insert(post)
+        state.people[Int(person)].bookmarks.set(id, isPresent: true)
         state.bookmarks.set(post, by: person, isPresent: true)
         return true
     }
@@ -150,13 +177,13 @@ struct IndexLoader {
         var rest = rest
         guard let parent = rest.nextInt().flatMap({ UInt64(exactly: $0) }),
             let author = rest.nextString().flatMap({ knownPerson($0) }), let person = knownPerson(name),
-            state.posts.seek(post)?.author == person, state.limited.visibility(of: post) == nil,
+            state.posts[post]?.author == person, state.limited.visibility(of: post) == nil,
             state.marks.value(of: .parent, by: person, on: post) == nil
         else { return false }
         state.facts.add(reply: id, in: post, by: person, to: parent, author: author)
         state.marks.set(.parent, id, by: person, on: post, isPresent: true)
         state.marks.set(answer: post, to: parent, isPresent: true)
-        state.allReplies.insert(post)
+        state.replies.set(post, isPresent: true)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {
             state.notify(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))
@@ -169,7 +196,7 @@ struct IndexLoader {
     ) -> Bool {
         var rest = rest
         let encoded = rest.next()
-        if let number = details[encoded] {
+        if let number = details[encoded].map({ detailNumbers[Int($0)] }) {
             let person = person(name)
             if state.marks.value(of: .details, by: person, on: post) == nil {
                 state.facts.add(detailsLike: number, id, of: post, by: person)
@@ -182,8 +209,11 @@ struct IndexLoader {
         guard let entries = try? Value(from: &reader).entries else { return false }
         let (new, author) = (PostDetails(entries), state.people[Int(person(name))].name)
         state.change(.details(by: author, post: post, new), id, isPresent: true)
-        if new.areCommon, details[encoded] == nil, let number = state.facts.number(ofDetailsIn: id) {
-            details.add(encoded, number)
+        if detailNumbers.count < Self.remembered, details[encoded] == nil,
+            let number = state.facts.number(ofDetailsIn: id)
+        {
+            details.add(encoded, Int32(detailNumbers.count))
+            detailNumbers.append(number)
         }
         return true
     }
@@ -194,8 +224,9 @@ extension BlogIndex.State {
     ///
     /// While the index is being built, no topic is private yet, and nobody waits for posts: the tuples that say so come later.
     fileprivate mutating func add(plainPost id: UInt64, by person: Int32, at topic: Int32) {
-        people[Int(person)].posts.insert(id)
-        everything.insert(id)
+        list(post: id, by: person, isPresent: true)
+        publicPosts.set(id, isPresent: true)
+        localPosts.add(id)
         posts[id] = PostTable.Place(author: person, topic: topic)
     }
 }

@@ -1,50 +1,53 @@
 import TupleSpace
 
 /// The index's data about posts whose tuples are in `BlogSpaces.limited`.
-struct LimitedTable: Sendable {
+struct LimitedTable {
     private struct Row: BitwiseCopyable, Sendable {
         var tuple: UInt64
-        var topic: Int32
-        var details: Int32
+        var topic: UInt64
+        var details: UInt64
         /// The place in `visibilities`.
         var visibility: UInt8
         var isBackfilled: Bool
         var isMembersOnly: Bool
+        var hasAudience: Bool
     }
 
-    private var rows = IDTable<Row>()
-    private var topics = SharedValues<String>()
-    private var details = SharedValues<PostDetails>()
+    private let rows = StoredIDTable<Row>()
+    private let topics = StoredSharedValues<String>()
+    private let details = DetailsTable()
     /// Posts without an audience have no entry.
-    private(set) var audiences: [UInt64: Set<AccountName>] = [:]
-    /// The number of audiences that name each user.
-    private(set) var addressees: [AccountName: Int] = [:]
+    let audiences = StoredValues<Set<AccountName>>()
+    private let named = StoredSharedValues<AccountName>()
 
     var isEmpty: Bool { rows.isEmpty }
+
+    /// The users whom any audience names.
+    var addressees: [AccountName] { named.all }
 
     subscript(id: UInt64) -> BlogIndex.Limited? {
         get {
             guard let row = rows[id] else { return nil }
             return .init(
-                tuple: row.tuple, visibility: Self.visibility(row), audience: audiences[id] ?? [],
-                topic: topics[row.topic] ?? "", details: details[row.details] ?? PostDetails(),
-                isBackfilled: row.isBackfilled)
+                tuple: row.tuple, visibility: Self.visibility(row),
+                audience: row.hasAudience ? audiences[id] ?? [] : [], topic: topics[row.topic] ?? "",
+                details: details[row.details, id] ?? PostDetails(), isBackfilled: row.isBackfilled)
         }
         set {
             if let old = rows.removeValue(forKey: id) {
                 topics.remove(old.topic)
-                details.remove(old.details)
+                details.remove(old.details, id)
+                for name in old.hasAudience ? audiences[id] ?? [] : [] { named.remove(named.number(of: name)) }
+                if old.hasAudience { audiences[id] = nil }
             }
-            for name in audiences[id] ?? [] { addressees.add(-1, to: name) }
-            for name in newValue?.audience ?? [] { addressees.add(1, to: name) }
-            audiences[id] = newValue.flatMap { $0.audience.isEmpty ? nil : $0.audience }
             guard let newValue else { return }
+            for name in newValue.audience { named.add(name) }
+            if !newValue.audience.isEmpty { audiences[id] = newValue.audience }
             let visibility = Self.visibilities.firstIndex(of: newValue.visibility) ?? 0
             rows[id] = Row(
-                tuple: newValue.tuple, topic: topics.add(newValue.topic),
-                details: details.add(newValue.details, isCommon: newValue.details.areCommon),
+                tuple: newValue.tuple, topic: topics.add(newValue.topic), details: details.add(newValue.details, id),
                 visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled,
-                isMembersOnly: newValue.details.isMembersOnly)
+                isMembersOnly: newValue.details.isMembersOnly, hasAudience: !newValue.audience.isEmpty)
         }
     }
 
@@ -53,6 +56,9 @@ struct LimitedTable: Sendable {
 
     /// The same as `self[id]?.visibility`, but faster.
     func visibility(of id: UInt64) -> Visibility? { rows[id].map(Self.visibility) }
+
+    /// The same as `self[id]?.tuple`, but faster.
+    func tuple(of id: UInt64) -> UInt64? { rows[id]?.tuple }
 
     func isMembersOnly(_ id: UInt64) -> Bool { rows[id]?.isMembersOnly ?? false }
 
@@ -64,9 +70,12 @@ struct LimitedTable: Sendable {
     /// The posts in a topic that everybody who may read the topic may read.
     /// - Parameter key: the key of the topic.
     func open(inTopic key: String) -> [UInt64] {
-        var found: [UInt64] = []
+        // Equal keys may differ in their bytes, and then have different numbers.
+        var (found, isWanted) = ([UInt64](), [UInt64: Bool]())
+        guard topics.all.contains(key) else { return [] }
         rows.forEach { id, row in
-            if !Self.visibility(row).isClosed, topics[row.topic] == key { found.append(id) }
+            if isWanted[row.topic] == nil { isWanted[row.topic] = topics[row.topic] == key }
+            if !Self.visibility(row).isClosed, isWanted[row.topic] == true { found.append(id) }
         }
         return found
     }

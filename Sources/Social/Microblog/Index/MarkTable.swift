@@ -1,11 +1,9 @@
-import TupleSpace
-
 /// The facts in `BlogSpaces.relations` about each post, found by the post. All of it is in one table, because most
 /// posts have little.
 ///
 /// Any program may write several tuples that say the same, or claims that contradict each other. The latest one counts. If it is removed, the one
 /// before it counts again, so that all servers agree, however long each has run.
-struct MarkTable: Sendable {
+struct MarkTable {
     /// The facts that anybody may state about a post.
     enum Kind: UInt32 {
         case favourite, boost
@@ -27,7 +25,7 @@ struct MarkTable: Sendable {
 
     /// 20 bytes. With two 64-bit members, a row would take 24.
     private struct Row: FlatRow {
-        struct Key: FlatKey, Hashable {
+        struct Key: FlatKey {
             /// The post.
             var id: UInt64
             var tag: UInt32
@@ -69,9 +67,21 @@ struct MarkTable: Sendable {
         tag & isMark == 0 ? tag & 7 == Claim.edit.rawValue : tag == Self.tag(.answer, by: 0)
     }
 
-    private var rows = FlatTable<Row>()
+    /// An earlier tuple of a row.
+    private struct Earlier: FlatRow, FlatKey {
+        var row: Row.Key
+        var id: UInt64
+
+        var key: Self { self }
+
+        static func < (one: Self, other: Self) -> Bool {
+            one.row != other.row ? one.row < other.row : one.id < other.id
+        }
+    }
+
+    private let rows = StoredTable<Row>()
     /// The earlier tuples of rows that have several. Our own servers write no such tuples, so there are few.
-    private var earlier: [Row.Key: IDList] = [:]
+    private let earlier = StoredTable<Earlier>()
 
     var isEmpty: Bool { rows.isEmpty }
 
@@ -105,26 +115,30 @@ struct MarkTable: Sendable {
         if isPresent {
             guard let former = rows.set(row) else { return (nil, id) }
             if former.id > id { rows.set(former) }
-            if former.id != id { earlier[key, default: IDList()].insert(min(former.id, id)) }
+            if former.id != id { earlier.set(Earlier(row: key, id: min(former.id, id))) }
             return (former.id, max(former.id, id))
         }
         guard let known = rows[key]?.id else { return (nil, nil) }
         guard known == id else {
-            removeEarlier(id, key)
+            earlier.remove(Earlier(row: key, id: id))
             return (known, known)
         }
-        guard let next = earlier[key]?.newest else {
+        guard let next = newestEarlier(key) else {
             rows.remove(key)
             return (known, nil)
         }
-        removeEarlier(next, key)
+        earlier.remove(Earlier(row: key, id: next))
         rows.set(Row(key.id, key.tag, next))
         return (known, next)
     }
 
-    private mutating func removeEarlier(_ id: UInt64, _ key: Row.Key) {
-        earlier[key]?.remove(id)
-        if earlier[key]?.isEmpty ?? false { earlier[key] = nil }
+    private func newestEarlier(_ key: Row.Key) -> UInt64? {
+        var newest: UInt64?
+        earlier.forEach(from: Earlier(row: key, id: 0), to: Earlier(row: key, id: .max), descending: true) { row in
+            newest = row.id
+            return false
+        }
+        return newest
     }
 
     // MARK: - Marks

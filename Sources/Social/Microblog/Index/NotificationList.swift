@@ -19,12 +19,14 @@ struct NotificationList: RandomAccessCollection, Sendable {
         func isMention(in post: UInt64) -> Bool { kind == .mention && self.post == post }
     }
 
-    private struct Row: BitwiseCopyable, Sendable {
+    struct Row: BitwiseCopyable, Sendable {
         var id: Halves
         /// 0 if there is no post.
         var post: Halves
         /// The index in `kinds`, and the person in the lower `personBits`.
         var tag: UInt32
+
+        var from: Int32 { Int32(tag & (1 << NotificationList.personBits - 1)) }
     }
 
     private static let kinds = Kind.allCases
@@ -36,6 +38,9 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// The ends of polls, by the id of the notification.
     private var pollEnds: [UInt64: UInt64] = [:]
 
+    /// The index file lacks the changes from this id on; nil if it has all. It is `max` if only old notifications were dropped.
+    var unsavedFrom: UInt64?
+
     var startIndex: Int { 0 }
     var endIndex: Int { rows.count - removed }
 
@@ -45,9 +50,11 @@ struct NotificationList: RandomAccessCollection, Sendable {
         let post = row.post.value
         let kind = Self.kinds[Int(row.tag >> Self.personBits)]
         return Item(
-            id: id, kind: kind, from: Int32(row.tag & (1 << Self.personBits - 1)), post: post == 0 ? nil : post,
+            id: id, kind: kind, from: row.from, post: post == 0 ? nil : post,
             pollEnd: kind == .poll ? pollEnds[id] : nil)
     }
+
+    func row(at position: Int) -> Row { rows[removed + position] }
 
     /// The index of the first notification with this id or a higher one.
     func position(of id: UInt64) -> Int {
@@ -94,9 +101,8 @@ struct NotificationList: RandomAccessCollection, Sendable {
             case .quote: hasMention(new.id) ? first + 1 : first
             default: end
             }
-        let kind = UInt32(Self.kinds.firstIndex(of: new.kind) ?? 0)
-        let row = Row(
-            id: Halves(new.id), post: Halves(new.post ?? 0), tag: kind << Self.personBits | UInt32(new.from))
+        let row = Self.row(new)
+        noteChange(of: new)
         if rows.count == rows.capacity {
             rows.removeFirst(removed)
             removed = 0
@@ -108,7 +114,41 @@ struct NotificationList: RandomAccessCollection, Sendable {
         return first == end
     }
 
+    private static func row(_ item: Item) -> Row {
+        let kind = UInt32(kinds.firstIndex(of: item.kind) ?? 0)
+        return Row(id: Halves(item.id), post: Halves(item.post ?? 0), tag: kind << personBits | UInt32(item.from))
+    }
+
+    private mutating func noteChange(of item: Item) {
+        if item.kind.isStored { unsavedFrom = Swift.min(item.id, unsavedFrom ?? .max) }
+    }
+
+    /// Adds a notification from the index file. None in the list may have a higher id.
+    mutating func append(_ row: Row) {
+        let isTie = rows.last?.id.value == row.id.value
+        rows.append(row)
+        guard isTie, let item = last else { return }
+        rows.removeLast()
+        _ = insert(item)
+    }
+
+    mutating func setPollEnd(_ end: UInt64, of id: UInt64) { pollEnds[id] = end }
+
+    /// Adds many notifications of a kind that is not stored.
+    /// - Parameter items: in ascending order, with ids that the list does not have.
+    mutating func merge(_ items: [Item]) {
+        var (merged, old) = (ContiguousArray<Row>(), rows[removed...])
+        merged.reserveCapacity(old.count + items.count)
+        for item in items {
+            while let next = old.first, next.id.value < item.id { merged.append(old.removeFirst()) }
+            merged.append(Self.row(item))
+        }
+        merged += old
+        (rows, removed) = (merged, 0)
+    }
+
     mutating func remove(at position: Int) {
+        noteChange(of: self[position])
         if self[position].kind == .poll { pollEnds[self[position].id] = nil }
         rows.remove(at: removed + position)
     }
@@ -133,6 +173,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
         let excess = self.count - count
         guard excess > 0 else { return }
         if !pollEnds.isEmpty { for position in 0..<excess { pollEnds[self[position].id] = nil } }
+        unsavedFrom = unsavedFrom ?? .max
         removed += excess
     }
 }

@@ -1,11 +1,28 @@
 import Blobs
 import TupleSpace
 
-/// The stored pictures, and the blobs with their bytes.
-struct PictureTable: Sendable {
-    private(set) var records: [UInt64: PictureRecord] = [:]
+/// The stored pictures, and the blobs with their bytes. The dictionaries are small, and `reopen` fills them from the index file.
+struct PictureTable {
+    private struct Share: StorableValue {
+        var owner: AccountName
+        var usage: PictureUsage
+
+        var stored: Value { .list([.name(owner), .int(Int64(usage.count)), .int(Int64(usage.bytes))]) }
+
+        init(owner: AccountName, usage: PictureUsage) { (self.owner, self.usage) = (owner, usage) }
+
+        init?(stored: Value) {
+            guard case .list(let list) = stored, list.count == 3, let owner = list[0].name, let count = list[1].int,
+                let bytes = list[2].int
+            else { return nil }
+            self.init(owner: owner, usage: PictureUsage(count: count, bytes: bytes))
+        }
+    }
+
+    let records = StoredValues<PictureRecord>()
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
-    private(set) var inTuples: Set<UInt64> = []
+    let inTuples = StoredIDs()
+    private(set) var blobs = BlobTable()
     /// Videos and sounds that need a conversion, with their owners.
     private(set) var pending: [UInt64: AccountName] = [:]
     /// The site's custom emoji, by code.
@@ -16,24 +33,56 @@ struct PictureTable: Sendable {
     private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
     private(set) var reported: [UInt64: [UInt64: PictureRecord]] = [:]
-    private(set) var blobs = BlobTable()
+
+    /// The pictures that belong into `pending`, `emoji` or `site`.
+    private let special = StoredIDs()
+    /// These two are by the hash of the owner.
+    private let shares = StoredValues<Share>()
+    private let owned = StoredLists()
+    private let hash = StoredHash()
+
+    func pictures(of owner: AccountName) -> StoredList { owned.list(hash.of(equal: owner.text)) }
+
+    mutating func reopen() {
+        for id in special.lowest(.max) { list(id, records[id], insteadOf: nil) }
+        var all: [AccountName: PictureUsage] = [:]
+        shares.forEach { _, share in
+            all[share.owner] = share.usage
+            return true
+        }
+        usage = all
+    }
 
     /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
     mutating func set(_ id: UInt64, _ record: PictureRecord?) {
-        if let former = records[id], emoji[former.description] == id { emoji[former.description] = nil }
-        if let record, record.owner == PictureService.emojiOwner { emoji[record.description] = id }
-        if records[id]?.owner == SitePicture.owner { site = site.filter { $0.value.id.rawValue != id } }
-        if let record, let picture = SitePicture(record, id: id) { site[picture.kind] = picture }
-        if let former = records[id] {
-            usage[former.owner]? -= former
-            if usage[former.owner]?.count == 0 { usage[former.owner] = nil }
-        }
-        if let record { usage[record.owner, default: PictureUsage()] += record }
-        let (old, new) = (records[id]?.files?.blobs ?? [], record?.files?.blobs ?? [])
+        let former = records[id]
         records[id] = record
+        list(id, record, insteadOf: former)
+        if let former { count(id, former, isPresent: false) }
+        if let record { count(id, record, isPresent: true) }
+        let isSpecial = record.map {
+            $0.isProcessing || [PictureService.emojiOwner, SitePicture.owner].contains($0.owner)
+        }
+        special.set(id, isPresent: isSpecial ?? false)
+        inTuples.set(id, isPresent: record != nil && record?.files == nil)
+        blobs.refer(to: record?.files?.blobs ?? [], insteadOf: former?.files?.blobs ?? [])
+    }
+
+    private mutating func list(_ id: UInt64, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
+        if let former, emoji[former.description] == id { emoji[former.description] = nil }
+        if let record, record.owner == PictureService.emojiOwner { emoji[record.description] = id }
+        if former?.owner == SitePicture.owner { site = site.filter { $0.value.id.rawValue != id } }
+        if let record, let picture = SitePicture(record, id: id) { site[picture.kind] = picture }
         pending[id] = record?.isProcessing == true ? record?.owner : nil
-        if let record, record.files == nil { inTuples.insert(id) } else { inTuples.remove(id) }
-        blobs.refer(to: new, insteadOf: old)
+    }
+
+    private mutating func count(_ id: UInt64, _ record: PictureRecord, isPresent: Bool) {
+        let key = hash.of(equal: record.owner.text)
+        var share = Share(owner: record.owner, usage: usage[record.owner] ?? PictureUsage())
+        if isPresent { share.usage += record } else { share.usage -= record }
+        usage[record.owner] = share.usage.count > 0 ? share.usage : nil
+        shares[key] = share.usage.count > 0 ? share : nil
+        owned.set(id, in: key, isPresent: isPresent)
     }
 
     mutating func set(_ copy: ReportedPost, isPresent: Bool) {
@@ -46,4 +95,14 @@ struct PictureTable: Sendable {
     }
 
     mutating func takeChanges() -> [BlobReferences] { blobs.takeChanges() }
+}
+
+extension PictureRecord: StorableValue {
+    /// The bytes of a picture in a tuple stay there.
+    var stored: Value { .list(fields(files == nil ? .bytes([]) : nil)) }
+
+    init?(stored: Value) {
+        guard case .list(let fields) = stored else { return nil }
+        self.init(fields)
+    }
 }

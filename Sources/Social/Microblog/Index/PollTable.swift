@@ -1,16 +1,30 @@
 import TupleSpace
 
 /// The votes in polls, and the times at which polls end.
-struct PollTable: Sendable {
+struct PollTable {
     /// By post and voter.
     private(set) var votes: [UInt64: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
-    private(set) var ends = Agenda()
+    let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
     private var ended: [UInt64: UInt64] = [:]
+    /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
+    private let over = PollEnds()
     let known = KnownVotes()
 
-    mutating func noteEnd(_ end: UInt64, of post: UInt64) { ended[post] = end }
+    var hasEnded: Bool { !ended.isEmpty }
+
+    mutating func noteEnd(_ end: UInt64, of post: UInt64) {
+        ended[post] = end
+        over.set(end, of: post, isPresent: true)
+    }
+
+    /// Forgets the polls that have ended by this time.
+    func forgetEnds(upTo time: UInt64) {
+        for (post, end) in over.due(at: time, limit: .max) { over.set(end, of: post, isPresent: false) }
+    }
+
+    mutating func reopen() { for (post, end) in over.due(at: .max, limit: .max) { ended[post] = end } }
 
     mutating func takeEnded() -> [UInt64: UInt64] {
         defer { ended = [:] }
@@ -33,6 +47,36 @@ struct PollTable: Sendable {
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
     mutating func schedule(end: UInt64?, of post: UInt64, isPresent: Bool) {
         guard let end else { return }
-        if isPresent { ends.add(post, at: end) } else { ends.remove(post, at: end) }
+        ends.set(end, of: post, isPresent: isPresent)
+        if !isPresent { over.set(end, of: post, isPresent: false) }
+    }
+}
+
+/// Posts in the order in which their polls end.
+struct PollEnds {
+    private struct Row: FlatRow, FlatKey {
+        /// Milliseconds since 1970.
+        var end: UInt64
+        var post: UInt64
+
+        var key: Self { self }
+
+        static func < (one: Self, other: Self) -> Bool { (one.end, one.post) < (other.end, other.post) }
+    }
+
+    private let rows = StoredTable<Row>()
+
+    func set(_ end: UInt64, of post: UInt64, isPresent: Bool) {
+        if isPresent { rows.set(Row(end: end, post: post)) } else { rows.remove(Row(end: end, post: post)) }
+    }
+
+    /// The polls that have ended by now, earliest first.
+    func due(at now: UInt64, limit: Int = 1_000) -> [(post: UInt64, time: UInt64)] {
+        var due: [(post: UInt64, time: UInt64)] = []
+        rows.forEach(from: Row(end: 0, post: 0), to: Row(end: now, post: .max)) { row in
+            due.append((row.post, row.end))
+            return due.count < limit
+        }
+        return due
     }
 }

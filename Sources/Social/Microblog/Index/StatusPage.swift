@@ -47,7 +47,7 @@ package struct StatusPage: Equatable, Sendable {
     ///   - most: the page ends after this many checked ids, even if it is not full.
     ///   - isWanted: ids for which this is false are skipped.
     func merge(
-        _ lists: [IDList], lookingAt maximum: Int = lookedAt,
+        _ lists: [StoredList], lookingAt maximum: Int = lookedAt,
         where isWanted: (UInt64) -> Bool = { _ in true }
     ) -> PageIDs {
         let isUpwards = minID != nil

@@ -64,7 +64,7 @@ extension ModerationService {
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete pictures")
         let result = try await deleteAll(of: account.name, by: user, within: duration) {
-            Array($0.picturedPosts(by: account.name).prefix(Self.postsAtOnce))
+            Array($0.picturedPosts(by: account.name, limit: Self.postsAtOnce))
         }
         guard result.isAll else { return result }
         for picture in index.read({ $0.loosePictures(of: account.name) })

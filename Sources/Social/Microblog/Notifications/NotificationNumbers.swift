@@ -205,7 +205,7 @@ extension NotificationService {
     /// The numbers of the user's notifications, for an app.
     package func numbers(of name: AccountName) async -> NotificationNumbers {
         func numbers() -> (all: NotificationNumbers, new: [NotificationNumbers.Entry]) {
-            index.read { $0.person(name) }?.notificationNumbers ?? (NotificationNumbers(entries: []), [])
+            index.read { $0.person(name)?.notificationNumbers } ?? (NotificationNumbers(entries: []), [])
         }
         var found = numbers()
         guard await database.isUpgraded() else {

@@ -37,7 +37,7 @@ extension NotificationService {
             // Each reader may see another part of the quoted post.
             if state.claims(of: post)?.quoted != nil { return true }
             guard let person = state.person(reader.name) else { return false }
-            return state.author(ofPost: post) == reader.name || person.bookmarked.contains(post)
+            return state.author(ofPost: post) == reader.name || state.hasBookmarked(post, reader.name)
                 || state.polls.votes[post]?[reader.name] != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
                 || state.isMarked(post, .favourite, by: reader.name) || state.isMarked(post, .boost, by: reader.name)

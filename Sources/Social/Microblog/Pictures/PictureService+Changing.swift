@@ -61,7 +61,7 @@ extension PictureService {
             let profile = state.account(author)?.profile
             return images.filter { image in
                 if [profile?.avatar, profile?.header].contains(image) { return false }
-                let posts = state.picturedPosts[author]?[image.rawValue] ?? []
+                let posts = state.picturedPosts.posts(showing: image.rawValue, by: author)
                 return !posts.contains { $0 != post.rawValue && state.author(ofPost: $0) == author }
                     && !state.isScheduled(picture: image, by: author)
             }

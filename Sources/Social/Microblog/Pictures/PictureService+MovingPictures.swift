@@ -7,12 +7,17 @@ import TupleSpace
 /// Version 0.1.0 kept the bytes of pictures in tuples, and so in every server's memory. Any server moves them to the blob store, one after the other.
 /// Ids, addresses, leases and descriptions stay.
 extension PictureService {
+    /// The next picture is one of this many oldest ones.
+    private static let candidates = 1_000
+
     func movePictures() async {
         // Find out early which formats this server can read, because forms list them.
         _ = await processor.abilities()
         while !Task.isCancelled {
             // Choose at random, so that two servers seldom take the same picture.
-            guard let id = index.read({ $0.media.inTuples.randomElement() }), await blobs.isOpen() else {
+            guard let id = index.read({ $0.media.inTuples.lowest(Self.candidates).randomElement() }),
+                await blobs.isOpen()
+            else {
                 // While a server of 0.1.0 is left, it may write more of them, and nothing can move.
                 await Task.pause(for: .seconds(2))
                 continue

@@ -97,7 +97,7 @@ extension PostService {
     /// Sets the description of a picture, also in the user's posts with it.
     package func describe(_ id: TupleID, _ description: String, as user: SignedInUser) async throws -> AttachedPicture {
         let image = try await pictures.describe(id, description, as: user)
-        for post in index.read({ $0.picturedPosts[user.name]?[id.rawValue] ?? [] }).sorted() {
+        for post in index.read({ $0.picturedPosts.posts(showing: id.rawValue, by: user.name) }) {
             guard let status = try await timelines.statuses([TupleID(post)], for: user.reader).first,
                 status.account.name == user.name, case .post(var content) = status.content
             else { continue }

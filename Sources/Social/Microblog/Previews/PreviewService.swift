@@ -29,7 +29,7 @@ package struct PreviewService: BlogService {
     package func missing(in post: TupleID) -> (link: PreviewedLink, author: AccountName)? {
         index.read { state in
             guard state.previews.links[post.rawValue] != nil,
-                let link = state.previews.latest.last(where: { $0.post == post.rawValue })?.link,
+                let link = state.previews.latestLink(of: post.rawValue),
                 state.lacksPreview(post.rawValue, link)
             else { return nil }
             return state.author(ofPost: post.rawValue).map { (link, $0) }
@@ -41,7 +41,7 @@ package struct PreviewService: BlogService {
     /// The latest posts with links. A server that starts looks at those of the last minutes.
     package var latestPosts: [TupleID] {
         let first = clock.firstID(at: clock.now - UInt64(Self.memory / .milliseconds(1)) / 2)
-        return index.read { $0.previews.latest.map { TupleID($0.post) } }.filter { $0 >= first }
+        return index.read { $0.previews.latest.map { TupleID($0) } }.filter { $0 >= first }
     }
 
     /// The work of making one preview.
@@ -120,14 +120,15 @@ package struct PreviewService: BlogService {
 
     /// - Parameter now: milliseconds since 1970.
     func prune(at now: UInt64) async throws {
-        let (previews, isOn) = index.read { ($0.previews, $0.makesPreviews) }
+        let (cards, isOn) = index.read { ($0.previews.cards, $0.makesPreviews) }
         guard isOn else {
-            if !previews.cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
+            if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return
         }
         let before = clock.firstID(at: now - min(now, Self.looseMilliseconds)).rawValue
-        let loose = previews.cards.filter { !previews.isUsed($0.key) && $0.value.id < before }.map(\.value.id)
-        let others = Set(previews.cards.values.map(\.id)).subtracting(loose).sorted()
+        let old = cards.filter { $0.value.id < before }.sorted { $0.key < $1.key }
+        let loose = index.read(each: old) { $0.previews.isUsed($1.key) ? nil : $1.value.id }.compactMap { $0 }
+        let others = Set(cards.values.map(\.id)).subtracting(loose).sorted()
         for id in loose + others.dropLast(BlogLimits.previews) {
             _ = try await server.take(TupleID(id), from: BlogSpaces.media)
         }

@@ -53,13 +53,16 @@ extension BlogIndex.State {
         actions += (deletedPosts(since: later, now, clock) + editedPosts(since: later, now)).filter {
             !deleted.contains($0.name)
         }
-        let lost = Set(later.posts).subtracting(now.posts).count
+        let lost = now.lostPosts(of: later)
         return actions + (lost > 0 ? [UndoneAction(.lostPosts, "", detail: String(lost))] : [])
     }
 
     private func editedPosts(since later: LatestState, _ now: LatestState) -> [UndoneAction] {
         var edited: [AccountName: [TupleID]] = [:]
-        for (post, edit) in later.rights?.edits ?? [:] where edit > now.rights?.edits[post] ?? 0 {
+        // The edits of a deleted post stay while the deletion can be undone.
+        let deleted = Set(now.posts(deletedIn: later, clock).map(\.rawValue))
+        for (post, edit) in later.rights?.edits ?? [:]
+        where edit > now.rights?.edits[post] ?? 0 && !deleted.contains(post) {
             if let author = author(ofPost: post), !author.isRemote { edited[author, default: []].append(TupleID(post)) }
         }
         return edited.sorted { $0.key < $1.key }.map { name, ids in
@@ -84,12 +87,5 @@ extension BlogIndex.State {
                 return action
             }
         }
-    }
-}
-
-extension LatestState {
-    func posts(deletedIn later: LatestState, _ clock: ClusterClock) -> [TupleID] {
-        let kept = Set(later.posts)
-        return posts.filter { !kept.contains($0) }.map { TupleID($0) }.filter { clock.time(of: $0) <= later.time }
     }
 }

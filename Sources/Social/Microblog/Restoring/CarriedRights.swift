@@ -21,6 +21,8 @@ struct CarriedRights: Equatable, Sendable {
     var names: Set<AccountName> = []
     /// By local post, the id of its last edit.
     var edits: [UInt64: UInt64] = [:]
+    /// Whether `records` has only the quote policies in `LocalPosts.lateQuotePolicies`. Some people have one for each post.
+    var hasOnlyLateQuotePolicies = false
 
     /// The tuples of the encoded state. The first one says that the state has this part at all.
     var tuples: [[Value]] {
@@ -35,6 +37,7 @@ struct CarriedRights: Equatable, Sendable {
         if let federation { tuples.append(federation.fields) }
         tuples += names.map { [.string("name"), .name($0)] }
         tuples += edits.map { [.string("edit"), .id($0.key), .id($0.value)] }
+        if hasOnlyLateQuotePolicies { tuples.append([.string("late quote policies")]) }
         return tuples
     }
 
@@ -53,6 +56,7 @@ struct CarriedRights: Equatable, Sendable {
         case ("federation", 2): federation = FederationSetting(fields)
         case ("name", 2): if let name = fields[1].name { names.insert(name) }
         case ("edit", 3): if let post = fields[1].id { edits[post] = fields[2].id }
+        case ("late quote policies", 1): hasOnlyLateQuotePolicies = true
         default: return false
         }
         return true

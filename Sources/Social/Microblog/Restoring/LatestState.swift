@@ -24,8 +24,10 @@ struct LatestState: Equatable, Sendable {
     var factors: [String: SecondFactors] = [:]
     /// The digests of all tokens, also of those that belong to sessions.
     var tokens: Set<TokenDigest> = []
-    /// The ids of all local posts.
+    /// The ids of the local posts.
     var packedPosts = PackedIDs()
+    /// Nil if `packedPosts` has all of them.
+    var older: OlderPosts?
     var lastBackup: Backup?
     var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
@@ -83,6 +85,7 @@ struct LatestState: Equatable, Sendable {
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
         for ids in packedPosts.values { add([.string("posts"), ids]) }
+        for fields in older?.tuples ?? [] { add(fields) }
         for fields in rights?.tuples ?? [] { add(fields) }
         for fields in follows?.tuples ?? [] { add(fields) }
         let signature = SHA256.authenticationCode(of: writer.bytes, key: secret)
@@ -151,6 +154,12 @@ struct LatestState: Equatable, Sendable {
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2): return PackedIDs.unpack(fields[1], into: &posts)
+        case ("older posts", 4):
+            guard let below = fields[1].id, let count = fields[2].int, let since = fields[3].id else { return false }
+            older = OlderPosts(below: below, count: count, since: since)
+        case ("removed posts", 2):
+            guard var known = older.take(), PackedIDs.unpack(fields[1], into: &known.removed) else { return false }
+            older = known
         case ("rights", 1): rights = CarriedRights()
         case ("follows", 1): follows = CarriedFollows()
         default: return rights?.read(fields) == true || follows?.read(fields) == true

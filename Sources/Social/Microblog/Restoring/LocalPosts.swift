@@ -1,47 +1,51 @@
-/// What the `LatestState` says about posts. It follows the index, and looks only at the posts that have changed.
+import TupleSpace
+
+/// The part of the index from which the `LatestState` takes what it says about posts.
 ///
 /// Posts from other instances are left out. They expire by themselves, and a restore must not take that for deletions.
-struct LocalPosts: Sendable {
-    /// The posts that are looked at under the index's lock in one go. Other requests get their turn in between.
-    private static let atOnce = 1_000
+struct LocalPosts {
+    /// The removals that are remembered. Beyond that, the oldest quarter is forgotten.
+    static let removalLimit = 200_000
 
-    private(set) var ids = PackedIDs()
-    /// By post, the id of its last edit.
-    private(set) var edits: [UInt64: UInt64] = [:]
-    /// How often a post was looked up in the index.
-    private(set) var lookedAt = 0
+    let ids = StoredIDs()
+    /// By the id of each edit, its post.
+    let edits = StoredIDTable<UInt64>()
+    /// By post, when this server applied its removal, in milliseconds since 1970.
+    let removals = StoredIDTable<UInt64>()
+    /// `removals` has all removals after this time. It is `max` until the first state is made from this index.
+    let removalsSince = StoredTotal(UInt64.max)
+    /// By their ids, the quote policies that were written later than their posts. Any other policy is in each backup that has its post.
+    let lateQuotePolicies = StoredValues<CarriedRights.Record>()
 
-    mutating func update(from index: BlogIndex) {
-        if let changed = index.take(\.changedLocalPosts) {
-            let sorted = changed.sorted()
-            return ids.apply(sorted.batches(of: Self.atOnce).flatMap { look(at: Array($0), in: index) })
-        }
-        (ids, edits) = (PackedIDs(), [:])
-        var (all, last) = ([UInt64](), UInt64(0))
-        while case let batch = index.read({ $0.posts.places.oldest(Self.atOnce, above: last) }), let end = batch.last {
-            all += look(at: batch, in: index).filter(\.isPresent).map(\.id)
-            last = end
-        }
-        ids = PackedIDs(all)
+    func add(_ post: UInt64) {
+        ids.set(post, isPresent: true)
+        removals[post] = nil
     }
 
-    private mutating func look(at posts: [UInt64], in index: BlogIndex) -> [(id: UInt64, isPresent: Bool)] {
-        lookedAt += posts.count
-        let found = index.read { state in
-            posts.map { post -> (isPresent: Bool, edit: UInt64?) in
-                guard let author = state.posts[post]?.author, state.federation.posts[post] == nil else {
-                    return (false, nil)
-                }
-                var last: UInt64?
-                state.marks.forEachEdit(by: author, on: post, newestFirst: true) { edit in
-                    last = edit
-                    return false
-                }
-                return (true, last)
-            }
+    func remove(_ post: UInt64, at time: UInt64) {
+        ids.set(post, isPresent: false)
+        removals[post] = time
+        guard removals.count > Self.removalLimit else { return }
+        let all = removals.newest(removals.count, above: nil, below: nil).sorted { $0.value < $1.value }
+        for (post, time) in all.prefix(Self.removalLimit / 4) {
+            removals[post] = nil
+            removalsSince.value = max(removalsSince.value, time)
         }
-        // An assignment would copy the dictionary, which the last saved state shares.
-        for (post, (_, edit)) in zip(posts, found) where edits[post] != edit { edits[post] = edit }
-        return zip(posts, found).map { ($0, $1.isPresent) }
+    }
+
+    /// - Parameter fact: nil if it was removed.
+    func set(quotePolicy fact: Fact?, _ id: UInt64, of post: UInt64) {
+        // The upper bits of an id are its millisecond.
+        guard id >> 16 != post >> 16 else { return }
+        lateQuotePolicies[id] = fact.map { CarriedRights.Record(space: $0.space, fields: $0.fields) }
+    }
+}
+
+extension CarriedRights.Record: StorableValue {
+    var stored: Value { .list([.string(space)] + fields) }
+
+    init?(stored: Value) {
+        guard case .list(let list) = stored, let space = list.first?.text else { return nil }
+        self.init(space: space, fields: Array(list.dropFirst()))
     }
 }

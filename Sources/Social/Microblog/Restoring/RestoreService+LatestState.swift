@@ -5,10 +5,9 @@ import TupleSpace
 
 /// Keeps the `LatestState` in the data directory and beside the backups.
 extension RestoreService {
-    /// The state that this server wrote last, and the posts for the next one.
+    /// The state that this server wrote last.
     final class SavedState: Sendable {
         fileprivate let last = Mutex<LatestState?>(nil)
-        let posts = Mutex(LocalPosts())
     }
 
     /// The path of the latest state of a server with this data directory.
@@ -20,8 +19,6 @@ extension RestoreService {
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
         var pause = Duration.seconds(2)
         while await Task.pause(for: pause) {
-            // After a start, this looks at all posts once. That time must not lengthen the pause.
-            if index.isComplete, database.knownSecret != nil { _ = updatedPosts() }
             let began = ContinuousClock.now
             // The index has neither passwords nor tokens, so their changes move only the position.
             // If the position cannot be read, `latestState` fails, too, and that is logged.
@@ -35,7 +32,7 @@ extension RestoreService {
         // the passwords and tokens.
         guard var latest = saved.last.withLock({ $0 }) else { return }
         index.read { latest.update(from: $0) }
-        latest.packedPosts = updatedPosts().ids
+        latest.updatePosts(from: index, limit: LatestState.listedPosts)
         await save(latest)
     }
 
@@ -78,20 +75,13 @@ extension RestoreService {
         if isNew { await backups.copyLatestState() }
     }
 
-    func updatedPosts() -> LocalPosts {
-        saved.posts.withLock { posts in
-            posts.update(from: index)
-            return posts
-        }
-    }
-
     /// The latest state as it is now.
-    func latestState() async throws -> LatestState {
+    /// - Parameter limit: a site with more local posts than this is large; nil for a state that is whole in any case.
+    func latestState(limit: Int? = LatestState.listedPosts) async throws -> LatestState {
         var latest = LatestState(time: clock.now)
         // After a restore, a session that is missing in the latest state counts as ended.
         try await database.catchUp(.local)
         index.read { latest.update(from: $0) }
-        latest.packedPosts = updatedPosts().ids
         for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
             latest.passwords[PasswordRecord.layout.row(stored)?[.key].text ?? ""] = stored.tuple.fields
         }
@@ -100,7 +90,7 @@ extension RestoreService {
         latest.safeguards = try await safeguards()
         // Release 0.2.0 could not read the state, and a server may still go back to it.
         if database.hasFeatureLevel10 {
-            latest.rights = try await carriedRights()
+            latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.ids.count) > limit ?? .max)
             latest.follows = index.read(\.carriedFollows)
         }
         latest.reasons = try await database.suspensionReasons()
@@ -108,6 +98,7 @@ extension RestoreService {
         latest.mailboxes = try await MailQueue(database: database).mailboxes()
         latest.decisions = index.read(\.moderation.decisions).values.sorted { $0.id < $1.id }.map(\.fields)
         latest.lastBackup = try await backups.site.lastBackup()
+        latest.updatePosts(from: index, limit: limit)
         return latest
     }
 }

@@ -30,16 +30,27 @@ extension RestoreService {
         }
     }
 
-    func carriedRights() async throws -> CarriedRights {
+    /// - Parameter isLarge: whether the site has too many posts to read all their quote policies.
+    func carriedRights(isLarge: Bool) async throws -> CarriedRights {
         var rights = CarriedRights()
         rights.policies = try await policies()
         let programs = programRights(under: rights.policies)
         rights.grants = try await (grants() + tuples(of: programs.grants)).map(\.id.rawValue).sorted()
-        rights.records = try await tuples(.addedFromLatestState, .replacedFromLatestState).map(\.record)
+        rights.records = try await tuples(
+            .addedFromLatestState, .replacedFromLatestState, except: isLarge ? FactKind.quotePolicy.shape : nil
+        ).map(\.record)
+        if isLarge {
+            rights.hasOnlyLateQuotePolicies = true
+            index.read { state in
+                state.localPosts.lateQuotePolicies.forEach { _, record in
+                    rights.records.append(record)
+                    return true
+                }
+            }
+        }
         rights.records += try await tuples(of: programs.restrictions).map(\.record)
         rights.federation = index.read { $0.federation.setting?.setting }
         rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
-        rights.edits = updatedPosts().edits
         return rights
     }
 
@@ -47,7 +58,12 @@ extension RestoreService {
     func changes(toReach later: CarriedRights, at time: UInt64) async throws -> RightsChanges {
         var changes = RightsChanges()
         let (granted, kept) = (Set(later.grants), Set(later.records))
-        let choices = try await tuples(.replacedFromLatestState)
+        var choices = try await tuples(.replacedFromLatestState)
+        if later.hasOnlyLateQuotePolicies {
+            // A policy goes only if the post has got another one.
+            let changed = Set(later.records.compactMap(\.quotePolicyKey))
+            choices.removeAll { $0.record.quotePolicyKey.map { !changed.contains($0) } ?? false }
+        }
         let programs = programRights(under: later.policies)
         let withdrawn = try await (grants() + tuples(of: programs.grants)).filter { !granted.contains($0.id.rawValue) }
         changes.removed = (withdrawn + choices.filter { !kept.contains($0.record) })
@@ -100,9 +116,12 @@ extension RestoreService {
         return Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
     }
 
-    private func tuples(_ rules: RestoreRule...) async throws -> [(id: TupleID, record: CarriedRights.Record)] {
+    private func tuples(
+        _ rules: RestoreRule..., except skipped: RecordShape? = nil
+    ) async throws -> [(id: TupleID, record: CarriedRights.Record)] {
         var found: [(id: TupleID, record: CarriedRights.Record)] = []
         for shape in shapes where rules.contains(shape.afterRestore) {
+            if shape.space == skipped?.space, shape.templateFields == skipped?.templateFields { continue }
             for stored in try await database.readAll(Template(shape.templateFields), from: shape.space) {
                 found.append((stored.id, .init(space: shape.space, fields: stored.tuple.fields)))
             }
@@ -149,5 +168,13 @@ extension RestoreService {
             last = spaces.last?.name
         }
         return policies
+    }
+}
+
+extension CarriedRights.Record {
+    /// The fields of a quote policy but the last; nil for other records.
+    fileprivate var quotePolicyKey: [Value]? {
+        guard case .quotePolicy? = Fact(fields), space == BlogSpaces.relations else { return nil }
+        return fields.dropLast()
     }
 }

@@ -57,7 +57,7 @@ package struct RestoreService: BlogService {
         try await sessions.secondFactors.finishRestore(restored, later: factors)
         // A cluster without accounts is in use for queues or locks, and has no admin to ask.
         let hasAccounts = try await database.isSetUp(.linearizable)
-        let isUnknown = if let later { try await isStale(later, restoredAt: restored.time) } else { true }
+        let isUnknown = if let later { try await hasGap(later, restoredAt: restored.time) } else { true }
         let awaitsAdmin = isUnknown && hasAccounts
         try await tellMembers(restoredAt: restored.time, isUnknown: awaitsAdmin)
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
@@ -70,8 +70,9 @@ package struct RestoreService: BlogService {
         try await database.submit(BlogTransaction(steps + RestoreStage.steps(to: awaitsAdmin ? .awaitsAdmin : nil)))
     }
 
-    /// Whether servers had stopped saving the state long before the backup. Then it tells nothing about the time after the backup.
-    private func isStale(_ later: LatestState, restoredAt restored: UInt64) async throws -> Bool {
+    /// Whether the state misses some of the time after the backup: servers had stopped saving it long before, or it has not all removals since then.
+    private func hasGap(_ later: LatestState, restoredAt restored: UInt64) async throws -> Bool {
+        if let older = later.older, try await older.since > timeOfBackup(restoredAt: restored) { return true }
         let limit = LatestState(time: later.time + BlogLimits.latestStateMilliseconds)
         return try await !latestState().isOlder(than: limit, restoredAt: restored, clock)
     }
@@ -82,12 +83,12 @@ package struct RestoreService: BlogService {
     private func repeatChanges(of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: UInt64)
         async throws -> [String: SecondFactors]
     {
-        var now = try await latestState()
+        var now = try await latestState(limit: nil)
         // A backup that is newer than the other state has nothing to learn from it.
         guard now.isOlder(than: latest, restoredAt: restored, clock) else { return [:] }
         try await AccessService(database: database).restore(latest.access)
         let newcomers = try await recreateAccounts(of: latest, beside: now, restoredAt: restored)
-        if !newcomers.isEmpty { now = try await latestState() }
+        if !newcomers.isEmpty { now = try await latestState(limit: nil) }
         let keys = accountKeys(existingAt: latest.time).union(newcomers.map(\.key))
         var later = latest
         later.dropCredentials(exceptOf: keys)
@@ -139,11 +140,7 @@ package struct RestoreService: BlogService {
         let undone = try await actionsOfEarlierAttempt(restored)
         let losses: [UndoneAction.Kind] = [.deletedPosts, .editedPosts, .lostPosts, .lostAccount]
         guard isUnknown || undone.contains(where: { losses.contains($0.kind) }) else { return }
-        // A backup does not know its own time. Its last post or entry of the activity log comes closest.
-        let end = clock.firstID(at: restored)
-        let entry = try await database.audit(limit: 1, before: end).first?.id.rawValue
-        let post = index.read { $0.posts.ids.last { $0 < end.rawValue } }
-        let time = Decision.text(ofTime: clock.time(of: TupleID(max(entry ?? 0, post ?? 0))))
+        let time = Decision.text(ofTime: try await timeOfBackup(restoredAt: restored))
         let names = index.read { $0.accounts.values.map(\.name) }
         await withTaskGroup(of: Void.self) { group in
             for (number, name) in names.enumerated() {
@@ -151,6 +148,14 @@ package struct RestoreService: BlogService {
                 group.addTask { await database.tell(name, of: .restored, key: restored, Phrase(verbatim: time)) }
             }
         }
+    }
+
+    /// A backup does not know its own time. Its last post or entry of the activity log comes closest.
+    private func timeOfBackup(restoredAt restored: UInt64) async throws -> UInt64 {
+        let end = clock.firstID(at: restored)
+        let entry = try await database.audit(limit: 1, before: end).first?.id.rawValue
+        let post = index.read { $0.posts.places.newest(1, above: nil, below: end.rawValue).first?.id }
+        return clock.time(of: TupleID(max(entry ?? 0, post ?? 0)))
     }
 
     private struct InvalidState: Error, CustomStringConvertible {

@@ -67,7 +67,7 @@ extension BlogIndex.State {
             guard let reader, let person else { return false }
             return author(ofPost: id) == reader || isMarked(id, .favourite, by: reader)
                 || isMarked(id, .boost, by: reader)
-                || people[person].bookmarked.contains(id) || isMeant(id, for: reader)
+                || hasBookmarked(id, person: person) || isMeant(id, for: reader)
         }
     }
 

@@ -56,7 +56,7 @@ final class SearchFile: Sendable {
         path =
             directory.map { "\($0)/search.sqlite" }
             ?? "\(NSTemporaryDirectory())/starling-search-\(UInt64.random(in: 1 ... .max)).sqlite"
-        origin = "words \(SearchWords.version), restored \(restored ?? 0)"
+        origin = "words \(SearchWords.version) in parts, restored \(restored ?? 0)"
     }
 
     // Nobody is left to hear of a failure.
@@ -126,16 +126,9 @@ final class SearchFile: Sendable {
         try writing.use(self) { database in try database.transaction { try body(database) } }
     }
 
-    /// Removes the last traces of deleted posts. FTS5 keeps their words until it merges its lists, and the log keeps their pages.
+    /// Makes all transactions durable, and removes the former contents of pages from the log.
     /// - Returns: false if a long search was in the way.
-    func compact() throws -> Bool {
-        try writing.use(self) { database in
-            for table in SearchSource.allCases.compactMap(\.table) {
-                try database.execute("INSERT INTO \(table) (\(table)) VALUES ('optimize')")
-            }
-            return try database.checkpoint()
-        }
-    }
+    func checkpoint() throws -> Bool { try writing.use(self) { try $0.checkpoint() } }
 
     func read<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
         // The first connections are preferred, because their caches have what was read last.

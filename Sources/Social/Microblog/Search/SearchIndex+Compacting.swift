@@ -1,84 +1,32 @@
 import Storage
 import Synchronization
-import TupleSpace
 
-/// Removes deleted text from the file.
+/// Removes deleted text from the file within a day. Only the parts that have any are rewritten.
 extension SearchIndex {
     /// The first pause is short, because a server may be restarted every day.
     static let firstCompaction = Duration.seconds(3_600)
     /// The pause after a start with an existing file, which may have posts that were deleted long ago. It is also the pause after a failure.
     static let earlyCompaction = Duration.seconds(60)
-    private static let betweenCompactions = Duration.seconds(24 * 3_600)
-    private static let reviewedAtOnce = 500
+    /// The longest time that deleted words wait. The rest of the day is for the compaction itself.
+    static let staleMilliseconds: Int64 = 23 * 3_600_000
+    /// A part with at most this many posts is rewritten in a second or two, so it need not wait.
+    private static let smallPart: Int64 = 50_000
 
-    func keepCompacting(_ store: any SharedTupleStore) async throws {
-        while true {
-            // No event asks for a compaction, so it runs by the clock.
-            try await Task.sleep(until: nextCompaction.withLock { $0 })
-            let isDone = try await compact(store)
-            nextCompaction.withLock { $0 = .now + (isDone ? Self.betweenCompactions : Self.earlyCompaction) }
-        }
-    }
-
-    /// - Returns: false if this must be repeated.
-    func compact(_ store: any SharedTupleStore) async throws -> Bool {
-        if try await write({ try !$0.run("SELECT 1 FROM gap").isEmpty }) {
-            // A post's row takes words from the facts, so these come first.
-            try await reviewClaims(store)
-            try await reviewPosts(store)
-            _ = try await write { try $0.run("DELETE FROM gap") }
-        }
-        return try await thread.run { [file] in try file.compact() }
-    }
-
-    // MARK: - After missed events
-
-    /// `catchUp` does not notice that a fact was removed.
-    private func reviewClaims(_ store: any SharedTupleStore) async throws {
-        var last: StoredClaim?
-        while true {
-            let began = ContinuousClock.now
-            let claims = try await write { [last] in try $0.storedClaims(after: last, limit: Self.reviewedAtOnce) }
-            guard !claims.isEmpty else { return }
-            for (source, claims) in Dictionary(grouping: claims, by: \.source) {
-                let tuples = try await find(claims.map(\.claim.id), of: source, store)
-                try await write { database in
-                    for (claim, tuple) in zip(claims, tuples) { try database.correct(claim, by: tuple) }
-                }
+    /// - Parameter now: milliseconds since 1970.
+    /// - Returns: the pause until the next compaction.
+    @discardableResult
+    func compact(at now: UInt64, smallPart: Int64 = smallPart) async throws -> Duration {
+        var pause = Self.staleMilliseconds
+        for part in try await write({ try $0.searchParts() }) where part.staleSince > 0 {
+            let age = Int64(clamping: now) - part.staleSince
+            // A time in the future comes from a wrong clock.
+            if part.posts > smallPart, (0..<Self.staleMilliseconds).contains(age) {
+                pause = min(pause, Self.staleMilliseconds - age)
+            } else {
+                try Task.checkCancellation()
+                try await write { try $0.removeStaleWords(of: part) }
             }
-            last = claims.last
-            // The pause limits the review to half of a core.
-            try await Task.sleep(for: .now - began)
         }
-    }
-
-    /// `catchUp` does not notice that a program has replaced a post, or that a post has become limited. It has read all limited posts again.
-    private func reviewPosts(_ store: any SharedTupleStore) async throws {
-        var last: Int64 = 0
-        while true {
-            let began = ContinuousClock.now
-            let rows = try await write { [last] in
-                try $0.run(
-                    "SELECT rowid FROM posts WHERE rowid > ? ORDER BY rowid LIMIT \(Self.reviewedAtOnce)", .int(last))
-            }
-            guard let end = rows.last else { return }
-            var ids = rows.map { TupleID(UInt64($0)) }
-            // The stream of posts goes on meanwhile, so a correction may replace something newer. Corrected rows are therefore checked again.
-            while !ids.isEmpty {
-                let posts = Array(zip(ids, try await find(ids, of: .posts, store)))
-                ids = try await write { database in
-                    try posts.filter { try database.correct(post: $0.0, by: $0.1) }.map(\.0)
-                }
-            }
-            last = end
-            // The pause limits the review to half of a core.
-            try await Task.sleep(for: .now - began)
-        }
-    }
-
-    private func find(
-        _ ids: [TupleID], of source: SearchSource, _ store: any SharedTupleStore
-    ) async throws -> [StoredTuple?] {
-        try await store.find(ids, matching: source.template, in: source.space, as: .user(BlogSpaces.server))
+        return try await thread.run { [file] in try file.checkpoint() } ? .milliseconds(pause) : Self.earlyCompaction
     }
 }

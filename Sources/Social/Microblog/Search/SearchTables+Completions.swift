@@ -16,7 +16,7 @@ extension SQLiteDatabase {
         guard beginning.utf8.count > 3, beginning.allSatisfy(\.isPlainLetterOrDigit) else { return nil }
         let beginning = beginning.lowercased()
         var found: [String] = []
-        for table in SearchSource.allCases.compactMap(\.table) {
+        for table in try searchParts().map(\.table) {
             var least = beginning
             while let word = try rows("SELECT term FROM \(table)_words WHERE term >= ? LIMIT 1", .text(least)).first?[
                 0],

@@ -1,274 +1,159 @@
-import Federation
 import Storage
 import TupleSpace
 
-/// The tables of the search index. Each post has a row in `posts` or `limited`, with these columns:
-///
-/// - message, topic: the words of the post and of its topic. If the message ends like that of a quote, the address comes last, behind
-///   `SearchWords.end`. It is removed as soon as the author's fact says that the post is a quote.
-/// - beside: the words of its warning and of its pictures' descriptions.
-/// - user: the author.
-/// - traits: a sign for each property, such as a link.
-/// - claimed: the same from the facts about a public post, and the author of the parent post.
-///
-/// Facts and posts arrive in any order. So the table `claims` keeps the facts, and either side completes the row.
-///
-/// `origin` has the row by which `SearchFile` knows an outdated file. `gap` has a row from when events were missed until all rows have been checked.
+/// A table of FTS5 with the posts from one id up to the next part. To remove deleted words, FTS5 must rewrite a whole table, so no table may grow
+/// without bound.
+struct SearchPart: Sendable {
+    /// A new part begins once the last one has this many posts.
+    static let postLimit: Int64 = 500_000
+
+    var first: Int64
+    /// The highest id that it has ever had.
+    var last: Int64 = 0
+    var posts: Int64 = 0
+    /// When the oldest change was made whose former words are still in the table, in milliseconds since 1970; 0 if there is none.
+    var staleSince: Int64 = 0
+
+    var table: String { "posts_\(first)" }
+}
+
+/// How far the search file agrees with the index.
+struct SearchProgress: Sendable {
+    var mark = SearchBacklog.Mark()
+    /// All posts above this id must still be compared with their rows; nil if none must.
+    var reviewed: Int64? = 0
+    /// Whether the first review has ended, so that searches may use the file.
+    var isBuilt = false
+}
+
+/// The tables of the search index. `origin` has the row by which `SearchFile` knows an outdated file.
 extension SQLiteDatabase {
     static let searchTables = """
-        \(SearchSource.allCases.compactMap(\.table).map { table in
-            """
-            CREATE VIRTUAL TABLE IF NOT EXISTS \(table) USING fts5(
-                message, topic, beside, user, traits, claimed,
-                tokenize = "unicode61 remove_diacritics 2 categories 'L* N* Co Mn Mc'", prefix = '1 2 3');
-            CREATE VIRTUAL TABLE IF NOT EXISTS \(table)_words USING fts5vocab(\(table), instance);
-            """
-        }.joined(separator: "\n"))
-        CREATE TABLE IF NOT EXISTS claims (
-            post INTEGER, user TEXT, kind INTEGER, tuple INTEGER, words TEXT, traits TEXT,
-            PRIMARY KEY (post, user, kind)) WITHOUT ROWID;
-        CREATE TABLE IF NOT EXISTS progress (number INTEGER PRIMARY KEY, position TEXT NOT NULL);
-        CREATE TABLE IF NOT EXISTS catching_up (number INTEGER PRIMARY KEY, newest INTEGER NOT NULL);
         CREATE TABLE IF NOT EXISTS origin (origin TEXT NOT NULL);
-        CREATE TABLE IF NOT EXISTS gap (number INTEGER PRIMARY KEY);
+        CREATE TABLE IF NOT EXISTS parts (first INTEGER PRIMARY KEY, last, posts, stale_since);
+        CREATE TABLE IF NOT EXISTS following (number INTEGER PRIMARY KEY, identity, syncs, reviewed, is_built);
         """
 
-    /// The id of the newest tuple of this kind in the index, or 0.
-    func newest(of source: SearchSource) throws(StorageError) -> Int64 {
-        let found =
-            if let table = source.table {
-                try run("SELECT max(rowid) FROM \(table)")
-            } else {
-                try run("SELECT max(tuple) FROM claims WHERE kind = ?", .int(source.rawValue))
-            }
-        return found.first ?? 0
-    }
+    private static let columns = "message, topic, beside, user, traits, claimed"
 
-    /// Brings the index up to date with a tuple.
-    /// - Parameter isPresent: false if the tuple was removed.
-    func index(_ tuple: StoredTuple, from source: SearchSource, isPresent: Bool = true) throws(StorageError) {
-        if let table = source.table {
-            let post = Post(tuple, in: source.space)
-            if isPresent, let post { return try insert(post) }
-            try run("DELETE FROM \(table) WHERE rowid = ?", .id(post?.id ?? tuple.id))
-        } else if let claim = SearchClaim(tuple) {
-            try index(claim, of: source, isPresent: isPresent)
+    func searchProgress() throws(StorageError) -> SearchProgress {
+        var progress = SearchProgress()
+        try forEachRow("SELECT identity, syncs, reviewed, is_built FROM following") { row in
+            progress = SearchProgress(
+                mark: .init(identity: row.int(0), syncs: row.int(1)), reviewed: row.int(2) < 0 ? nil : row.int(2),
+                isBuilt: row.int(3) == 1)
+            return false
         }
+        return progress
     }
 
-    /// Removes a public post that is gone, and all facts about it.
-    func forget(post: Int64) throws(StorageError) {
-        try run("DELETE FROM posts WHERE rowid = ?", .int(post))
-        try run("DELETE FROM claims WHERE post = ?", .int(post))
+    func save(_ progress: SearchProgress) throws(StorageError) {
+        try run(
+            "INSERT OR REPLACE INTO following VALUES (1, ?, ?, ?, ?)", .int(progress.mark.identity),
+            .int(progress.mark.syncs), .int(progress.reviewed ?? -1), .int(progress.isBuilt ? 1 : 0))
     }
 
-    /// Makes the index catch up with the tuples, because it has missed events.
-    func forgetPositions() throws(StorageError) {
-        try execute("DELETE FROM progress; INSERT OR IGNORE INTO gap VALUES (1)")
+    // MARK: - Parts
+
+    /// In ascending order.
+    func searchParts() throws(StorageError) -> [SearchPart] {
+        var parts: [SearchPart] = []
+        try forEachRow("SELECT first, last, posts, stale_since FROM parts ORDER BY first") { row in
+            parts.append(SearchPart(first: row.int(0), last: row.int(1), posts: row.int(2), staleSince: row.int(3)))
+            return true
+        }
+        return parts
     }
 
-    /// One statement for all posts would keep all their pages in memory.
-    /// - Returns: false if there were none.
-    func forgetSomeLimitedPosts() throws(StorageError) -> Bool {
-        let ids = try run("SELECT rowid FROM limited ORDER BY rowid LIMIT \(Limits.pageTuples)")
-        for id in ids { try run("DELETE FROM limited WHERE rowid = ?", .int(id)) }
-        return !ids.isEmpty
+    private func addPart(from first: Int64) throws(StorageError) -> SearchPart {
+        let part = SearchPart(first: first)
+        try execute(
+            """
+            CREATE VIRTUAL TABLE \(part.table) USING fts5(
+                \(Self.columns), tokenize = "unicode61 remove_diacritics 2 categories 'L* N* Co Mn Mc'", prefix = '1 2 3');
+            CREATE VIRTUAL TABLE \(part.table)_words USING fts5vocab(\(part.table), instance);
+            """)
+        return part
+    }
+
+    private func save(_ part: SearchPart) throws(StorageError) {
+        try run(
+            "INSERT OR REPLACE INTO parts VALUES (?, ?, ?, ?)", .int(part.first), .int(part.last), .int(part.posts),
+            .int(part.staleSince))
+    }
+
+    /// Rewrites a part, because FTS5 keeps the words of deleted posts until it merges its lists.
+    func removeStaleWords(of part: SearchPart) throws(StorageError) {
+        try execute("INSERT INTO \(part.table) (\(part.table)) VALUES ('optimize')")
+        try run("UPDATE parts SET stale_since = 0 WHERE first = ?", .int(part.first))
     }
 
     // MARK: - Posts
 
-    /// Makes the row of a public post agree with its tuple, which is nil if it is gone.
-    /// - Returns: whether that was a change.
-    func correct(post id: TupleID, by tuple: StoredTuple?) throws(StorageError) -> Bool {
-        guard let post = tuple.flatMap({ Post($0, in: BlogSpaces.posts) }) else {
-            guard try !run("SELECT 1 FROM posts WHERE rowid = ?", .id(id)).isEmpty else { return false }
-            try run("DELETE FROM posts WHERE rowid = ?", .id(id))
-            return true
-        }
-        let new = try row(for: post)
-        guard try new != row(of: id, by: post.user, in: "posts") else { return false }
-        try write(new, of: id, to: "posts")
-        return true
-    }
-
-    /// The columns of a post's row.
-    private struct PostRow: Equatable {
-        var message: String
-        var topic: String
-        var beside: String
-        var user: String
-        var traits: String
-        var claimed: String
-    }
-
-    private func insert(_ post: Post) throws(StorageError) {
-        try write(row(for: post), of: post.id, to: post.limited == nil ? "posts" : "limited")
-    }
-
-    private func row(for post: Post) throws(StorageError) -> PostRow {
-        let topic = post.topic == Post.noTopic ? "" : post.topic
-        let (words, address) = QuotedAddress.divide(post.message)
-        let hasLink = MessagePart.parts(of: words).contains { if case .link = $0 { true } else { false } }
-        let details = post.limited?.details ?? PostDetails()
-        let traits = [SearchWords.everyPost, hasLink ? SearchWords.sign(of: .link) : "", details.searchTraits]
-        let claims = try claims(about: post.id, by: post.user)
-        var message = SearchWords.indexed(words)
-        if !address.isEmpty, !claims.sayQuote {
-            let link = [SearchWords.end, SearchWords.indexed(String(address)), SearchWords.sign(of: .link)]
-            message += " " + link.joined(separator: " ")
-        }
-        return PostRow(
-            message: message, topic: SearchWords.indexed(topic),
-            // The tuple of a limited post has all its details. Facts from the time when the post was public are outdated.
-            beside: post.limited == nil ? claims.words : details.searchWords, user: post.user.text,
-            traits: traits.joined(separator: " "), claimed: claims.traits)
-    }
-
-    /// Writes a row. Before any statement that might change several rows, FTS5 writes all that it has gathered to its file, and merges it. So there are
-    /// only statements for one row, which take a quarter of the time.
-    private func write(_ row: PostRow, of post: TupleID, to table: String) throws(StorageError) {
-        try run(
-            """
-            INSERT OR REPLACE INTO \(table) (rowid, message, topic, beside, user, traits, claimed)
-            VALUES (?, ?, ?, ?, ?, ?, ?)
-            """, .id(post), .text(row.message), .text(row.topic), .text(row.beside), .text(row.user),
-            .text(row.traits), .text(row.claimed))
-    }
-
-    private func row(of post: TupleID, by user: AccountName, in table: String) throws(StorageError) -> PostRow? {
-        let columns = "message, topic, beside, user, traits, claimed"
-        let found = try rows("SELECT \(columns) FROM \(table) WHERE rowid = ?", .id(post)).first
-        guard let found, found[3] == user.text else { return nil }
-        return PostRow(
-            message: found[0], topic: found[1], beside: found[2], user: found[3], traits: found[4], claimed: found[5])
-    }
-
-    // MARK: - Facts
-
-    /// The rows of `claims`, in the order of their keys.
-    func storedClaims(after last: StoredClaim?, limit: Int) throws(StorageError) -> [StoredClaim] {
-        try rows(
-            """
-            SELECT post, user, kind, tuple, words, traits FROM claims WHERE (post, user, kind) > (?, ?, ?)
-            ORDER BY post, user, kind LIMIT ?
-            """, last.map { .id($0.claim.post) } ?? .int(-1), .text(last?.claim.user.text ?? ""),
-            .int(last?.source.rawValue ?? 0), .int(Int64(limit))
-        ).compactMap { row in
-            guard let post = UInt64(row[0]), let source = Int64(row[2]).flatMap(SearchSource.init),
-                let id = UInt64(row[3])
-            else { return nil }
-            let claim = SearchClaim(
-                id: TupleID(id), post: TupleID(post), user: AccountName(row[1]), words: row[4], traits: row[5])
-            return StoredClaim(source: source, claim: claim)
-        }
-    }
-
-    /// Makes a row of `claims` agree with its tuple, which is nil if it is gone.
-    func correct(_ stored: StoredClaim, by tuple: StoredTuple?) throws(StorageError) {
-        let claim = tuple.flatMap { SearchClaim($0) }
-        guard claim != stored.claim else { return }
-        try index(stored.claim, of: stored.source, isPresent: false)
-        if let claim { try index(claim, of: stored.source, isPresent: true) }
-    }
-
-    /// The words and traits that a user's facts give a post, and whether they call it a quote.
-    private func claims(
-        about post: TupleID, by user: AccountName
-    ) throws(StorageError) -> (words: String, traits: String, sayQuote: Bool) {
-        let found = try rows(
-            """
-            SELECT group_concat(words, ' '), group_concat(traits, ' '), max(kind = \(SearchSource.quotes.rawValue))
-            FROM claims WHERE post = ? AND user = ?
-            """, .id(post), .text(user.text)
-        ).first
-        return (found?[0] ?? "", found?[1] ?? "", found?[2] == "1")
-    }
-
-    private func index(_ claim: SearchClaim, of source: SearchSource, isPresent: Bool) throws(StorageError) {
-        let (post, user) = (Parameter.id(claim.post), Parameter.text(claim.user.text))
-        if isPresent, !claim.isBlank {
-            try run(
-                "INSERT OR REPLACE INTO claims (post, user, kind, tuple, words, traits) VALUES (?, ?, ?, ?, ?, ?)",
-                post, user, .int(source.rawValue), .id(claim.id), .text(claim.words), .text(claim.traits))
-        } else {
-            // An edit replaces the tuple, and the new one may have arrived already.
-            try run(
-                "DELETE FROM claims WHERE post = ? AND user = ? AND kind = ? AND tuple <= ?",
-                post, user, .int(source.rawValue), .id(claim.id))
-        }
-        // A row takes facts only from the post's author. Rewriting a row is slow, so unchanged rows are skipped.
-        for table in SearchSource.allCases.compactMap(\.table) {
-            guard let old = try row(of: claim.post, by: claim.user, in: table) else { continue }
-            let claims = try claims(about: claim.post, by: claim.user)
-            var new = old
-            if table == "posts" { new.beside = claims.words }
-            new.claimed = claims.traits
-            if source == .quotes, isPresent, let end = new.message.unicodeScalars.firstIndex(of: SearchWords.endSign) {
-                new.message = String(new.message[..<end])
+    /// Writes the rows that differ. Before any statement that might change several rows, FTS5 writes all that it has gathered to its file, and merges
+    /// it. So there are only statements for one row, which take a quarter of the time.
+    /// - Parameters:
+    ///   - rows: in ascending order; nil for a post that is gone.
+    ///   - now: milliseconds since 1970.
+    func update(
+        _ rows: [(id: Int64, row: SearchRow?)], at now: UInt64, postLimit: Int64 = SearchPart.postLimit
+    ) throws(StorageError) {
+        var (parts, changed) = (try searchParts(), Set<Int>())
+        for (id, new) in rows {
+            let known = parts.last { $0.first <= id }
+            let old = if let known, id <= known.last { try row(id, in: known) } else { SearchRow?.none }
+            guard old != new else { continue }
+            if parts.last.map({ $0.posts >= postLimit && id > $0.last }) ?? true {
+                parts.append(try addPart(from: parts.isEmpty ? 0 : id))
             }
-            if new != old { try write(new, of: claim.post, to: table) }
+            let place = parts.lastIndex { $0.first <= id } ?? 0
+            try write(new, of: id, to: parts[place].table)
+            parts[place].last = max(parts[place].last, id)
+            parts[place].posts += (new == nil ? 0 : 1) - (old == nil ? 0 : 1)
+            if old != nil, parts[place].staleSince == 0 { parts[place].staleSince = max(1, Int64(clamping: now)) }
+            changed.insert(place)
+        }
+        for place in changed.sorted() { try save(parts[place]) }
+    }
+
+    private func write(_ row: SearchRow?, of post: Int64, to table: String) throws(StorageError) {
+        guard let row else {
+            try run("DELETE FROM \(table) WHERE rowid = ?", .int(post))
+            return
+        }
+        try run(
+            "INSERT OR REPLACE INTO \(table) (rowid, \(Self.columns)) VALUES (?, ?, ?, ?, ?, ?, ?)", .int(post),
+            .text(row.message), .text(row.topic), .text(row.beside), .text(row.user), .text(row.traits),
+            .text(row.claimed))
+    }
+
+    private func row(_ post: Int64, in part: SearchPart) throws(StorageError) -> SearchRow? {
+        try rows("SELECT \(Self.columns) FROM \(part.table) WHERE rowid = ?", .int(post)).first.map {
+            SearchRow(message: $0[0], topic: $0[1], beside: $0[2], user: $0[3], traits: $0[4], claimed: $0[5])
         }
     }
-}
 
-extension SQLiteDatabase.Parameter {
-    fileprivate static func id(_ id: TupleID) -> Self { .int(Int64(clamping: id.rawValue)) }
-}
-
-/// A row of the table `claims`.
-struct StoredClaim: Sendable {
-    var source: SearchSource
-    var claim: SearchClaim
-}
-
-/// A fact about a post that searches use. Anybody can write such tuples about any post.
-struct SearchClaim: Equatable, Sendable {
-    var id: TupleID
-    var post: TupleID
-    var user: AccountName
-    var words = ""
-    var traits = ""
-
-    var isBlank: Bool { words.isEmpty && traits.isEmpty }
-}
-
-extension SearchClaim {
-    fileprivate init?(_ tuple: StoredTuple) {
-        id = tuple.id
-        switch Fact(tuple.tuple.fields) {
-        case .quote(let name, let post, _)?:
-            user = name
-            self.post = TupleID(post)
-            traits = SearchWords.sign(of: .quote)
-        case .details(let name, let post, let details)?:
-            user = name
-            self.post = TupleID(post)
-            words = details.searchWords
-            traits = details.searchTraits
-        case .reply(let name, let post, _, let author)?:
-            user = name
-            self.post = TupleID(post)
-            traits = "\(SearchWords.sign(of: .reply)) \(author)"
-        default: return nil
+    /// The lowest ids above this one, in ascending order.
+    func searchedPosts(_ limit: Int, above id: Int64) throws(StorageError) -> [Int64] {
+        var found: [Int64] = []
+        for part in try searchParts() where part.last > id && found.count < limit {
+            found += try run(
+                "SELECT rowid FROM \(part.table) WHERE rowid > ? ORDER BY rowid LIMIT ?", .int(id),
+                .int(Int64(limit - found.count)))
         }
-    }
-}
-
-extension PostDetails {
-    /// The words that people wrote beside the message, as they are in the index. The message itself has the options of a poll.
-    fileprivate var searchWords: String {
-        let texts: [String] = [warning] + images.map(\.description) + (remote?.tags.hashtags ?? []).map { "#\($0)" }
-        return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
+        return found
     }
 
-    fileprivate var searchTraits: String {
-        let traits: [PostTrait?] = [
-            images.contains { $0.kind == .video || $0.kind == .gifv } ? .video : nil,
-            images.contains { $0.kind == .audio } ? .audio : nil,
-            images.isEmpty ? nil : .media, poll == nil ? nil : .poll,
-            isSensitive || !warning.isEmpty ? .sensitive : nil,
-        ]
-        let signs = traits.map { $0.map(SearchWords.sign(of:)) } + [language.map(SearchWords.sign(ofLanguage:))]
-        return signs.compactMap { $0 }.joined(separator: " ")
+    /// See `SearchIndex.search`. No part is read further than necessary.
+    func search(_ expression: String, above: Int64, below: Int64, limit: Int) throws(StorageError) -> [Int64] {
+        var found: [Int64] = []
+        for part in try searchParts().reversed() where part.first < below && part.last > above && found.count < limit {
+            found += try run(
+                """
+                SELECT rowid FROM \(part.table) WHERE \(part.table) MATCH ? AND rowid > ? AND rowid < ?
+                ORDER BY rowid DESC LIMIT ?
+                """, .text(expression), .int(above), .int(below), .int(Int64(limit - found.count)))
+        }
+        return found
     }
 }

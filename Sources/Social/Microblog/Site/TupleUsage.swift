@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// The memory that users' tuples take. It is the same on every server.
+/// The memory and disk that users' tuples take. It is the same on every server.
 extension SiteService {
     /// The number of bytes by user, for those who have at least a megabyte.
     /// - Parameter names: nil for everybody who has an account or a token.
@@ -10,10 +10,12 @@ extension SiteService {
         while !rest.isEmpty {
             let page = Array(rest.prefix(Limits.pageTuples))
             rest = rest.dropFirst(page.count)
-            for (name, bytes) in zip(page, try await admin.memory(of: page.map(\.text)).users) where bytes >= 1_000_000
-            {
-                usage[name] = Int(clamping: bytes)
-            }
+            let (memory, disk) = (
+                try await admin.memory(of: page.map(\.text)), try await admin.disk(of: page.map(\.text))
+            )
+            // Until posts have a limit of their own, both reports are that of the memory.
+            let totals = disk.limit == memory.limit ? memory.users : zip(memory.users, disk.users).map(+)
+            for (name, bytes) in zip(page, totals) where bytes >= 1_000_000 { usage[name] = Int(clamping: bytes) }
         }
         return usage
     }

@@ -54,7 +54,8 @@ extension BlogIndex.State {
     mutating func list(direct post: UInt64, for names: [AccountName], isPresent: Bool) {
         for name in Set(names) {
             let person = number(of: name)
-            if isPresent { people[person].directs.insert(post) } else { people[person].directs.remove(post) }
+            guard people[person].directs.set(post, isPresent: isPresent) else { continue }
+            facts.names.use(Int32(person), isPresent: isPresent)
         }
         knownConversations.forget(names)
     }

@@ -23,21 +23,22 @@ extension TimelineService {
 
     /// The posts and boosts with these ids, in the same order. Those that are gone or that the reader may not see are left out.
     package func statuses(_ ids: [TupleID], for reader: Reader?) async throws -> [Status] {
-        let boosts = index.read { state in ids.map { state.boosts[$0.rawValue] } }
+        let boosts = index.read(each: ids) { $0.boosts[$1.rawValue] }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
-        let found = index.read { state in
-            zip(zip(ids, boosts), posts).compactMap { item, post -> Status? in
-                guard let post else { return nil }
-                let status = state.status(post, for: reader)
-                guard let boost = item.1 else { return status }
-                let booster = state.people[Int(boost.by)].name
-                guard state.canRead(item.0.rawValue, reader) else { return nil }
-                return Status(
-                    id: item.0, account: state.author(booster), content: .boost(status),
-                    isBoostForFollowers: state.isClosedBoost(of: boost.post, by: booster))
+        let found = index.read(each: ids.indices) { state, place -> Status? in
+            guard let post = posts[place] else { return nil }
+            let status = state.status(post, for: reader)
+            guard boosts[place] != nil else { return status }
+            // A rebuild may have given people other numbers since the boost was read.
+            guard let boost = state.boosts[ids[place].rawValue], state.canRead(ids[place].rawValue, reader) else {
+                return nil
             }
-        }
+            let booster = state.people[Int(boost.by)].name
+            return Status(
+                id: ids[place], account: state.author(booster), content: .boost(status),
+                isBoostForFollowers: state.isClosedBoost(of: boost.post, by: booster))
+        }.compactMap { $0 }
         return filtered(try await withQuotes(found, for: reader), for: reader.name)
     }
 
@@ -204,9 +205,14 @@ extension TimelineService {
         let wanted = TopicTable.key(PostRules.plain(topic: text))
         return index.read { state in
             let isKnown = state.isKnown(to: reader)
-            let found = state.topicsBeginning(with: wanted, for: reader.name).filter(isKnown)
-            return found.sorted { ($1.posts.count, $0.name) < ($0.posts.count, $1.name) }.dropFirst(offset)
-                .prefix(limit).map { state.summary(of: $0, for: reader, now: now) }
+            let found = state.topicsBeginning(with: wanted, for: reader.name)
+            // The test reads a topic's posts, perhaps from the disk. So it runs only until the page is full.
+            var known: [TopicTable.Topic] = []
+            for topic in found.sorted(by: { ($1.posts.count, $0.name) < ($0.posts.count, $1.name) })
+            where known.count - limit < offset && isKnown(topic) {
+                known.append(topic)
+            }
+            return known.dropFirst(offset).map { state.summary(of: $0, for: reader, now: now) }
         }
     }
 
@@ -241,7 +247,7 @@ extension TimelineService {
         guard index.isReady else { throw BlogError.reading }
         // The tuplespace would refuse the whole request of a visitor to a closed site.
         if reader == nil, index.read({ $0.members.access == .closed }) { return ids.map { _ in nil } }
-        let limited = index.read { state in ids.map { state.limited[$0.rawValue].map { TupleID($0.tuple) } } }
+        let limited = index.read(each: ids) { $0.limited.tuple(of: $1.rawValue).map { TupleID($0) } }
         let open = zip(ids, limited).compactMap { id, tuple in tuple == nil ? id : nil }
         // Ask once for each space, however many posts there are.
         var openOnes = try await database.store.find(
@@ -324,7 +330,7 @@ extension BlogIndex.State {
             view.isBoosted = reader.name.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
         }
         if let reader, let person = numbers[reader.name].map(Int.init) {
-            view.isBookmarked = people[person].bookmarked.contains(post.id.rawValue)
+            view.isBookmarked = hasBookmarked(post.id.rawValue, person: person)
             view.isAuthorMuted = people[person].muted[post.user] != nil
             if let personal = personal[reader.name] {
                 view.isPinned = post.user == reader.name && personal.pins[post.id.rawValue] != nil

@@ -67,7 +67,8 @@ extension TimelineService {
         let hasMore = places.end != nil || places.ids.count > page.limit
         places.shorten(to: page.limit)
         let ids =
-            selection.isOfMarks ? index.read { state in places.ids.compactMap(state.facts.post(marked:)) } : places.ids
+            selection.isOfMarks
+            ? index.read(each: places.ids) { $0.facts.post(marked: $1) }.compactMap { $0 } : places.ids
         var found = try await statuses(ids.map(TupleID.init), for: reader)
         if let place = selection.place { found.removeAll { $0.isHidden(in: place) } }
         return StatusList(
@@ -139,8 +140,8 @@ extension BlogIndex.State {
             if withoutDirect { kinds.insert(.direct) }
             return posts(by: author, without: kinds, under: topic, for: reader, page)
         case .quotes(let post): return quotes(of: post.rawValue, for: reader, page)
-        case .favourites: return page.merge([person(reader.name ?? "")?.favourites ?? IDList()])
-        case .bookmarks: return page.merge([person(reader.name ?? "")?.bookmarks ?? IDList()])
+        case .favourites: return page.merge([person(reader.name ?? "")?.favourites ?? .empty])
+        case .bookmarks: return page.merge([person(reader.name ?? "")?.bookmarks ?? .empty])
         }
     }
 }

@@ -118,14 +118,17 @@ struct RestoredAccessTests {
             }
         }
         for name in active {
-            let state = blog.index.read { $0 }
-            if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
-            if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
-            if !state.requests.approves(name) { can.insert("anybody can follow \(name)") }
-            if state.topicRights["board"].map({ !$0.isRestricted || $0.posters.contains(name) }) ?? true {
-                can.insert("\(name) posts in board")
+            blog.index.read { state in
+                if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
+                if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
+                if !state.requests.approves(name) { can.insert("anybody can follow \(name)") }
+                if state.topicRights["board"].map({ !$0.isRestricted || $0.posters.contains(name) }) ?? true {
+                    can.insert("\(name) posts in board")
+                }
+                for other in active where state.followers[other]?[name] != nil {
+                    can.insert("\(name) follows \(other)")
+                }
             }
-            for other in active where state.followers[other]?[name] != nil { can.insert("\(name) follows \(other)") }
             for password in history.passwords {
                 await check("\(name) signs in with \(password)") {
                     try await blog.sessions.checkPassword(password, of: name).account.name == name

@@ -124,7 +124,7 @@ struct RemotePostTableTests {
                 model[post] = nil
             }
         }
-        var one = RemotePostTable()
+        let one = RemotePostTable()
         one.add(1, RemoteOrigin(uri: uri(1)), bytes: 100)
         #expect(one.memory > 100 && table.memory == one.memory * model.count)
         #expect(table.count == model.count && table.oldest(1_000, above: 0) == model.keys.sorted())
@@ -140,7 +140,7 @@ struct RemotePostTableTests {
 
     @Test("a post cannot claim the page of another instance, nor hide a post by its page")
     func pages() {
-        var table = RemotePostTable()
+        let table = RemotePostTable()
         table.add(1, RemoteOrigin(uri: "https://b.example/p/1"), bytes: 100)
         table.add(2, RemoteOrigin(uri: "https://b.example/p/2", url: "https://b.example/p/1"), bytes: 100)
         table.add(3, RemoteOrigin(uri: "https://c.example/p/3", url: "https://b.example/p/4"), bytes: 100)

@@ -11,65 +11,75 @@ struct RetentionLedgerTests {
     private static let roomy = RetentionPlan.Limits(quota: .max, count: .max, bytes: .max)
 
     /// Posts in a dictionary. Counts how often one is looked at.
-    private final class Posts: RetentionSource {
+    private final class Posts: RetentionSource, RetentionAccess {
         private(set) var all: [UInt64: Post] = [:]
         private var replies: [UInt64: Set<UInt64>] = [:]
-        private var changed: Set<UInt64>?
-        private var ledger = RetentionLedger()
+        /// All ids are below this one.
+        private var end: UInt64 = 0
+        let ledger = RetentionLedger()
+        /// The steps after which a sweep is interrupted.
+        var stepsLeft = Int.max
+        var accounts: [AccountName] = []
         var lookedAt = 0
 
         subscript(id: UInt64) -> Post? {
             get { all[id] }
             set {
                 all[id] = newValue
-                changed?.insert(id)
+                end = max(end, id + 1)
+                if ledger.isKept { ledger.changed.set(id, isPresent: true) }
                 if let parent = newValue?.parent { replies[parent, default: []].insert(id) }
             }
         }
 
-        func takeChanges() -> Set<UInt64>? {
-            defer { changed = [] }
-            return changed
+        func remotePosts(_ limit: Int, below id: UInt64) -> [UInt64] {
+            Array((0..<min(id, end)).reversed().lazy.filter { self.all[$0] != nil }.prefix(limit))
         }
 
-        func posts(above id: UInt64) -> [UInt64] { all.keys.filter { $0 > id }.sorted() }
-
-        func post(_ id: UInt64) -> (post: Post, replies: [UInt64])? {
+        func retention(of id: UInt64) -> (post: Post, replies: [UInt64])? {
             lookedAt += 1
             return all[id].map { ($0, replies[id]?.sorted() ?? []) }
         }
 
-        func plan(_ limits: RetentionPlan.Limits, swept: UInt64 = 0, now: UInt64) -> RetentionPlan {
-            var source = self
+        func step<Result: Sendable>(_ body: (RetentionLedger, Posts) -> Result) throws -> Result {
+            guard stepsLeft > 0 else { throw CancellationError() }
+            stepsLeft -= 1
+            return body(ledger, self)
+        }
+
+        func plan(_ limits: RetentionPlan.Limits, swept: UInt64 = 0, now: UInt64) throws -> RetentionPlan {
             lookedAt = 0
-            return ledger.plan(&source, limits, swept: swept, now: now)
+            ledger.begin(accounts: accounts, corrections: ClockCorrections())
+            return try RetentionSweep(self, limits, swept: swept, now: now).plan()
         }
     }
 
     @Test("a flood from many domains displaces no message, and leaves room for followed accounts")
-    func flood() {
+    func flood() throws {
         let posts = Posts()
         for id in UInt64(1)...1_000 {
             let claim = RetentionPlan.Claim(host: "\(id).example", isAddressed: true, isFollowed: id == 1_000)
             posts[id] = Post(tuple: id, bytes: 100, active: 0, claim: claim)
         }
-        let plan = posts.plan(.init(quota: 10_000, count: 10, bytes: .max), now: FederationLimits.postMilliseconds)
+        let plan = try posts.plan(.init(quota: 10_000, count: 10, bytes: .max), now: FederationLimits.postMilliseconds)
         #expect(plan.doomed.keys.sorted() == Array(50...999) && plan.totals.overQuota.count == 950)
     }
 
     @Test("a chosen post keeps 20 ancestors")
-    func ancestors() {
+    func ancestors() throws {
         let posts = Posts()
         for id in UInt64(1)...30 {
             posts[id] = Post(tuple: id, bytes: 100, active: 0, parent: id - 1, claim: .init(host: "b.example"))
         }
         posts[29]?.claim.choosers = ["bob"]
         #expect(
-            posts.plan(Self.roomy, now: FederationLimits.postMilliseconds).doomed.keys.sorted() == Array(1...8) + [30])
+            try posts.plan(Self.roomy, now: FederationLimits.postMilliseconds).doomed.keys.sorted() == Array(1...8) + [
+                30
+            ])
     }
 
     @Test("a sweep looks only at posts that have changed or are due", arguments: [Int.max, 100_000])
-    func cost(quota: Int) {
+    func cost(quota: Int) throws {
         let (posts, limits) = (Posts(), RetentionPlan.Limits(quota: quota, count: .max, bytes: .max))
         let (swept, now) = (20 * Self.day, 21 * Self.day)
         for id in UInt64(1)...5_000 {
@@ -78,21 +88,21 @@ struct RetentionLedgerTests {
             posts[id] = Post(
                 tuple: id, bytes: 100, active: active, claim: .init(host: "b.example", isAddressed: id <= 4_000))
         }
-        #expect(posts.plan(limits, swept: swept, now: now).totals.count == 4_000 && posts.lookedAt == 5_000)
-        #expect(posts.plan(limits, swept: swept, now: now).totals.count == 4_000 && posts.lookedAt == 0)
+        #expect(try posts.plan(limits, swept: swept, now: now).totals.count == 4_000 && posts.lookedAt == 5_000)
+        #expect(try posts.plan(limits, swept: swept, now: now).totals.count == 4_000 && posts.lookedAt == 0)
         posts[7]?.claim.isAddressed = false
-        let plan = posts.plan(limits, swept: swept, now: now + 3)
+        let plan = try posts.plan(limits, swept: swept, now: now + 3)
         #expect(plan.doomed.keys.sorted() == [7, 4_001, 4_002, 4_003] && plan.totals.bytes == 399_900)
         #expect(posts.lookedAt == 4)
     }
 
-    @Test("decides the same as a plan that is made from all posts", arguments: UInt64(1)...20)
-    func model(seed: UInt64) {
+    @Test("decides the same as a plan that is made from all posts", arguments: UInt64(1)...12)
+    func model(seed: UInt64) throws {
         var (random, posts) = (SeededGenerator(state: seed), Posts())
         var (now, swept, tuple) = (100 * Self.day, UInt64(0), UInt64(1_000))
         var limits = Self.roomy
         func chance(_ one: Int) -> Bool { Int.random(in: 0..<one, using: &random) == 0 }
-        for _ in 0..<60 {
+        for _ in 0..<100 {
             now += .random(in: 0...2 * Self.day, using: &random)
             if chance(8) { limits.quota = [.max, 40_000, 8_000, 2_000][.random(in: 0..<4, using: &random)] }
             if chance(8) { (limits.count, limits.bytes) = chance(2) ? (20, .max) : (.max, 9_000) }
@@ -109,8 +119,16 @@ struct RetentionLedgerTests {
                 if chance(9) { post.lifetime = [.usual, .pinned, .relayed][.random(in: 0..<3, using: &random)] }
                 posts[id] = chance(12) ? nil : post
             }
-            let plan = posts.plan(limits, swept: swept, now: now)
-            #expect(plan == RetentionModel(posts.all, limits, swept: swept, now: now).plan)
+            // A server may stop in any step, and continues with the ledger as it was then.
+            if chance(2) {
+                posts.stepsLeft = .random(in: 0..<9, using: &random)
+                _ = try? posts.plan(limits, swept: swept, now: now)
+                posts.stepsLeft = .max
+                continue
+            }
+            let plan = try posts.plan(limits, swept: swept, now: now)
+            let model = RetentionModel(posts.all, limits, swept: swept, now: now, fingerprint: posts.ledger.fingerprint)
+            #expect(plan == model.plan)
             for id in plan.doomed.keys.sorted() where !chance(10) { posts[id] = nil }
             if plan.keepsMore { swept = now }
         }
@@ -154,19 +172,19 @@ struct RetentionLedgerTests {
         try await blog.database.catchUp(.local)
     }
 
-    @Test("all posts count as changed after an account is deleted, because messages to it may no longer stay")
-    func deletedReader() async throws {
-        try await FederatedMicroblog.use { site in
-            let note = try FederatedMicroblog.note("4711", to: ["\(FederatedMicroblog.address)/users/bob"])
-            _ = try await site.deliver(note)
-            var (source, ledger) = (IndexedRemotePosts(index: site.blog.index), RetentionLedger())
-            #expect(ledger.plan(&source, Self.roomy, swept: 0, now: 0).totals.count == 1)
-            #expect(site.blog.index.read { $0.limited.addressees } == ["bob": 1])
-            let account = try #require(site.blog.accounts.account(named: "bob"))
-            _ = try await site.blog.database.server.take(account.id, from: BlogSpaces.accounts)
-            try await site.blog.database.catchUp(.local)
-            let changes = source.takeChanges()
-            #expect(changes == nil)
+    @Test("all posts are looked at after an account is deleted, because messages to it may no longer stay")
+    func deletedReader() throws {
+        let posts = Posts()
+        for id in UInt64(1)...100 {
+            posts[id] = Post(tuple: id, bytes: 100, active: 0, claim: .init(host: "b.example"))
+        }
+        let sweeps: [(accounts: [AccountName], lookedAt: Int)] = [
+            (["bob"], 100), (["ann", "bob"], 0), (["bob", "cy"], 100), (["bob", "cy"], 0),
+        ]
+        for sweep in sweeps {
+            posts.accounts = sweep.accounts
+            _ = try posts.plan(Self.roomy, now: 0)
+            #expect(posts.lookedAt == sweep.lookedAt)
         }
     }
 
@@ -179,12 +197,13 @@ struct RetentionLedgerTests {
                 var random = SeededGenerator(state: seed)
                 var (posts, known) = ([try await site.post("first")], [UInt64: Post]())
                 var changeCount = 0
-                _ = other.index.take(\.changedRemotePosts)
+                _ = IndexedRemotePosts(index: other.index)
                 for _ in 0..<300 {
                     do { try await act(site, &posts, &random) } catch is BlogError {}
                     try await other.database.catchUp(.local)
                     other.index.change { state in
-                        let changed = state.changedRemotePosts.take() ?? []
+                        let changed = state.ledger.changed.lowest(.max)
+                        for post in changed { state.ledger.changed.set(post, isPresent: false) }
                         for id in posts.map(\.rawValue) where state.retention(of: id)?.post != known[id] {
                             #expect(changed.contains(id), "\(String(describing: known[id])) has changed")
                             known[id] = state.retention(of: id)?.post

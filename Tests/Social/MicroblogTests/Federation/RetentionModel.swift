@@ -2,7 +2,7 @@
 
 /// The rules for keeping remote posts in their simplest form, which looks at all posts each time.
 struct RetentionModel {
-    private typealias Item = (id: UInt64, post: RetentionPlan.Post, hash: Int)
+    private typealias Item = (id: UInt64, post: RetentionPlan.Post, hash: UInt64)
 
     private struct Quota {
         var free: Int
@@ -18,10 +18,13 @@ struct RetentionModel {
 
     private(set) var plan = RetentionPlan()
 
-    init(_ posts: [UInt64: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64) {
+    init(
+        _ posts: [UInt64: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64,
+        fingerprint: (RetentionPlan.Post) -> UInt64
+    ) {
         var (followed, strangers) = (Quota(free: limits.quota / 2), Quota(free: limits.quota / 2))
         var (chosen, others) = (Quota(free: limits.quota), [Item]())
-        for item in Self.withThreads(posts).sorted(by: { $0.post.tuple < $1.post.tuple }) {
+        for item in Self.withThreads(posts, fingerprint).sorted(by: { $0.post.tuple < $1.post.tuple }) {
             let (claim, bytes, end) = (
                 item.post.claim, item.post.bytes, item.post.lifetime.end(after: item.post.active)
             )
@@ -46,7 +49,9 @@ struct RetentionModel {
     }
 
     /// Passes each reply's time and choosers on to its ancestors.
-    private static func withThreads(_ posts: [UInt64: RetentionPlan.Post]) -> [Item] {
+    private static func withThreads(
+        _ posts: [UInt64: RetentionPlan.Post], _ fingerprint: (RetentionPlan.Post) -> UInt64
+    ) -> [Item] {
         var times: [UInt64: UInt64] = [:]
         var chosen: [UInt64: (by: [AccountName], distance: Int)] = [:]
         return posts.sorted { $0.key > $1.key }.map { id, original in
@@ -60,7 +65,7 @@ struct RetentionModel {
                     chosen[parent] = (choice.by, choice.distance + 1)
                 }
             }
-            return (id, post, original.hashValue)
+            return (id, post, fingerprint(original))
         }
     }
 

@@ -70,8 +70,7 @@ struct RichPostRuleTests {
             let next = Microblog(store: site.test.store)
             try await site.test.following(next) {
                 next.index.endPolls(upTo: next.clock.now)
-                var state = next.index.read { $0 }
-                let ended = state.polls.takeEnded()
+                let ended = next.index.write { $0.polls.takeEnded() }
                 #expect(ended.count == 1)
                 next.federation.sendTotalsSoon(of: ended)
                 try await next.federation.sendRefreshes()

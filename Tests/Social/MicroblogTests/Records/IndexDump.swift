@@ -6,10 +6,12 @@ extension BlogIndex.State {
         var person = person(name) ?? BlogIndex.Person(name: name)
         // A rebuilt index has seen no withdrawal.
         person.attention.lastWithdrawn = 0
+        let ids = posts.places.oldest(.max, above: 0)
         let tables: [String: Any] = [
             "records": person.records, "attention": person.attention, "following": person.following,
             "muted": person.muted, "blocked": person.blocked, "hosts": person.blockedHosts, "topics": person.topics,
-            "bookmarked": person.bookmarked, "dismissed": person.dismissed, "closed posts": person.closedPosts,
+            "bookmarked": ids.filter { hasBookmarked($0, name) }, "dismissed": person.dismissed,
+            "closed posts": person.closedPosts,
             "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
             "waiting": requests.waiting, "accepting": requests.accepting, "successors": requests.successors,
             "votes": polls.votes, "scheduled": Set(scheduledPosts.due(at: .max - 1).map { "\($0)" }),
@@ -17,7 +19,7 @@ extension BlogIndex.State {
             "read": announcements.readers, "reactions": announcements.reactions.mapValues { $0.mapValues(\.members) },
             "approvals": federation.approvals, "settings": settings, "access": members.access,
             "topic rights": topicRights, "accounts": accounts, "moderation": moderation, "reports": openReports,
-            "quotes": quotes, "shared posts": sharedPosts,
+            "quotes": ids.map { quotes[$0]?.count ?? 0 }, "shared posts": ids.map { sharedPosts[$0] ?? [] },
         ]
         return tables.mapValues(Self.text)
     }

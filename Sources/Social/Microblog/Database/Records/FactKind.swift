@@ -26,13 +26,17 @@ enum FactKind: String, OwnedKind {
     /// A bookmark does not name the post's author, so the index must find it.
     private static let withBookmarkedPost = DeletionRule<String>.custom("goes with `owner`, or the post's author") {
         name, accounts in
-        let bookmarks = accounts.index.read { state in
-            state.people.flatMap { person in
-                person.bookmarked.filter { state.author(ofPost: $0) == name }.map {
-                    Fact.bookmark(by: person.name, post: $0)
-                }
+        let posts = accounts.index.read { state in
+            var posts: [UInt64] = []
+            state.person(name)?.posts.forEach(newestFirst: false) { post in
+                posts.append(post)
+                return true
             }
+            return posts
         }
+        let bookmarks = accounts.index.read(each: posts) { state, post in
+            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[Int($0)].name, post: post) }
+        }.joined()
         for bookmark in bookmarks { try await accounts.database.takeAll(bookmark.template, bookmark.space) }
     }
 }

@@ -76,6 +76,7 @@ package enum Records {
         LimitedSpaceMark.layout.shape,
         TimeProbe.layout.shape,
         LevelProbe.layout.shape,
+        RebuildRequests.layout.shape,
         AuditRecord.layout.shape,
         AutoDeletionHorizon.layout.shape,
         OldLinks.layout.shape,

@@ -41,10 +41,11 @@ extension FederationMaintenance {
 
     /// The names in the blocks, mutes, notes and messages of local users, and in open reports.
     private func namesInLocalData() async -> Set<AccountName> {
-        var names = Set(index.read(\.limited.addressees).keys)
+        var names = Set(index.read(\.limited.addressees))
         names.formUnion(index.read { $0.openReports.values.map(\.about) })
         for user in index.read({ $0.accounts.values.map(\.name) }) {
-            guard let person = index.read({ $0.person(user) }) else { continue }
+            let own = index.read { $0.person(user).map { (muted: $0.muted, blocked: $0.blocked, records: $0.records) } }
+            guard let person = own else { continue }
             names.formUnion([person.muted.keys, person.blocked.keys].joined())
             for (kind, column) in [
                 (PersonalRecord.Kind.note, OwnedColumn.user), (.alias, .handle), (.successor, .handle),

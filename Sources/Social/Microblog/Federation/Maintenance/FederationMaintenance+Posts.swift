@@ -4,21 +4,19 @@ import TupleSpace
 
 /// Deletes remote posts as the `RetentionPlan` says.
 extension FederationMaintenance {
-    /// Each class of posts may take a quarter of the users' memory.
+    /// Each class of posts may take a quarter of the users' room for posts.
     func retentionLimits() async throws -> RetentionPlan.Limits {
-        let report = try await server.memory(of: [], consistency: .local)
+        let report = try await server.disk()
         let quarter = report.limit == 0 ? Int.max : Int(clamping: report.shared / 4)
         return .init(quota: quarter, count: FederationLimits.posts, bytes: min(FederationLimits.postMemory, quarter))
     }
 
-    /// Sweeps at once if the posts that expire may exceed their limits, or before the index loses track of the changed ones.
+    /// Sweeps at once if the posts that expire may exceed their limits.
     func limitPosts() async throws {
         let (count, bytes) = index.read { ($0.federation.posts.count, $0.federation.posts.memory) }
         guard count > 0 else { return }
         let (limits, kept) = (try await retentionLimits(), federation.memory.retainedPosts.withLock { $0 })
-        if count - kept.count > limits.count || bytes - kept.bytes > limits.bytes
-            || index.read({ $0.changedRemotePosts.isHalfFull })
-        {
+        if count - kept.count > limits.count || bytes - kept.bytes > limits.bytes {
             try await sweepPosts(limits, at: clock.now)
         }
     }
@@ -34,7 +32,7 @@ extension FederationMaintenance {
         try await report(plan.totals.overQuota, at: now)
         for batch in plan.doomed.sorted(by: { $0.key < $1.key }).batches(of: 32) {
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for (post, hash) in batch { group.addTask { try await delete(post, hash: hash) } }
+                for (post, fingerprint) in batch { group.addTask { try await delete(post, fingerprint) } }
                 try await group.waitForAll()
             }
         }
@@ -51,26 +49,27 @@ extension FederationMaintenance {
     }
 
     private func plan(_ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64) async throws -> RetentionPlan {
-        // The first plan after a start looks at all posts. It takes the index's lock, so its thread must not have a low priority.
+        // The first plan of a new index looks at all posts. It takes the index's lock, so its thread must not have a low priority.
         let thread = BackgroundThread(named: "retention", limit: 1, niceness: 0)
         return try await thread.run {
-            federation.memory.retention.withLock { retention in
-                var (ledger, posts) = retention.take() ?? (RetentionLedger(), IndexedRemotePosts(index: index))
-                defer { retention = (ledger, posts) }
-                return ledger.plan(&posts, limits, swept: swept, now: now)
+            try federation.memory.sweeping.withLock { _ in
+                try RetentionSweep(IndexedRemotePosts(index: index), limits, swept: swept, now: now).plan()
             }
         }
     }
 
     /// Deletes a post, unless somebody has reacted to it since the plan was made.
-    /// - Parameter hash: see `RetentionPlan.doomed`.
-    private func delete(_ id: UInt64, hash: Int) async throws {
+    /// - Parameter fingerprint: see `RetentionPlan.doomed`.
+    private func delete(_ id: UInt64, _ fingerprint: UInt64) async throws {
         let facts = try await database.facts(about: id)
         try await database.catchUp(.linearizable)
         let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap { OwnedLayout.owner(of: $0.stored) }
-        guard let post = index.read({ $0.retention(of: id, chosenBy: readers) })?.post, post.hashValue == hash else {
-            return
+        let post = index.read { state in
+            (state.retention(of: id, chosenBy: readers)?.post).flatMap {
+                state.ledger.fingerprint(of: $0) == fingerprint ? $0 : nil
+            }
         }
+        guard let post else { return }
         var transaction = BlogTransaction(federating: .nothing)
         try await database.addSteps(toDeleteRemotePostIn: post.tuple, with: facts, &transaction)
         try await database.commitUnlessChanged(transaction)

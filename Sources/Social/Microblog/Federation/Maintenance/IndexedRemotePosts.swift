@@ -1,35 +1,47 @@
 import Federation
+import Foundation
 import TupleSpace
 
-/// The remote posts of the index, as a `RetentionLedger` reads them. Each look at a post takes the index's lock anew.
-struct IndexedRemotePosts: RetentionSource, Sendable {
-    private static let idsAtOnce = 1_000
+/// The ledger and the remote posts of the index, for one sweep. It blocks its thread.
+struct IndexedRemotePosts: RetentionAccess {
+    private static let secondsForSave = 0.1
 
-    let index: BlogIndex
-    /// The local accounts and the corrections of the clock at the last call of `takeChanges`; nil before the first.
-    private var last: (accounts: Set<AccountName>, corrections: ClockCorrections)?
+    private let index: BlogIndex
+    private let identity: UInt64
 
-    init(index: BlogIndex) { self.index = index }
-
-    mutating func takeChanges() -> Set<UInt64>? {
-        let changed = index.take(\.changedRemotePosts)
-        let (accounts, corrections) = (Set(index.read(\.accounts.byKey).values.map(\.name)), index.clock.corrections)
-        defer { last = (accounts, corrections) }
-        // A deleted account and a correction are rare, and may concern any post.
-        return last?.accounts.isSubset(of: accounts) == true && last?.corrections == corrections ? changed : nil
+    init(index: BlogIndex) {
+        self.index = index
+        let corrections = index.clock.corrections
+        identity = index.write { state in
+            state.ledger.begin(accounts: state.accounts.values.map(\.name), corrections: corrections)
+            return state.ledger.identity
+        }
     }
 
-    func posts(above id: UInt64) -> [UInt64] { index.read { $0.federation.posts.oldest(Self.idsAtOnce, above: id) } }
-
-    func post(_ id: UInt64) -> (post: RetentionPlan.Post, replies: [UInt64])? { index.read { $0.retention(of: id) } }
+    /// - Throws: `notReady` if the index is being rebuilt, or the server stops.
+    func step<Result: Sendable>(_ body: (RetentionLedger, BlogIndex.State) -> Result) throws -> Result {
+        // Changed chunks stay in memory until the index is saved.
+        while index.isCurrent, index.read({ $0.store?.backlog ?? .small }) != .small {
+            Thread.sleep(forTimeInterval: Self.secondsForSave)
+        }
+        let began = ContinuousClock.now
+        guard index.isCurrent,
+            let result = index.write({ $0.ledger.identity == identity ? body($0.ledger, $0) : nil })
+        else { throw BlogError.reading }
+        // The lock is not fair, so requests need a pause to get it.
+        Thread.sleep(forTimeInterval: (ContinuousClock.now - began) / .seconds(1))
+        return result
+    }
 }
 
-extension BlogIndex.State {
-    /// Whatever this reads must be noted in `changedRemotePosts` when it changes. `RetentionLedgerTests` checks that.
+extension BlogIndex.State: RetentionSource {
+    func remotePosts(_ limit: Int, below id: UInt64) -> [UInt64] { federation.posts.newest(limit, below: id) }
+
+    func retention(of id: UInt64) -> (post: RetentionPlan.Post, replies: [UInt64])? { retention(of: id, chosenBy: []) }
+
+    /// Whatever this reads must be noted in `RetentionLedger.changed` when it changes. `RetentionLedgerTests` checks that.
     /// - Parameter readers: further users who count as choosers.
-    func retention(of id: UInt64, chosenBy readers: [AccountName] = []) -> (
-        post: RetentionPlan.Post, replies: [UInt64]
-    )? {
+    func retention(of id: UInt64, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [UInt64])? {
         guard let row = federation.posts[id], let limited = limited[id], let author = author(ofPost: id) else {
             return nil
         }
@@ -48,7 +60,7 @@ extension BlogIndex.State {
         let isReplyToLocal = parent.map { !$0.author.isRemote } ?? false
         let isAddressed =
             isReplyToLocal || quoted(by: id).flatMap(self.author(ofPost:)).map(isLocal) == true
-            || marks.count(.mention, on: id) > 0 || limited.audience.contains(where: isLocal)
+            || mentions(of: id).contains(where: isLocal) || limited.audience.contains(where: isLocal)
         let claim = RetentionPlan.Claim(
             host: String(author.host ?? ""), isAddressed: isAddressed, isFollowed: isWanted(author),
             choosers: Set(names.filter { !$0.isRemote && isLocal($0) }).sorted())

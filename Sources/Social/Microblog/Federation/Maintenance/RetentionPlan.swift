@@ -1,6 +1,7 @@
 import Federation
+import TupleSpace
 
-/// The result of a sweep: which remote posts must go, and how full the quotas are. `RetentionLedger` makes it.
+/// The result of a sweep: which remote posts must go, and how full the quotas are. `RetentionSweep` makes it.
 struct RetentionPlan: Equatable, Sendable {
     /// The facts that decide whether a post stays, apart from its replies.
     struct Post: Hashable, Sendable {
@@ -29,7 +30,7 @@ struct RetentionPlan: Equatable, Sendable {
     }
 
     /// How long a post stays that is within no quota.
-    enum Lifetime: BitwiseCopyable, Sendable {
+    enum Lifetime: UInt8, BitwiseCopyable, Sendable {
         case usual
         /// A followed account has pinned the post.
         case pinned
@@ -66,9 +67,21 @@ struct RetentionPlan: Equatable, Sendable {
         var usersOverQuota: [AccountName: Int] = [:]
     }
 
-    /// The posts to delete, each with the hash value of the `Post` that the decision rests on.
-    var doomed: [UInt64: Int] = [:]
+    /// The posts to delete, each with the `RetentionLedger.fingerprint` of the `Post` that the decision rests on.
+    var doomed: [UInt64: UInt64] = [:]
     /// Whether a kept post has outlived its time since the earlier sweep, so that this sweep must be recorded.
     var keepsMore = false
     var totals = Totals()
+}
+
+extension RetentionPlan.Claim: StorableValue {
+    var stored: Value { .list([.string(host), .bool(isAddressed), .bool(isFollowed), choosers.stored]) }
+
+    init?(stored: Value) {
+        guard case .list(let list) = stored, list.count == 4, let host = list[0].text,
+            let choosers = [AccountName](stored: list[3])
+        else { return nil }
+        self.init(
+            host: host, isAddressed: list[1] == .bool(true), isFollowed: list[2] == .bool(true), choosers: choosers)
+    }
 }

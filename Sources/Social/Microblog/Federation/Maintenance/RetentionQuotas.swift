@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The running totals of the quotas for remote posts that stay for good.
 ///
 /// Posts that were written to a local user share one quota, and posts that a local user chose share another. Strangers have a half of the first
@@ -12,6 +14,15 @@ struct RetentionQuotas: Sendable {
         case strangers
         /// In the name of the chooser with this index.
         case chosen(Int32)
+    }
+
+    /// One of the running totals. All others follow from these, so the index file keeps only them.
+    struct Sum: Sendable {
+        enum Kind: Int, Sendable { case followed, strangers, chosen, held, kept, displaced, overQuota, userOverQuota }
+
+        var kind: Kind
+        var holder = ""
+        var amount: Int
     }
 
     /// Memory that several holders share. None of them may hold more than is left for all others.
@@ -62,23 +73,47 @@ struct RetentionQuotas: Sendable {
         return chooser.map { .chosen(Int32($0)) } ?? .outside
     }
 
-    /// Adds a post to the totals, or takes it out again.
-    mutating func count(_ claim: Claim, bytes: Int, at place: Place, isPresent: Bool) {
-        guard let holder = claim.isAddressed ? claim.host : claim.choosers.first.map({ "@\($0)" }) else { return }
+    /// What a post adds to the totals, or takes out of them again.
+    static func sums(of claim: Claim, bytes: Int, at place: Place, isPresent: Bool) -> [Sum] {
+        guard let holder = claim.isAddressed ? claim.host : claim.choosers.first.map({ "@\($0)" }) else { return [] }
         let (step, bytes) = isPresent ? (1, bytes) : (-1, -bytes)
-        if place != Self.firstChoice(of: claim) { displaced += step }
+        var sums = place == firstChoice(of: claim) ? [] : [Sum(kind: .displaced, amount: step)]
         switch place {
-        case .followed: followed.add(bytes, for: claim.host)
-        case .strangers: strangers.add(bytes, for: claim.host)
-        case .chosen(let chooser): chosen.add(bytes, for: claim.choosers[Int(chooser)].text)
+        case .followed: sums.append(Sum(kind: .followed, holder: claim.host, amount: bytes))
+        case .strangers: sums.append(Sum(kind: .strangers, holder: claim.host, amount: bytes))
+        case .chosen(let chooser):
+            sums.append(Sum(kind: .chosen, holder: claim.choosers[Int(chooser)].text, amount: bytes))
         case .outside:
-            totals.overQuota.add(step, to: holder)
-            for name in claim.choosers { totals.usersOverQuota.add(step, to: name) }
-            return
+            sums.append(Sum(kind: .overQuota, holder: holder, amount: step))
+            return sums + claim.choosers.map { Sum(kind: .userOverQuota, holder: $0.text, amount: step) }
         }
-        totals.held.add(bytes, to: holder)
-        totals.count += step
-        totals.bytes += bytes
+        return sums + [Sum(kind: .held, holder: holder, amount: bytes), Sum(kind: .kept, amount: step)]
+    }
+
+    mutating func add(_ sum: Sum) {
+        switch sum.kind {
+        case .followed: followed.add(sum.amount, for: sum.holder)
+        case .strangers: strangers.add(sum.amount, for: sum.holder)
+        case .chosen: chosen.add(sum.amount, for: sum.holder)
+        case .held:
+            totals.held.add(sum.amount, to: sum.holder)
+            totals.bytes += sum.amount
+        case .kept: totals.count += sum.amount
+        case .displaced: displaced += sum.amount
+        case .overQuota: totals.overQuota.add(sum.amount, to: sum.holder)
+        case .userOverQuota: totals.usersOverQuota.add(sum.amount, to: AccountName(sum.holder))
+        }
+    }
+}
+
+extension RetentionQuotas.Sum: StorableValue {
+    var stored: Value { .list([.int(Int64(kind.rawValue)), .string(holder), .int(Int64(amount))]) }
+
+    init?(stored: Value) {
+        guard case .list(let list) = stored, list.count == 3, let kind = list[0].int.flatMap(Kind.init),
+            let holder = list[1].text, let amount = list[2].int
+        else { return nil }
+        self.init(kind: kind, holder: holder, amount: amount)
     }
 }
 

@@ -1,0 +1,53 @@
+import TupleSpace
+
+/// Notes the posts that have changed for the tasks in the background, so that they need not look at the others.
+extension BlogIndex.State {
+    /// Notes that something has changed for which a remote post may be kept.
+    func noteChange(of post: UInt64) {
+        if ledger.isKept, !isReopening, federation.posts[post] != nil { ledger.changed.set(post, isPresent: true) }
+    }
+
+    /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
+    func noteArrivalOrRemoval(of post: UInt64) {
+        searchBacklog.note(post)
+        if federation.posts[post] == nil {
+            if posts[post] == nil { localPosts.remove(post, at: clock.now) } else { localPosts.add(post) }
+        }
+        noteChange(of: post)
+        // A remote post that quotes a local one stays for good.
+        if ledger.isKept { noteChanges(of: quotes[post]) }
+    }
+
+    func noteChanges(of posts: StoredList?) {
+        guard ledger.isKept, !isReopening else { return }
+        posts?.forEach(newestFirst: false) { post in
+            // The sweep ignores local posts. To look each one up here would read the disk under the lock.
+            ledger.changed.set(post, isPresent: true)
+            return true
+        }
+    }
+
+    /// Notes the post that a fact is about. The switch has no `default`, so a new fact must say whether it has one.
+    func noteChange(by fact: Fact, _ id: UInt64, isPresent: Bool) {
+        switch fact {
+        case .boost(_, let post, _), .favourite(_, let post, _), .withdrawnQuote(_, let post, _),
+            .bookmark(_, let post):
+            noteChange(of: post)
+        case .reply(_, let post, _, _), .details(_, let post, _), .quote(_, let post, _):
+            noteChange(of: post)
+            searchBacklog.note(post)
+        case .quotePolicy(_, let post, _):
+            noteChange(of: post)
+            localPosts.set(quotePolicy: isPresent ? fact : nil, id, of: post)
+        case .edit(let name, let post, _, _):
+            noteChange(of: post)
+            // A transaction may write the fact while it moves the post to another space.
+            let counts = isPresent && !name.isRemote && author(ofPost: post) ?? name == name
+            localPosts.edits[id] = counts ? post : nil
+        case .record(let record):
+            if record.kind == .pin, let post = record[.post].id { noteChange(of: post) }
+        // `FollowRequests` notes the posts of an author who gains the first follower, or loses the last.
+        case .follow, .mute, .block, .followedTopic, .cleared, .dismissed: break
+        }
+    }
+}

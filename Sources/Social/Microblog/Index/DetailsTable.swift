@@ -1,0 +1,54 @@
+import TupleSpace
+
+/// The details of posts. Most posts have the same as many others, and share them.
+struct DetailsTable {
+    /// The number of details that are not shared.
+    static let unshared: UInt64 = 0
+
+    private let common = StoredSharedValues<PostDetails>()
+    private let own = StoredValues<PostDetails>()
+
+    /// - Parameter id: the id of the tuple or the post.
+    /// - Returns: the number that the caller must keep with the id.
+    func add(_ details: PostDetails, _ id: UInt64) -> UInt64 {
+        if details.areCommon { return common.add(details) }
+        own[id] = details
+        return Self.unshared
+    }
+
+    /// Adds shared details once more.
+    func use(_ number: UInt64) { common.use(number) }
+
+    subscript(number: UInt64, id: UInt64) -> PostDetails? { number == Self.unshared ? own[id] : common[number] }
+
+    func remove(_ number: UInt64, _ id: UInt64) {
+        if number == Self.unshared { own[id] = nil } else { common.remove(number) }
+    }
+}
+
+extension PostDetails: StorableValue {
+    var stored: Value { value }
+
+    /// The entries of remote posts are trusted, because `stored` has them only for these.
+    init?(stored: Value) {
+        guard let entries = stored.entries else { return nil }
+        self.init(entries, isRemote: true)
+    }
+
+    /// Whether many posts have the same details.
+    fileprivate var areCommon: Bool { images.allSatisfy { $0 == .placeholder } && poll == nil && warning.isEmpty }
+
+    /// The details without the addresses and descriptions of pictures. The index does not need them for remote posts,
+    /// of which there are many.
+    var outline: PostDetails {
+        var outline = self
+        outline.images = images.isEmpty ? [] : [.placeholder]
+        outline.remote = nil
+        return outline
+    }
+}
+
+extension AttachedPicture {
+    /// Stands for all pictures of a remote post.
+    fileprivate static let placeholder = AttachedPicture(id: TupleID(0), description: "", width: 0, height: 0)
+}

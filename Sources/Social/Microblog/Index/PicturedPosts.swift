@@ -1,0 +1,44 @@
+/// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
+struct PicturedPosts {
+    private struct Row: FlatRow, FlatKey {
+        /// The hash of the name.
+        var author: UInt64
+        var image: UInt64
+        var post: UInt64
+
+        var key: Self { self }
+
+        static func < (one: Self, other: Self) -> Bool {
+            (one.author, one.image, one.post) < (other.author, other.image, other.post)
+        }
+    }
+
+    private let rows = StoredTable<Row>()
+    private let hash = StoredHash()
+
+    var isEmpty: Bool { rows.isEmpty }
+
+    func set(_ image: UInt64, in post: UInt64, by name: AccountName, isPresent: Bool) {
+        let row = Row(author: hash.of(equal: name.text), image: image, post: post)
+        if isPresent { rows.set(row) } else { rows.remove(row) }
+    }
+
+    /// In ascending order.
+    func posts(showing image: UInt64, by name: AccountName) -> [UInt64] {
+        var posts: [UInt64] = []
+        forEach(showing: image...image, by: name) { post in
+            posts.append(post)
+            return true
+        }
+        return posts
+    }
+
+    /// Calls `visit` with a post once for each of these images that it shows, until it returns false.
+    func forEach(showing images: ClosedRange<UInt64>, by name: AccountName, _ visit: (UInt64) -> Bool) {
+        let author = hash.of(equal: name.text)
+        rows.forEach(
+            from: Row(author: author, image: images.lowerBound, post: 0),
+            to: Row(author: author, image: images.upperBound, post: .max)
+        ) { visit($0.post) }
+    }
+}

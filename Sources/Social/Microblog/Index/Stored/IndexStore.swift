@@ -1,0 +1,86 @@
+import ByteCoding
+import TupleSpace
+
+/// Joins the stored containers of one `BlogIndex.State` to their file.
+final class IndexStore {
+    /// How much waits to be saved.
+    enum Backlog: Sendable {
+        case small
+        /// A save should begin.
+        case large
+        /// Further changes must wait for a save.
+        case full
+    }
+
+    /// Raise this whenever the same tuples would lead to other rows. Every server then rebuilds its index. A container that is added, removed or
+    /// renamed, or a row of another size, changes `format` by itself.
+    private static let version = 1
+
+    /// Identifies everything that the bytes in a file depend on.
+    static let format: UInt64 = {
+        let layouts = parts(of: BlogIndex.State()).map { "\($0.path): \($0.part.layout)" }
+        let numbered = NotificationKind.allCases.map(\.rawValue) + Visibility.allCases.map(\.rawValue)
+        let rule = DiskRule.standard.shapes.map { "\($0.space) \($0.fields) \($0.tags)" }
+        let description = ["\(version)", "\(ChunkCache.blobBytes)"] + layouts + numbered + rule
+        return StoredHash(key: .init(low: 0, high: 0)).of(description.joined(separator: "\n"))
+    }()
+
+    let cache: ChunkCache
+    /// Nil for an index that may lack changes, and that no start may use.
+    let origin: String?
+    /// The last log entry that the index has applied.
+    var position: UInt64 = 0
+
+    /// - Parameter state: a struct whose containers are still empty.
+    init(for state: some Any, in file: IndexFile, origin: String?, cacheBytes: Int) {
+        self.origin = origin
+        cache = ChunkCache(file, bytes: cacheBytes)
+        cache.parts = Self.parts(of: state).map(\.part)
+        for part in cache.parts { part.attach(to: cache) }
+    }
+
+    // The parts and the cache refer to each other.
+    deinit { cache.parts = [] }
+
+    /// The stored containers in a struct, and in the structs within it. Reflection finds them, so a new table cannot be forgotten.
+    static func parts(of value: Any, at path: String = "") -> [(path: String, part: any StoredPart)] {
+        if let part = value as? any StoredPart { return [(path, part)] }
+        if let group = value as? any StoredGroup { return group.parts.map { (path, $0) } }
+        let mirror = Mirror(reflecting: value)
+        guard mirror.displayStyle == .struct else { return [] }
+        return mirror.children.flatMap { parts(of: $0.value, at: "\(path).\($0.label ?? "")") }
+    }
+
+    /// Continues from the last save of the file.
+    func open(_ head: IndexHead) {
+        cache.open(saved: head.save, nextID: head.nextID)
+        position = head.position
+        do {
+            try head.parts.withUnsafeBytes { bytes in
+                var reader = ByteReader(bytes)
+                for part in cache.parts { try part.open(&reader) }
+                try reader.requireEnd("tables")
+            }
+        } catch {
+            cache.file.giveUp(error)
+        }
+    }
+
+    var backlog: Backlog { cache.unsaved > cache.limit ? .full : cache.changed > cache.limit / 2 ? .large : .small }
+
+    /// See `ChunkCache.beginSave`.
+    /// - Parameter isWhole: whether the tables have everything up to `position`.
+    func beginSave(isWhole: Bool) -> IndexFile.Changes {
+        var parts = ByteWriter()
+        var changes = cache.beginSave { changes in
+            for part in cache.parts { part.save(to: &changes, head: &parts, after: cache.saved) }
+        }
+        guard isWhole, let origin else { return changes }
+        changes.head =
+            IndexHead(
+                format: Self.format, origin: origin, position: position, save: changes.save, nextID: cache.nextID,
+                parts: parts.take()
+            ).encoded
+        return changes
+    }
+}

@@ -1,0 +1,100 @@
+/// An ascending set of ids for each key, in the index file.
+final class StoredLists: StoredGroup {
+    fileprivate struct Entry: FlatRow, FlatKey {
+        var list: UInt64
+        var id: UInt64
+
+        var key: Self { self }
+
+        static func < (one: Self, other: Self) -> Bool {
+            one.list != other.list ? one.list < other.list : one.id < other.id
+        }
+    }
+
+    fileprivate struct Summary: BitwiseCopyable, Sendable {
+        var count = 0
+        var newest: UInt64 = 0
+    }
+
+    fileprivate let entries = StoredTable<Entry>()
+    /// Empty lists have no row.
+    private let summaries = StoredIDTable<Summary>()
+
+    var parts: [any StoredPart] { [entries, summaries.part] }
+    var isEmpty: Bool { entries.isEmpty }
+
+    /// Nil if the list is empty.
+    subscript(key: UInt64) -> StoredList? { summaries[key].map { StoredList(self, key, $0) } }
+
+    /// The list, even if it is empty.
+    func list(_ key: UInt64 = 0) -> StoredList { StoredList(self, key, summaries[key] ?? Summary()) }
+
+    /// The same for a key that has no ids yet.
+    func newList(_ key: UInt64) -> StoredList { StoredList(self, key, Summary()) }
+
+    /// - Returns: whether the list has changed.
+    @discardableResult
+    func set(_ id: UInt64, in key: UInt64 = 0, isPresent: Bool) -> Bool { change(id, in: key, isPresent) != nil }
+
+    /// - Returns: the new summary; nil if nothing has changed.
+    fileprivate func change(_ id: UInt64, in key: UInt64, _ isPresent: Bool) -> Summary? {
+        let entry = Entry(list: key, id: id)
+        guard entries.cache?.isFrozen != true, isPresent ? entries.set(entry) == nil : entries.remove(entry) != nil
+        else { return nil }
+        var summary = summaries[key] ?? Summary()
+        summary.count += isPresent ? 1 : -1
+        if isPresent {
+            summary.newest = max(summary.newest, id)
+        } else if summary.newest == id {
+            summary.newest = 0
+            entries.forEach(from: Entry(list: key, id: 0), to: entry, descending: true) { previous in
+                summary.newest = previous.id
+                return false
+            }
+        }
+        summaries[key] = summary.count > 0 ? summary : nil
+        return summary
+    }
+}
+
+/// One of some `StoredLists`. It knows its length and its newest id without a look at the table, but only changes through itself update these.
+struct StoredList {
+    /// A list that has no table, and stays empty.
+    static var empty: StoredList { StoredList(nil, 0, StoredLists.Summary()) }
+
+    private let lists: StoredLists?
+    private let key: UInt64
+    private var summary: StoredLists.Summary
+
+    fileprivate init(_ lists: StoredLists?, _ key: UInt64, _ summary: StoredLists.Summary) {
+        self.lists = lists
+        self.key = key
+        self.summary = summary
+    }
+
+    var count: Int { summary.count }
+    var isEmpty: Bool { summary.count == 0 }
+    var newest: UInt64? { isEmpty ? nil : summary.newest }
+
+    func contains(_ id: UInt64) -> Bool { !isEmpty && lists?.entries[.init(list: key, id: id)] != nil }
+
+    /// - Returns: whether the list has changed.
+    @discardableResult
+    mutating func set(_ id: UInt64, isPresent: Bool) -> Bool {
+        guard let new = lists?.change(id, in: key, isPresent) else { return false }
+        summary = new
+        return true
+    }
+
+    /// Calls `visit` with the ids strictly between the bounds, until it returns false.
+    func forEach(
+        above lower: UInt64? = nil, below upper: UInt64? = nil, newestFirst: Bool, _ visit: (UInt64) -> Bool
+    ) {
+        guard let newest, lower.map({ $0 < newest }) ?? true, upper != 0 else { return }
+        let last = min(newest, upper.map { $0 - 1 } ?? .max)
+        lists?.entries.forEach(
+            from: .init(list: key, id: lower.map { $0 + 1 } ?? 0), to: .init(list: key, id: last),
+            descending: newestFirst
+        ) { visit($0.id) }
+    }
+}

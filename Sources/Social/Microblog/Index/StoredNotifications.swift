@@ -1,0 +1,102 @@
+import TupleSpace
+
+/// The index file's copy of the notifications that follow from posts. A start would have to read all posts to find them again.
+///
+/// The lists in memory are the originals. Their changes are copied before each save.
+struct StoredNotifications {
+    fileprivate struct Row: FlatRow {
+        struct Key: FlatKey {
+            var person: Int32
+            var id: Halves
+            /// As in `NotificationList.Row`, or `pollEnd`.
+            var tag: UInt32
+
+            static func == (one: Self, other: Self) -> Bool {
+                (one.person, one.id.value, one.tag) == (other.person, other.id.value, other.tag)
+            }
+            static func < (one: Self, other: Self) -> Bool {
+                (one.person, one.id.value, one.tag) < (other.person, other.id.value, other.tag)
+            }
+        }
+
+        var key: Key
+        var post: Halves
+    }
+
+    /// The tag of a further row for the end of a poll, which it has in place of the post.
+    fileprivate static let pollEnd = UInt32.max
+
+    fileprivate let rows = StoredTable<Row>()
+
+    /// - Returns: the number of removed rows.
+    private func remove(of person: Int32, _ ids: ClosedRange<UInt64>) -> Int {
+        var keys: [Row.Key] = []
+        rows.forEach(
+            from: .init(person: person, id: Halves(ids.lowerBound), tag: 0),
+            to: .init(person: person, id: Halves(ids.upperBound), tag: .max)
+        ) { row in
+            keys.append(row.key)
+            return true
+        }
+        for key in keys.reversed() { rows.remove(key) }
+        return keys.count
+    }
+
+    /// Copies the notifications from an id on, and removes those that are too old for the list.
+    /// - Returns: by how many rows the table has grown.
+    fileprivate func copy(_ list: NotificationList, of person: Int32, from id: UInt64) -> Int {
+        var growth = -remove(of: person, id...UInt64.max)
+        if case let oldest = list.first?.id ?? .max, oldest > 0 { growth -= remove(of: person, 0...oldest - 1) }
+        for position in list.position(of: id)..<list.count where list[position].kind.isStored {
+            let row = list.row(at: position)
+            rows.set(Row(key: .init(person: person, id: row.id, tag: row.tag), post: row.post))
+            growth += 1
+            guard let end = list[position].pollEnd else { continue }
+            rows.set(Row(key: .init(person: person, id: row.id, tag: Self.pollEnd), post: Halves(end)))
+            growth += 1
+        }
+        return growth
+    }
+}
+
+extension NotificationKind {
+    /// Whether the index file keeps this kind. It must if the kind needs a tuple that `DiskRule` includes.
+    var isStored: Bool {
+        switch self {
+        case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll: true
+        case .follow, .followRequest, .report, .severed, .undelivered, .accountNotice, .moderationWarning,
+            .addedToCollection:
+            false
+        }
+    }
+}
+
+extension BlogIndex.State {
+    /// Copies the changes of a person's notifications to the stored table.
+    mutating func saveNotifications(of person: Int) {
+        guard let id = people[person].notifications.unsavedFrom else { return }
+        people[person].notifications.unsavedFrom = nil
+        let growth = personTables.notifications.copy(people[person].notifications, of: Int32(person), from: id)
+        facts.names.use(Int32(person), times: growth)
+    }
+
+    mutating func reopenNotifications() {
+        let isKnown = people.indices.map { numbers[people[$0].name] == Int32($0) }
+        var outdated: Set<Int> = []
+        let rows = personTables.notifications.rows
+        rows.forEach { stored in
+            let (person, id) = (Int(stored.key.person), stored.key.id)
+            if stored.key.tag == StoredNotifications.pollEnd {
+                return people[person].notifications.setPollEnd(stored.post.value, of: id.value)
+            }
+            let row = NotificationList.Row(id: id, post: stored.post, tag: stored.key.tag)
+            // A sender without a name has no posts or marks left, so the notification is no longer true. The number will go to somebody else.
+            if row.from < isKnown.count, isKnown[Int(row.from)] {
+                people[person].notifications.append(row)
+            } else {
+                outdated.insert(person)
+            }
+        }
+        for person in people.indices { people[person].notifications.unsavedFrom = outdated.contains(person) ? 0 : nil }
+    }
+}

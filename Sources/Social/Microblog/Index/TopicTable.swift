@@ -1,0 +1,208 @@
+import TupleSpace
+
+/// Posts by topic: those that were posted there, and those whose message contains the topic as a `#word`.
+struct TopicTable {
+    struct Topic {
+        /// The topic's name as it was first written.
+        var name: String
+        var key: String
+        var posts: StoredList
+    }
+
+    private struct Names: StorableValue {
+        var name: String
+        var key: String
+
+        init(name: String, key: String) { (self.name, self.key) = (name, key) }
+
+        var stored: Value { [name, key].stored }
+
+        init?(stored: Value) {
+            guard let texts = [String](stored: stored), texts.count == 2 else { return nil }
+            (name, key) = (texts[0], texts[1])
+        }
+    }
+
+    /// Leads from a text to the number of a topic. Different texts may have the same `start` and `hash`.
+    private struct Entry: FlatRow, FlatKey {
+        /// The first 8 bytes of the text, so that texts with the same beginning are side by side.
+        var start: UInt64
+        var hash: UInt32
+        var number: Int32
+
+        var key: Self { self }
+
+        static func < (one: Self, other: Self) -> Bool {
+            (one.start, one.hash, one.number) < (other.start, other.hash, other.number)
+        }
+    }
+
+    /// A further topic of a post, from one of its `#words`.
+    private struct Word: FlatRow {
+        struct Key: FlatKey {
+            /// The post.
+            var id: UInt64
+            /// Counts the words of the post, in the order of the text.
+            var place: Int32
+
+            static func < (one: Self, other: Self) -> Bool {
+                one.id != other.id ? one.id < other.id : one.place < other.place
+            }
+        }
+
+        var key: Key
+        var topic: Int32
+    }
+
+    /// By number. A topic is removed with its last post.
+    private let names = StoredValues<Names>()
+    private let lists = StoredLists()
+    private let lastNumber = StoredTotal<Int32>(.max)
+    private let byKey = StoredTable<Entry>()
+    /// The keys that have accents, by their form without them.
+    private let accented = StoredTable<Entry>()
+    private let hash = StoredHash()
+    private let words = StoredTable<Word>()
+
+    /// All spellings of a topic have the same key.
+    static func key(_ name: String) -> String { Spelling.key(name) }
+
+    /// The number of topics.
+    var count: Int { byKey.count }
+
+    // MARK: - Finding topics
+
+    subscript(name: String) -> Topic? { byKey.isEmpty ? nil : number(ofKey: Self.key(name)).map(topic) }
+
+    /// The topic's number in `PostTable.Place`; nil if it has no posts.
+    func number(ofKey key: String) -> Int32? {
+        var found: Int32?
+        forEachNumber(of: key, in: byKey) { number in
+            if self.key(of: number) == key { found = number }
+            return found == nil
+        }
+        return found
+    }
+
+    func topic(numbered number: Int32) -> Topic {
+        let names = names[Self.id(number)]
+        return Topic(name: names?.name ?? "", key: names?.key ?? "", posts: lists.list(Self.id(number)))
+    }
+
+    func name(of number: Int32) -> String { names[Self.id(number)]?.name ?? "" }
+
+    func key(of number: Int32) -> String { names[Self.id(number)]?.key ?? "" }
+
+    func accentedKeys(of bare: String) -> Set<String> {
+        var keys: Set<String> = []
+        forEachNumber(of: bare, in: accented) { number in
+            if case let key = key(of: number), Spelling.withoutAccents(key) == bare { keys.insert(key) }
+            return true
+        }
+        return keys
+    }
+
+    /// The topics whose keys begin with a text.
+    func topics(beginningWith text: String) -> [Topic] {
+        let bytes = text.decomposed.utf8
+        let first = Entry(start: Self.start(bytes, filledWith: 0), hash: 0, number: 0)
+        let last = Entry(start: Self.start(bytes, filledWith: .max), hash: .max, number: .max)
+        var numbers: [Int32] = []
+        byKey.forEach(from: first, to: last) { entry in
+            numbers.append(entry.number)
+            return true
+        }
+        // In this order, each chunk of names is read once.
+        return numbers.sorted().map(topic).filter { $0.key.hasPrefix(text) }
+    }
+
+    private static func id(_ number: Int32) -> UInt64 { UInt64(UInt32(bitPattern: number)) }
+
+    private static func start(_ bytes: String.UTF8View, filledWith filler: UInt8) -> UInt64 {
+        var (start, rest) = (UInt64(0), bytes.makeIterator())
+        for _ in 0..<8 { start = start << 8 | UInt64(rest.next() ?? filler) }
+        return start
+    }
+
+    private func entry(_ text: String, _ number: Int32) -> Entry {
+        let text = text.decomposed
+        return Entry(
+            start: Self.start(text.utf8, filledWith: 0), hash: UInt32(truncatingIfNeeded: hash.of(text)), number: number
+        )
+    }
+
+    private func forEachNumber(of text: String, in table: StoredTable<Entry>, _ visit: (Int32) -> Bool) {
+        guard !table.isEmpty else { return }
+        let first = entry(text, 0)
+        table.forEach(from: first, to: Entry(start: first.start, hash: first.hash, number: .max)) { visit($0.number) }
+    }
+
+    // MARK: - Finding posts
+
+    func contains(_ id: UInt64, under name: String) -> Bool { self[name]?.posts.contains(id) ?? false }
+
+    /// The numbers of all topics that list a post.
+    /// - Parameter topic: the number of the topic that it was posted to.
+    func numbers(of id: UInt64, postedTo topic: Int32) -> [Int32] { [topic] + words(of: id).map(\.topic) }
+
+    /// The keys of a post's `#words`, in the order of the text.
+    func keys(ofWordsIn id: UInt64) -> [String] { words(of: id).map { key(of: $0.topic) } }
+
+    private func words(of id: UInt64) -> [Word] {
+        var found: [Word] = []
+        words.forEach(from: .init(id: id, place: 0), to: .init(id: id, place: .max)) { word in
+            found.append(word)
+            return true
+        }
+        return found
+    }
+
+    // MARK: - Changing
+
+    private func number(of name: String) -> Int32 {
+        let key = Self.key(name)
+        if let number = number(ofKey: key) { return number }
+        var number = lastNumber.value
+        repeat { number = number == .max ? 0 : number + 1 } while names.contains(Self.id(number))
+        lastNumber.value = number
+        names[Self.id(number)] = Names(name: name, key: key)
+        byKey.set(entry(key, number))
+        if case let bare = Spelling.withoutAccents(key), bare != key { accented.set(entry(bare, number)) }
+        return number
+    }
+
+    mutating func insert(_ id: UInt64, under name: String) -> Int32 {
+        let number = number(of: name)
+        insert(id, at: number)
+        return number
+    }
+
+    /// - Parameter number: the topic's number, as returned for an earlier post that it still has.
+    mutating func insert(_ id: UInt64, at number: Int32) { lists.set(id, in: Self.id(number), isPresent: true) }
+
+    mutating func insert(_ id: UInt64, underWord name: String) {
+        let (number, place) = (insert(id, under: name), words(of: id).count)
+        words.set(Word(key: .init(id: id, place: Int32(place)), topic: number))
+    }
+
+    mutating func remove(_ id: UInt64, _ topic: Int32) {
+        remove(id, from: topic)
+        remove(wordsOf: id)
+    }
+
+    mutating func remove(wordsOf id: UInt64) {
+        for word in words(of: id) {
+            words.remove(word.key)
+            remove(id, from: word.topic)
+        }
+    }
+
+    private mutating func remove(_ id: UInt64, from number: Int32) {
+        // The post may be removed already, because two of its words can name the same topic.
+        guard lists.set(id, in: Self.id(number), isPresent: false), lists[Self.id(number)] == nil else { return }
+        let key = key(of: number)
+        byKey.remove(entry(key, number))
+        accented.remove(entry(Spelling.withoutAccents(key), number))
+        names[Self.id(number)] = nil
+    }
+}

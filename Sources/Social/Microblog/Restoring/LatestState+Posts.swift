@@ -1,0 +1,87 @@
+import TupleSpace
+
+/// A small site's state lists all its posts. A large site's lists the newest ones, and which of the others were removed.
+extension LatestState {
+    /// What a state knows about the posts below those that it lists.
+    struct OlderPosts: Equatable, Sendable {
+        /// All posts from this id on are listed.
+        var below: UInt64
+        var count: Int
+        /// In ascending order. It has all that were removed after the time `since`.
+        var removed: [UInt64] = []
+        var since: UInt64
+
+        var tuples: [[Value]] {
+            [[.string("older posts"), .id(below), .int(Int64(count)), .id(since)]]
+                + PackedIDs(removed).values.map { [.string("removed posts"), $0] }
+        }
+    }
+
+    /// The numbers of posts and of edits that a state lists, unless it must be whole.
+    static let listedPosts = 100_000
+    private static let listedEdits = 20_000
+    /// The rows that are read under the index's lock in one go. Other requests get their turn in between.
+    private static let rowsAtOnce = 5_000
+
+    /// Replaces the posts and the edits by those of the index. It needs `lastBackup` and `rights`.
+    /// - Parameter limit: the number of posts that are listed if that is enough for a restore; nil to list all.
+    mutating func updatePosts(from index: BlogIndex, limit: Int?) {
+        let now = index.clock.now
+        let since = index.write { state in
+            if state.localPosts.removalsSince.value == .max { state.localPosts.removalsSince.value = now }
+            return state.localPosts.removalsSince.value
+        }
+        // Release 0.2.0 reads only whole lists. And a new index has missed removals, which a restore of the last backup must know.
+        let isWhole = rights == nil || lastBackup.map { $0.time < since } ?? false
+        let wanted = isWhole ? .max : limit ?? .max
+        var (ids, count) = ([UInt64](), 0)
+        while ids.count < wanted, ids.last != 0 {
+            let (last, atOnce) = (ids.last.map { $0 - 1 } ?? .max, min(Self.rowsAtOnce, wanted - ids.count))
+            let (next, all) = index.read { ($0.localPosts.ids.highest(atOnce, upTo: last), $0.localPosts.ids.count) }
+            if ids.isEmpty { count = all }
+            ids += next
+            if next.count < atOnce { break }
+        }
+        older = nil
+        if ids.count == wanted, count > wanted, let below = ids.last {
+            let removed = Self.newest(.max, in: \.removals, below: below, index).map(\.id)
+            let since = index.read(\.localPosts.removalsSince.value)
+            older = OlderPosts(below: below, count: count - wanted, removed: removed.reversed(), since: since)
+        }
+        packedPosts = PackedIDs(ids.reversed())
+        guard rights != nil else { return }
+        let edits = Self.newest(limit == nil ? .max : Self.listedEdits, in: \.edits, below: nil, index)
+        rights?.edits = Dictionary(edits.map { ($0.value, $0.id) }, uniquingKeysWith: max)
+    }
+
+    private static func newest(
+        _ limit: Int, in table: KeyPath<LocalPosts, StoredIDTable<UInt64>>, below: UInt64?, _ index: BlogIndex
+    ) -> [(id: UInt64, value: UInt64)] {
+        var rows: [(id: UInt64, value: UInt64)] = []
+        while rows.count < limit {
+            let (below, atOnce) = (rows.last?.id ?? below, min(rowsAtOnce, limit - rows.count))
+            let next = index.read { $0.localPosts[keyPath: table].newest(atOnce, above: nil, below: below) }
+            rows += next
+            if next.count < atOnce { break }
+        }
+        return rows
+    }
+
+    // MARK: - After a restore
+
+    // These are for the whole state of the restored site.
+
+    func posts(deletedIn later: LatestState, _ clock: ClusterClock) -> [TupleID] {
+        let (kept, removed) = (Set(later.posts), Set(later.older?.removed ?? []))
+        return posts.filter { $0 < later.older?.below ?? 0 ? removed.contains($0) : !kept.contains($0) }
+            .map { TupleID($0) }.filter { clock.time(of: $0) <= later.time }
+    }
+
+    /// The number of the later state's posts that this one lacks.
+    func lostPosts(of later: LatestState) -> Int {
+        let (posts, removed) = (posts, Set(later.older?.removed ?? []))
+        let listed = Set(later.posts).subtracting(posts).count
+        guard let older = later.older else { return listed }
+        return listed + max(0, older.count - posts.count { $0 < older.below && !removed.contains($0) })
+    }
+}

@@ -1,0 +1,46 @@
+/// The posts whose rows in the search file may be outdated. It is a part of the index, so it survives a restart, however far the search is behind.
+///
+/// The two files reach the disk at different times. So a post stays here until the search file is known to be durable.
+struct SearchBacklog {
+    /// Names a backlog, and how often it has forgotten posts. A search file with another mark may lack any change.
+    struct Mark: BitwiseCopyable, Equatable, Sendable {
+        /// 0 until a search follows this backlog. Nothing is noted before that.
+        var identity: Int64 = 0
+        var syncs: Int64 = 0
+    }
+
+    private let waiting = StoredIDs()
+    private let taken = StoredIDs()
+    private let storedMark = StoredTotal(Mark())
+
+    var mark: Mark { storedMark.value }
+    var isEmpty: Bool { waiting.isEmpty }
+    /// The number of posts that wait for the search file to become durable.
+    var takenCount: Int { taken.count }
+
+    func note(_ post: UInt64) { if mark.identity != 0 { waiting.set(post, isPresent: true) } }
+
+    /// Call this after a start or a failure. The rows of the posts that were taken may be lost.
+    func resume() -> Mark {
+        if mark.identity == 0 { storedMark.value.identity = .random(in: 1 ... .max) }
+        for post in taken.lowest(.max) { waiting.set(post, isPresent: true) }
+        return mark
+    }
+
+    /// The oldest posts that wait, in ascending order.
+    func take(_ limit: Int) -> [UInt64] {
+        let posts = waiting.lowest(limit)
+        for post in posts {
+            waiting.set(post, isPresent: false)
+            taken.set(post, isPresent: true)
+        }
+        return posts
+    }
+
+    /// Call this once the rows of all taken posts are durable, together with the new mark.
+    func forgetTaken(at mark: Mark) {
+        guard mark.identity == self.mark.identity else { return }
+        storedMark.value = mark
+        for post in taken.lowest(.max) { taken.set(post, isPresent: false) }
+    }
+}
