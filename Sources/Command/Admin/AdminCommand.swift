@@ -24,7 +24,7 @@ struct AdminCommand: ParsableCommand {
             InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
-            SecondFactorCommand.self, ReplaceSecretsCommand.self, ReopenCommand.self,
+            SecondFactorCommand.self, ReplaceSecretsCommand.self, ReopenCommand.self, RebuildIndexCommand.self,
             TokenCommand.self,
             PolicyCommand.self,
         ])

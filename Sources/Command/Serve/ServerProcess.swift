@@ -25,6 +25,7 @@ struct ServerProcess {
     private var parent: ServiceManager? { endsWithInput ? .parent : nil }
     private let sockets: InheritedSockets
     private let screen = PostScreen()
+    private let indexKeeper: IndexKeeper
     /// Connections that arrived while no server ran wait at most this long until this server has caught up.
     private static let readyWithin = Duration.seconds(10)
 
@@ -33,12 +34,24 @@ struct ServerProcess {
         self.endsWithInput = endsWithInput
         let environment = ProcessInfo.processInfo.environment
         sockets = InheritedSockets(environment, at: plan.storedPorts, ServiceManager(environment))
+        indexKeeper = IndexKeeper(directory: plan.configuration.dataDirectory) {
+            plan.log.say($0)
+        } endProcess: {
+            Self.fail(plan, because: $0)
+        }
+    }
+
+    private static func fail(_ plan: ServePlan, because reason: String) -> Never {
+        plan.log.logger.critical("server \(plan.configuration.plan.name) cannot go on: \(reason)")
+        // A clean stop could hang after a failure. Everything that matters is on the disk.
+        _exit(ExitCode.failed.rawValue)
     }
 
     func run() async throws {
         var configuration = plan.configuration
         configuration.awaitsRestoreIfRestored = true
         configuration.screen = { [screen] in screen.refusal(of: $1, under: $2, in: $3) }
+        configuration.derivedFile = DerivedFile(indexKeeper)
         let own = configuration.plan
         let log = self.log
         log.say(
@@ -72,6 +85,7 @@ struct ServerProcess {
         let announcement = isMember ? nil : announce(server)
         let end = await serveUntilAsked(server, signals, removals)
         announcement?.cancel()
+        await blocking { [indexKeeper] in indexKeeper.waitForLastSave() }
         await blocking { server.stop() }
         switch end {
         case .asked: break
@@ -104,11 +118,7 @@ struct ServerProcess {
                         let place = index.map { " at log index \($0)" } ?? ""
                         onRemoved("server \(name) was removed from the cluster\(place)")
                     },
-                    onFailure: { reason in
-                        log.logger.critical("server \(name) cannot go on: \(reason)")
-                        // A clean stop could hang after a failure. Everything that matters is on the disk.
-                        _exit(ExitCode.failed.rawValue)
-                    })
+                    onFailure: { [plan] in Self.fail(plan, because: $0) })
             }
         } catch {
             guard error.needsBackup else { throw error }
@@ -119,7 +129,7 @@ struct ServerProcess {
     private func adviceOnBackups() async -> String {
         let place = plan.backups.location
         let listing = Task { try await place.backups() }
-        guard let newest = try? await listing.value(within: .seconds(10)).last else {
+        guard let newest = try? await listing.value(within: .seconds(10))?.last else {
             return
                 "There is no backup in \(place): restore one from elsewhere with `starling operator snapshot restore`"
         }
@@ -225,6 +235,7 @@ struct ServerProcess {
         var configuration = plan.gateway
         configuration.microblog.blobs = server.blobs
         configuration.microblog.screen = screen
+        configuration.microblog.indexKeeper = indexKeeper
         if plan.configuration.isEncrypted {
             let keys = server.plan.keys
             configuration.microblog.serverKeys = .init(publicKey: keys.publicKey.bytes, secretKey: keys.secretKey)

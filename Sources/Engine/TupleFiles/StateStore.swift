@@ -24,14 +24,17 @@ package final class StateStore<Files: FileSystem>: Sendable {
     /// - Parameters:
     ///   - needsFull: whether `full` must find it afterwards.
     ///   - goesOn: called after each piece, and can stop the work.
-    ///   - beforeFinishing: called before the snapshot gets its name.
+    ///   - mayFinish: called before the snapshot gets its name, and can stop the work, too.
     /// - Returns: the bytes of the state in the snapshot.
     package func write(
         _ image: StateImage, as metadata: SnapshotMetadata, needsFull: Bool, goesOn: () -> Bool = { true },
-        beforeFinishing: () -> Void = {}
+        mayFinish: () -> Bool = { true }
     ) throws(TupleFileError) -> UInt64 {
         if needsFull, image.file != nil { try writeFull(image, as: metadata, goesOn) }
-        return try write(image, isThin: image.file != nil, metadata, to: snapshots, goesOn, beforeFinishing)
+        return try write(image, isThin: image.file != nil, metadata, to: snapshots, goesOn) {
+            () throws(TupleFileError) in
+            guard mayFinish() else { throw .stopped }
+        }
     }
 
     /// Writes only the full copy of a state that has a tuple file.

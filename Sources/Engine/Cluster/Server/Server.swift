@@ -34,6 +34,7 @@ public struct ServerConfiguration: Sendable {
     package var awaitsRestoreIfRestored = false
     /// Sees the commands of native clients and of this server's gateways.
     package var screen: CommandScreen?
+    package var derivedFile: DerivedFile?
     /// Members to listen and talk to until this server is a member and has entries of a leader. A server needs them if it joins, or if keys or addresses
     /// changed while it was away. Until then they have precedence over the configuration.
     public var memberFile: [Member] = []
@@ -168,7 +169,8 @@ public final class Server: Sendable {
         store = LocalTupleStore(client: localClient, rightsLog: RightsLog(write: log))
         storage = StorageThread(log: recovery.log, inbox: inbox, meters: meters, onNotice: warn, onFailure: onFailure)
         snapshots = SnapshotThread(
-            states: recovery.states, inbox: inbox, meters: meters, onProgress: log, onNotice: warn)
+            states: recovery.states, inbox: inbox, meters: meters, derivedFile: configuration.derivedFile,
+            onProgress: log, onNotice: warn)
         tupleFile = TupleFileThreads(tuples, inbox: inbox, tell: tell)
         let files = BlobDirectory(
             OwnedDirectory.blobs(in: configuration.dataDirectory), files: PosixFileSystem(),
@@ -200,6 +202,7 @@ public final class Server: Sendable {
             id: node, cluster: cluster, recovered: recovery.recovered, machine: recovery.machine,
             settings: configuration.settings, now: .current, seed: .random(in: 1 ... .max))
         (replica.newestSnapshotBytes, replica.screen) = (recovery.snapshotBytes, configuration.screenOfClients)
+        configuration.derivedFile?.attach(to: &replica, recovered: recovery.recovered, in: directory, localClient.feeds)
         // Do this now. Otherwise the first request would be told that there are no other servers.
         ownBlobs.update(BlobMembers(of: replica))
         try start(

@@ -33,10 +33,11 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
     private let inbox: ReplicaInbox
     private let meters: Meters
     private let onNotice: @Sendable (String) -> Void
+    private let derivedFile: DerivedFile?
     private let ended = WorkQueue<Void>()
 
     init(
-        states: StateStore<Files>, inbox: ReplicaInbox, meters: Meters,
+        states: StateStore<Files>, inbox: ReplicaInbox, meters: Meters, derivedFile: DerivedFile?,
         onProgress: @escaping @Sendable (String) -> Void,
         onNotice: @escaping @Sendable (String) -> Void
     ) {
@@ -44,6 +45,7 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         self.onProgress = onProgress
         self.inbox = inbox
         self.meters = meters
+        self.derivedFile = derivedFile
         self.onNotice = onNotice
     }
 
@@ -104,12 +106,14 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
             let bytes = try states.write(snapshot.image, as: snapshot.metadata, needsFull: snapshot.needsFull) {
                 defer { pace.goesOn(at: .current) }
                 return rest(until: pace.rest(at: .current), &receiver)
+            } mayFinish: {
+                derivedFile?.prepareForSnapshot(snapshot.metadata.index.rawValue) ?? true
             }
             if snapshot.needsFull, snapshot.image.file != nil { keepFullCopy(snapshot.metadata.index) }
             meters.savedSnapshot(nanoseconds: MonotonicTime.current.since(began), bytes: bytes)
             inbox.post(.snapshotTaken(snapshot.metadata, bytes: Int(clamping: bytes), keepFrom: snapshot.keepFrom))
         } catch {
-            if case .stopped = error { return }
+            if case .stopped = error { return inbox.post(.snapshotNotTaken(keepFrom: snapshot.keepFrom)) }
             meters.snapshotFailed()
             onNotice("no snapshot could be written (it will be tried again): \(error)")
             inbox.post(.snapshotNotTaken(keepFrom: snapshot.keepFrom))

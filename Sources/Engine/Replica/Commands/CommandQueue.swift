@@ -96,4 +96,5 @@ struct ApplyQueue: Sendable {
     var apart: LogIndex?
     /// The last entry that answered clients of other servers, if the leader has not announced its commit yet.
     var awaitedByPeer: LogIndex?
+    var milestone: Milestone?
 }

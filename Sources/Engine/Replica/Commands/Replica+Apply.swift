@@ -18,6 +18,7 @@ extension Replica {
             if applying.offsetInEntry == 0 {
                 applying.entries.removeFirst()
                 applying.bytesInPass += entry.payload.count
+                reportMilestone()
             }
             if inParts, !effects.replies.isEmpty { return }
         }

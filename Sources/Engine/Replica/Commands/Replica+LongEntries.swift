@@ -64,6 +64,7 @@ extension Replica {
         applied = result.applied
         applying.offsetInEntry = entry.payload.count
         publishApplied(of: entry)
+        reportMilestone()
         announceCommit()
         serveReads()
         // Otherwise a series of long entries would keep the move waiting.
