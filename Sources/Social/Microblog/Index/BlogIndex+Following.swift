@@ -151,14 +151,26 @@ extension BlogIndex {
             try await apply(feed) { request.yield() }
             return nil
         } or: { [self] () throws(Failure) -> IndexBuild? in
-            guard await requests.first(where: { true }) != nil,
-                let build = try await IndexBuild.building(self, from: store, isComplete: true)
-            else { return nil }
-            return try await build.catchUp(to: try await position(of: store, .local)) ? build : nil
+            guard await requests.first(where: { true }) != nil else { return nil }
+            return await buildSuccessor(from: store)
         }
         // The present index has advanced meanwhile, and readers must never go back in time.
         guard let build, try await build.catchUp(to: try await position(of: store, .local)) else { return nil }
         return build
+    }
+
+    /// Tries until it succeeds. A failure, such as too many writes during the build, must not end the index that is in use.
+    /// - Returns: nil if the task is cancelled or the server stops.
+    private func buildSuccessor(from store: any TupleStore) async -> IndexBuild? {
+        repeat {
+            do throws(Failure) {
+                let build = try await IndexBuild.building(self, from: store, isComplete: true)
+                return try await build?.catchUp(to: try await position(of: store, .local)) == true ? build : nil
+            } catch {
+                log.record(error, failingTo: "rebuild the index")
+            }
+        } while await Task.pause(for: Self.steadyTime)
+        return nil
     }
 
     /// Builds an index from what this server has, and follows it until there is a leader. The index is loaded again then, even if an earlier one
