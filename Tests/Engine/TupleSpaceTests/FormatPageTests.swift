@@ -105,6 +105,7 @@ struct FormatPageTests {
             "set token": .setToken(token), "remove token": .removeToken(token.digest),
             "raise the feature level to 4": .raiseLevel(4),
             "remove what ann wrote": .clear(user: "ann"), "limit the memory to 1 GiB": .limitMemory(1 << 30),
+            "limit the disk to 1 TiB": .limitDisk(1 << 40),
             "drop what is held of b before 258": .dropHeld(space: "b", before: TupleID(258)),
             "write nil to b under key k": .keyed(key: "k", digest: [0xAA, 0xBB], .write(.null, in: "b")),
         ]
@@ -118,7 +119,8 @@ struct FormatPageTests {
             "count any in blog": .count(space: "blog", template: Template(.any)),
             "10 spaces behind b": .spaces(after: "b", limit: 10), "10 spaces": .spaces(after: nil, limit: 10),
             "policy of b": .policy(space: "b"), "10 tokens": .tokens(after: nil, limit: 10),
-            "10 tokens behind": .tokens(after: token.digest, limit: 10), "memory of ann": .memory(of: ["ann"]),
+            "10 tokens behind": .tokens(after: token.digest, limit: 10), "disk of ann": .disk(of: ["ann"]),
+            "memory of ann": .memory(of: ["ann"]),
             "held of b before 258": .held(space: "b", before: TupleID(258)),
             "10 hidden of b behind 258": .hidden(space: "b", after: TupleID(258), limit: 10),
             "counts of b": .counts(space: "b"), "locate 258 in b": .locate(space: "b", id: TupleID(258)),

@@ -142,7 +142,8 @@ struct ManualLimitTests {
         "unknown remote users whom one person mentions": GatewayLimits.unknownMentions,
 
         "remote posts that expire": FederationLimits.posts,
-        "bytes of those posts, or a quarter of the memory for tuples if that is less": FederationLimits.postMemory,
+        "bytes of those posts, or a quarter of the [limit for posts](#disk) if that is less": FederationLimits
+            .postMemory,
         "days that they stay after their last reply or boost": days(FederationLimits.postMilliseconds),
         "remote accounts that at most liked or boosted something": FederationLimits.people,
         "days that an unused remote account stays": days(FederationLimits.personMilliseconds),
