@@ -95,7 +95,7 @@ class Run:
 
     def check_posts(self, posts: subprocess.Popen[str]) -> None:
         output, _ = posts.communicate(timeout=600)
-        result = json.loads(output) if posts.returncode == 0 else {"written": 0, "problems": ["the writer of posts has failed"]}
+        result: dict[str, Any] = json.loads(output) if posts.returncode == 0 else {"written": 0, "problems": ["no posts were written"]}
         moves = sum(self.servers.path(f"{name}.log").read_text(errors="replace").count("to the tuple file in") for name in NAMES)
         say(f"{result['written']:,} posts were written, and the servers moved posts to disk {moves} times")
         self.servers.unexpected += result["problems"] + ([] if moves else ["no posts have moved to disk"])
