@@ -10,8 +10,8 @@ struct UsageCommand: AsyncParsableCommand {
               starling admin usage --json
               starling admin usage --delete-tuples mallory
 
-            Pictures are on the disks, and tuples in the memory of all servers. Admins delete pictures that nobody needs on the \
-            page /admin/storage, which also shows the free space. The pictures of starling-server are in previews of links.
+            Pictures and posts are on the disks of all servers, and other tuples in their memory. Admins delete pictures that \
+            nobody needs on the page /admin/storage, which also shows the free space. The pictures of starling-server are in previews of links.
             """)
 
     @OptionGroup var connection: ConnectionOptions

@@ -18,7 +18,8 @@ struct DemoCommand: AsyncParsableCommand {
 
             For a large demo, `--fortunes /usr/share/games/fortunes` adds 15,000 quotations of Debian's package fortunes.
 
-            While it runs you can type: status, kill NAME, stop NAME, start NAME, quit.
+            While it runs you can type: status, kill NAME, stop NAME, start NAME, quit. `cut NAME` separates a server from the \
+            others, `pause NAME` freezes it, and `heal` ends both.
             """)
 
     @Option(

@@ -7,7 +7,7 @@ import TupleSpace
 
 struct ExportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "export", abstract: "Export all posts, as a line of JSON each.",
+        commandName: "export", abstract: "Export the posts of the space blog, as a line of JSON each.",
         discussion: """
               starling export > history.jsonl
               starling export --out history.jsonl

@@ -12,7 +12,8 @@ struct TupleShellCommand: AsyncParsableCommand {
 
               starling tuple shell jobs < commands.txt   prints results only
 
-            The commands are those of `starling tuple`, without the space, and `use SPACE`, `help` and `exit`. Tab \
+            The commands are those of `starling tuple`, without the space, and `use SPACE`, `help` and `exit`. Linda's \
+            `out`, `in` and `rd` stand for write, take and read, and the last two wait; `inp` and `rdp` do not. Tab \
             completes, and Ctrl-C stops the running command: a waiting take then takes nothing. The last 1,000 lines are \
             saved in ~/.local/state/starling/tuple-history ($XDG_STATE_HOME).
 
