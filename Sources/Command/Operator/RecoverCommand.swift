@@ -4,6 +4,7 @@ import Cluster
 import Glibc
 import InputFiles
 import Raft
+import TupleFiles
 import TupleSpace
 import WriteAheadLog
 import ZeroMQ
@@ -64,6 +65,7 @@ struct RecoverCommand: ParsableCommand {
             throw CLIError(
                 .failed, "\(files.planPath) is a plan of the current cluster: name another directory with --out")
         }
+        try verifyTupleFile(recovery)
         for line in explanation(survey, own) { Terminal.line(line) }
         try confirm(own.name)
 
@@ -84,6 +86,21 @@ struct RecoverCommand: ParsableCommand {
         )
         Terminal.line("If the site federates, federation is paused. Resume it with: starling admin federation on")
         try finish(new, files)
+    }
+
+    /// The operator will delete the data of the other survivors, so this server must have all old posts.
+    private func verifyTupleFile(_ recovery: OfflineRecovery<PosixFileSystem>) throws(CLIError) {
+        guard let place = recovery.snapshot else { return }
+        // The check reports a failure of the file itself.
+        let tuples = TupleFolder(UserDirectories.expanded(data), files: PosixFileSystem(), settings: .init()) { _ in }
+        do throws(TupleFileError) {
+            try StateStore(snapshots: recovery.store, tuples: tuples).verifyTupleFile(of: place) {
+                Terminal.progress("reading the tuple file\n")
+            }
+        } catch {
+            throw CLIError(
+                .failed, "this server has lost its old posts (\(error)): choose another survivor, or restore a backup")
+        }
     }
 
     private var emptyState: [UInt8] {

@@ -9,6 +9,7 @@ import Localization
 import Microblog
 import Raft
 import StarlingClient
+import Timeouts
 import TupleSpace
 import WriteAheadLog
 
@@ -99,7 +100,13 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
 
     /// - Returns: the snapshot's log index.
     private func fetch(_ client: StarlingClient, to target: String) async throws(Failure) -> UInt64 {
+        let notice = Task {
+            guard await Task.pause(for: .seconds(2)) else { return }
+            Terminal.progress("the server writes a snapshot; on a large site, that takes minutes\n")
+        }
+        defer { notice.cancel() }
         var piece = try await client.snapshotPiece(SnapshotPieceRequest())
+        notice.cancel()
         let bar = ProgressBar(
             "fetching a snapshot of \(Figures.grouped(Int(clamping: piece.total >> 10))) KiB",
             total: Int(clamping: piece.total))

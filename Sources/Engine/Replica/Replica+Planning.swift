@@ -40,7 +40,7 @@ extension Replica {
     public var needsAnotherPass: Bool {
         !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick
             || commands.batch.isEmpty && (commands[.short].canAdvance || commands[.long].canAdvance)
-            || snapshots.installing == nil && reads.long.canBegin
+            || snapshots.installing == nil && reads.canBeginLane
             || snapshots.installing == nil && applying.apart == nil
                 && (!applying.entries.isEmpty || settings.tupleFile != nil && machine.hasCopies)
     }

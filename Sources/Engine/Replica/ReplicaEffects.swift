@@ -76,7 +76,7 @@ public struct ReplicaEffects: Sendable {
     public var replies: [ReplyRange] = []
     public var replyBytes = ByteWriter()
     /// Queries that take long. Answer them on another thread, and call `answered`.
-    public var longReads: LongReadsToAnswer?
+    public var longReads: [LongReadsToAnswer] = []
     public var events: [EventDelivery] = []
     public var endedSubscriptions: [(token: RequestToken, failure: Failure)] = []
     public var snapshotToTake: SnapshotToTake?
@@ -102,7 +102,7 @@ public struct ReplicaEffects: Sendable {
 
     public var isEmpty: Bool {
         messages.isEmpty && writes.isEmpty && replies.isEmpty && events.isEmpty && endedSubscriptions.isEmpty
-            && longReads == nil && snapshotToTake == nil && snapshotToLoad == nil && snapshotReads.isEmpty
+            && longReads.isEmpty && snapshotToTake == nil && snapshotToLoad == nil && snapshotReads.isEmpty
             && snapshotChunks.isEmpty && tuplesToMove == nil && entryToApply == nil
             && notices.isEmpty && fatal == nil && clusterOutcomes.isEmpty && !membersChanged
     }
@@ -112,7 +112,7 @@ public struct ReplicaEffects: Sendable {
         writes.removeAll(keepingCapacity: true)
         replies.removeAll(keepingCapacity: true)
         replyBytes.reset()
-        longReads = nil
+        if !longReads.isEmpty { longReads = [] }
         events.removeAll(keepingCapacity: true)
         endedSubscriptions.removeAll(keepingCapacity: true)
         snapshotToTake = nil

@@ -138,8 +138,7 @@ public final class StarlingClient: TupleStore, Sendable {
     /// Returns bytes of a snapshot file of the connected server, for a backup. Only operators may call this.
     /// - Throws: if the connected server does not have this snapshot. It may have deleted it, or the client may have changed to another server.
     public func snapshotPiece(_ request: SnapshotPieceRequest) async throws(Failure) -> SnapshotPiece {
-        let answer = try await store.send(
-            .snapshotPiece(request), wait: request.index == 0 ? .milliseconds(300_000) : .none)
+        let answer = try await store.send(.snapshotPiece(request), wait: request.index == 0 ? .forever : .none)
         return try answer.decode("piece of a snapshot") { reader throws(MalformedBytes) in
             try SnapshotPiece(from: &reader)
         }

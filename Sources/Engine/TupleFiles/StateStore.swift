@@ -56,6 +56,8 @@ package final class StateStore<Files: FileSystem>: Sendable {
         do throws(TupleFileError) {
             try rethrowing {
                 try image.encode(isThin: isThin) { piece in
+                    // A full copy may be larger than the free space, which the log needs.
+                    if !isThin, image.file != nil { try tuples.requireRoom(for: UInt64(piece.count)) }
                     try snapshotting { () throws(SnapshotError) in try writer.write(piece) }
                     guard goesOn() else { throw TupleFileError.stopped }
                 }
@@ -76,9 +78,7 @@ package final class StateStore<Files: FileSystem>: Sendable {
     /// - Throws: if there is only a thin one.
     package func full(_ place: SnapshotPlace, isBeginning: Bool = true) throws(SnapshotError) -> SnapshotStore<Files> {
         if (try? snapshots.fullCopies.places())?.contains(place) == true { return snapshots.fullCopies }
-        guard isBeginning else { return snapshots }
-        var reader = try snapshots.reader(place)
-        guard try reader.nextChunk().map(StateImage.isThin) ?? false else { return snapshots }
+        guard isBeginning, try isThin(place) else { return snapshots }
         throw .damaged(
             file: snapshots.file(place), reason: "it lacks the tuples of the tuple file, and has no full copy")
     }
@@ -97,6 +97,27 @@ package final class StateStore<Files: FileSystem>: Sendable {
             guard goesOn(bytes) else { throw .stopped }
         }
         return try loader.finish(nil)
+    }
+
+    /// Removes the tuple files that no state uses, and then loads a full snapshot. This is for a disk without room for two files.
+    /// - Precondition: the snapshot is intact, and no earlier one is needed.
+    package func loadInPlaceOfOthers(_ place: SnapshotPlace) throws(TupleFileError) -> StateMachine {
+        try tuples.removeUnused()
+        return try load(place)
+    }
+
+    /// Reads all of a snapshot's tuple file, if it has one, and compares it with its sums.
+    /// - Parameter begins: called if there is such a file.
+    package func verifyTupleFile(of place: SnapshotPlace, begins: () -> Void) throws(TupleFileError) {
+        let isThin = try snapshotting { () throws(SnapshotError) in try self.isThin(place) }
+        guard isThin, let file = try load(place).capture().file as? TupleFile else { return }
+        begins()
+        try TupleFileWriter(file, in: tuples).check { true }
+    }
+
+    private func isThin(_ place: SnapshotPlace) throws(SnapshotError) -> Bool {
+        var reader = try snapshots.reader(place)
+        return try reader.nextChunk().map(StateImage.isThin) ?? false
     }
 
     // MARK: - Pruning

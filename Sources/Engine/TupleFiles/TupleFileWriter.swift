@@ -4,6 +4,8 @@ import WriteAheadLog
 
 /// Inserts and deletes the rows of a tuple file, many in each transaction. A file has one writer at a time.
 struct TupleFileWriter {
+    private typealias Rows = ArraySlice<FileTuple>
+
     private struct Posting: Comparable {
         var key: Int64
         var id: UInt64
@@ -71,6 +73,7 @@ struct TupleFileWriter {
 
     /// Makes all changes durable, as the contents for a state. Deleted rows are then in none of the database's files.
     mutating func finish(index: UInt64, lastID: UInt64) throws(TupleFileError) -> TupleFileReference {
+        try commit()
         progress.finished = index
         progress.lastID = lastID
         try commit()
@@ -81,15 +84,33 @@ struct TupleFileWriter {
         return TupleFileReference(name: file.name, index: index, lastID: lastID)
     }
 
+    /// Writes the gathered changes, deletions first. On a nearly full disk, it uses several smaller transactions.
     mutating func commit() throws(TupleFileError) {
+        var rows = removed.count + added.count
+        repeat {
+            do throws(TupleFileError) {
+                let gone = removed.prefix(rows)
+                let new = added.prefix(rows - gone.count)
+                try commit(removing: gone, adding: new)
+                removed.removeFirst(gone.count)
+                added.removeFirst(new.count)
+            } catch {
+                guard case .noRoom = error, rows > 1 else { throw error }
+                rows /= 2
+            }
+        } while !removed.isEmpty || !added.isEmpty
+        bytes = 0
+    }
+
+    private mutating func commit(removing removed: Rows, adding added: Rows) throws(TupleFileError) {
         let (gone, new) = (try postings(of: removed), try postings(of: added))
-        try requireRoom(postings: gone.count + new.count)
+        try requireRoom(for: added, removing: removed.count, postings: gone.count + new.count)
         var progress = progress
         try storing { () throws(StorageError) in
             try database.execute("BEGIN")
             do throws(StorageError) {
-                try delete(gone, &progress)
-                try insert(new, &progress)
+                try delete(removed, gone, &progress)
+                try insert(added, new, &progress)
                 try progress.write(to: database)
                 try database.execute("COMMIT")
             } catch {
@@ -99,10 +120,9 @@ struct TupleFileWriter {
             }
         }
         self.progress = progress
-        (added, removed, bytes) = ([], [], 0)
     }
 
-    private func delete(_ postings: [Posting], _ progress: inout FileProgress) throws(StorageError) {
+    private func delete(_ removed: Rows, _ postings: [Posting], _ progress: inout FileProgress) throws(StorageError) {
         for tuple in removed {
             try database.run("DELETE FROM tuples WHERE id = ?", .word(tuple.id))
             progress.tupleSum &-= FileProgress.checksum(of: tuple)
@@ -114,7 +134,7 @@ struct TupleFileWriter {
         }
     }
 
-    private func insert(_ postings: [Posting], _ progress: inout FileProgress) throws(StorageError) {
+    private func insert(_ added: Rows, _ postings: [Posting], _ progress: inout FileProgress) throws(StorageError) {
         for tuple in added {
             try tuple.bytes.withUnsafeBufferPointer { (bytes) throws(StorageError) in
                 _ = try database.run(
@@ -134,7 +154,7 @@ struct TupleFileWriter {
     }
 
     /// In the order of the table, so that each page is written once.
-    private func postings(of tuples: [FileTuple]) throws(TupleFileError) -> [Posting] {
+    private func postings(of tuples: Rows) throws(TupleFileError) -> [Posting] {
         var postings: [Posting] = []
         for tuple in tuples {
             let start = postings.count
@@ -150,13 +170,12 @@ struct TupleFileWriter {
     }
 
     /// A failed write would end the process, because the readers share the file. So a transaction begins only if its worst case fits.
-    private func requireRoom(postings: Int) throws(TupleFileError) {
+    private func requireRoom(for added: Rows, removing removed: Int, postings: Int) throws(TupleFileError) {
         let pages = try storing { () throws(StorageError) in try database.run("PRAGMA page_count").first ?? 0 }
-        let rewritten = UInt64(min(Int64(postings + removed.count), pages)) * Self.pageBytes
+        let rewritten = UInt64(min(Int64(postings + removed), pages)) * Self.pageBytes
         // New rows are written twice, to the log and to the database, and pages may be half empty.
-        let needed = rewritten + 4 * UInt64(bytes + 32 * postings) + folder.settings.freeBytesKept
-        let free = try accessing { () throws(FileSystemError) in try folder.files.freeBytes(at: folder.path) }
-        guard free >= needed else { throw .noRoom(path: file.database.path, needed: needed, free: free) }
+        let bytes = added.reduce(0) { $0 + $1.bytes.count }
+        try folder.requireRoom(for: rewritten + 4 * UInt64(bytes + 32 * postings))
     }
 
     private func damage(_ detail: String) -> StorageError { StorageError(file.database.path, .damage(detail)) }

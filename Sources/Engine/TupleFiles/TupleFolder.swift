@@ -54,6 +54,12 @@ package final class TupleFolder: Sendable {
         return "\(path)/\(Self.prefix)\(String(repeating: "0", count: 16 - digits.count))\(digits)\(Self.suffix)"
     }
 
+    func requireRoom(for bytes: UInt64) throws(TupleFileError) {
+        let free = try accessing { () throws(FileSystemError) in try files.freeBytes(at: path) }
+        let needed = bytes + settings.freeBytesKept
+        guard free >= needed else { throw .noRoom(path: path, needed: needed, free: free) }
+    }
+
     // MARK: - Opening
 
     /// Makes an empty file, in place of any that has this name.

@@ -61,8 +61,8 @@ import Waiting
     }
 
     /// A server may meet the damage by itself, while it builds an index.
-    private func expectEnd(of name: String, _ cluster: TestCluster) async throws {
-        try cluster.start(name, Self.small)
+    private func expectEnd(of name: String, _ cluster: TestCluster, _ flags: [String] = []) async throws {
+        try cluster.start(name, Self.small + flags)
         try await eventually("\(name) meets the damage") {
             let read = try? await send(
                 "read", #"{"template": ["details", null, 3, null]}"#, to: cluster.httpAddress(name))
@@ -89,6 +89,24 @@ import Waiting
             for name in cluster.names { cluster.kill(name) }
             try await cluster.startAll(Self.small)
             for name in cluster.names { try await expectAll(at: cluster.httpAddress(name)) }
+
+            // After the loss of a majority, only a survivor with an intact file can become a cluster.
+            for name in cluster.names { cluster.kill(name) }
+            try damage("b", cluster)
+            func recover(_ name: String) async throws -> Program.Result {
+                try await Program.run(
+                    ["operator", "recover", "--yes", "--data", "data-\(name)", "--out", "new-\(name)"],
+                    in: cluster.directory)
+            }
+            let refused = try await recover("b")
+            #expect(refused.code == 1 && refused.errors.contains("choose another survivor"), "\(refused)")
+            try #require(try await recover("a").code == 0)
+            // Its snapshots still list three servers.
+            try damage("a", cluster)
+            try await expectEnd(of: "a", cluster, ["--plan", "new-a/a.plan.json"])
+            let alone = try await Program.run(
+                cluster.serveArguments("a") + ["--plan", "new-a/a.plan.json"], in: cluster.directory)
+            #expect(alone.code == 1 && alone.errors.contains("no peers that could repair it"), "\(alone)")
         }
     }
 

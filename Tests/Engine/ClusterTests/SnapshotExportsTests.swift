@@ -10,21 +10,23 @@ struct SnapshotExportsTests {
     @Test("A request made while a snapshot is in progress is served by the next one") func wishes() {
         var exports = SnapshotExports()
         #expect(exports.isIdle && !exports.wantsNewer(than: .zero, at: .zero))
-        exports.wish(LogIndex(10))
+        exports.wish(LogIndex(10), at: .zero)
         // The snapshot in progress lacks the last entries.
         #expect(exports.ready(LogIndex(8)).isEmpty && exports.wantsNewer(than: LogIndex(8), at: .zero))
-        exports.wish(LogIndex(9))
+        exports.wish(LogIndex(9), at: .zero)
         #expect(exports.wantsNewer(than: LogIndex(9), at: .zero), "the later wish counts")
         #expect(exports.ready(LogIndex(10)).isEmpty && exports.isIdle)
     }
 
-    @Test("After a snapshot could not be written, the next attempt is delayed") func failing() {
+    @Test("After a snapshot could not be written, the next attempt is delayed, and the attempts end") func failing() {
         var exports = SnapshotExports()
-        exports.wish(LogIndex(3))
+        exports.wish(LogIndex(3), at: .zero)
         let now = MonotonicTime(nanoseconds: 1_000_000_000)
         exports.failed(at: now)
         #expect(!exports.wantsNewer(than: .zero, at: now) && !exports.isIdle)
         #expect(exports.wantsNewer(than: .zero, at: now.advanced(byMilliseconds: SnapshotExports.retryMilliseconds)))
+        _ = exports.late(now.advanced(byMilliseconds: SnapshotExports.answerTimeoutMilliseconds))
+        #expect(exports.isIdle)
     }
 
     @Test("Each request is served by the first snapshot that reaches its index, or times out")

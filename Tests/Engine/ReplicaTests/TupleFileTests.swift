@@ -46,7 +46,9 @@ struct TupleFileTests {
         var file = TupleFileSettings()
         (file.keptBytes, file.readsPerEntry) = (0, 5)
         change(&file)
-        var world = World(3) { ($0.tupleFile, $0.diskForTuples, $0.trailingEntries) = (file, 1 << 30, 0) }
+        var world = World(3) {
+            ($0.tupleFile, $0.diskForTuples, $0.trailingEntries, $0.tuplesPerAnswer) = (file, 1 << 30, 0, 15)
+        }
         let leader = world.elect()
         world.open(leader)
         for number in 1...20 as ClosedRange<UInt64> { world.command(leader, post(number), number) }
@@ -87,7 +89,8 @@ struct TupleFileTests {
         let taking = world.command(leader, .take(space: "blog", template: last, timeout: .none, holds: false), 21)
         world.settle()
         let writing = world.command(leader, post(22), 22)
-        world.run(milliseconds: 2_000)
+        // This is longer than any request usually waits.
+        world.run(milliseconds: 3 * world.settings.answerTimeoutMilliseconds)
         #expect(world.reply(leader, taking) == nil && world.reply(leader, writing) == nil)
         #expect(world.leader == leader && world.servers[leader].replica.status.term == term)
         #expect(world.servers[leader].replica.nextPassWithin > 0)
@@ -119,7 +122,62 @@ struct TupleFileTests {
         #expect(world.servers[behind].replica.machine.tupleCount == 22)
     }
 
-    @Test("If moves cannot keep up, posts are answered busy, and queues go on")
+    @Test("If a full snapshot does not fit on the disk, thin ones go on, and the full one is tried again later")
+    func failedFullSnapshot() {
+        var (world, leader) = world()
+        moveAll(leader, &world)
+        world.command(leader, post(21), 21)
+        world.settle()
+        func run(seconds: UInt64) {
+            for _ in 0..<seconds {
+                world.pass(leader) { $0.takeSnapshot(full: true) }
+                world.servers[leader].snapshotDiskFails = false
+                world.run(milliseconds: 1_000)
+                world.finishMoves(leader)
+            }
+        }
+        world.servers[leader].snapshotDiskFails = true
+        run(seconds: 30)
+        #expect(world.servers[leader].snapshotsToTake.map(\.needsFull) == [false, true, false])
+        #expect(!world.servers[leader].replica.isFullSnapshotComing)
+        run(seconds: 40)
+        #expect(world.servers[leader].replica.newestFullSnapshotIndex > .zero)
+    }
+
+    @Test("A backup that waits for a move is on its way, and gets the next snapshot")
+    func backupAfterMove() {
+        var (world, leader) = world()
+        world.pass(leader) { $0.takeSnapshot() }
+        world.command(leader, post(21), 21)
+        world.settle()
+        world.pass(leader) { $0.takeSnapshot(full: true) }
+        #expect(world.servers[leader].replica.isFullSnapshotComing && world.servers[leader].snapshotsToTake.count == 1)
+        world.finishMoves(leader)
+        world.run(milliseconds: 100)
+        #expect(world.servers[leader].snapshotsToTake.map(\.needsFull) == [false, true])
+    }
+
+    @Test("A page of old posts does not wait for a query that reads all of them")
+    func lanes() {
+        var (world, leader) = world()
+        moveAll(leader, &world)
+        world.servers[leader].longReadsAreSlow = true
+        let all = world.query(
+            leader, .count(space: "blog", template: Template([.any, .literal(.string("topic")), .any])), .local)
+        world.answerLongReads(leader)
+        let long = world.servers[leader].longReads
+        #expect(long.map(\.lane) == [.long])
+        world.servers[leader].longReads = []
+        let page = world.query(leader, .readAll(space: "blog", template: any, page: Page(limit: 10)), .local)
+        #expect(world.reply(leader, page) == nil)
+        world.answerLongReads(leader)
+        #expect(world.reply(leader, page) != nil && world.reply(leader, all) == nil)
+        world.servers[leader].longReads = long
+        world.answerLongReads(leader)
+        #expect(world.reply(leader, all) == .count(20))
+    }
+
+    @Test("If moves cannot keep up, posts are answered busy, and queues, follows and deletions go on")
     func backlog() {
         var (world, leader) = world { ($0.stepBytes, $0.maximumBytes) = (1_000, 4_000) }
         var sequence: UInt64 = 20
@@ -131,6 +189,12 @@ struct TupleFileTests {
         }
         #expect((0..<5).map { _ in send(post(1)) }.last == .busy)
         #expect(send(write(1)) == nil)
+        let follow = Transaction.TupleExpression(["follow", "ann", "bob"].map { .value(.string($0)) })
+        func transaction(in space: String) -> Operation {
+            .statement(Transaction([.init(.always, [.write(space: space, follow, lease: .forever)])]))
+        }
+        #expect(send(transaction(in: "relations")) == nil && send(transaction(in: "blog")) == .busy)
+        #expect(send(.take(space: "blog", template: any, timeout: .none, holds: false)) == nil)
         // The snapshot was taken for the sake of its move.
         #expect(world.servers[leader].moves.count == 1)
         world.finishMoves(leader)

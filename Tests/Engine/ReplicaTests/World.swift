@@ -161,7 +161,7 @@ struct World {
         servers[i].notices += effects.notices
         for (token, outcome) in effects.clusterOutcomes { servers[i].outcomes[token, default: []].append(outcome) }
         servers[i].fatal = servers[i].fatal ?? effects.fatal
-        if let reads = effects.longReads {
+        for reads in effects.longReads {
             servers[i].longReads.append(reads)
             if !servers[i].longReadsAreSlow { answerLongReads(i) }
         }

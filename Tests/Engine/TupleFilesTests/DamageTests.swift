@@ -148,6 +148,44 @@ struct DamageTests {
         #expect(site.machine.tuplesInFile == 301)
     }
 
+    @Test("A move uses smaller transactions if a large one might not fit")
+    func smallTransactions() throws {
+        let site = try site()
+        for number in 0..<100 { site.post("more \(number)") }
+        let move = try site.snapshot()
+        site.files.setCapacity(try (1 << 30) - site.files.freeBytes(at: "data") + 170_000)
+        try site.perform(move)
+        while site.machine.hasCopies { site.machine.evict(atMost: 1_000) }
+        #expect(site.machine.tuplesInFile == 400)
+        site.files.setCapacity(1 << 30)
+        #expect(try problem(site) == nil)
+    }
+
+    @Test("A full snapshot leaves room for the log")
+    func roomForTheLog() throws {
+        let site = try site()
+        site.settings.freeBytesKept = try site.files.freeBytes(at: "data") - 10_000
+        try site.restart(losing: .nothing)
+        let error = #expect(throws: TupleFileError.self) { try site.snapshot(needsFull: true) }
+        #expect(error?.description.contains("MiB free") == true)
+        #expect(try site.files.list("data").allSatisfy { !$0.contains("full-") })
+        _ = try site.snapshot()
+    }
+
+    @Test("A received snapshot takes the place of the old tuple file if there is no room for both")
+    func roomForOneFile() throws {
+        let site = try site()
+        site.post("one more")
+        _ = try site.store.write(site.plain.capture(), as: site.metadata, needsFull: true)
+        let place = SnapshotPlace(index: site.metadata.index, term: Term(1))
+        site.settings.spilledAbove = 0
+        site.settings.freeBytesKept = try site.files.freeBytes(at: "data") - UInt64(contents(site).count) * 2
+        try site.open()
+        #expect(throws: TupleFileError.self) { try site.store.load(place) }
+        #expect(try site.store.loadInPlaceOfOthers(place).count() == .count(301))
+        #expect(try site.files.list("data").count { $0.hasSuffix(".sqlite") } == 1)
+    }
+
     @Test("A power cut at any write of a move loses nothing, and the next move finishes the work")
     func powerCuts() throws {
         var isFinished = false

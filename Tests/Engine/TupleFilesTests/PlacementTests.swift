@@ -202,6 +202,65 @@ struct PlacementTests {
         #expect(site.send(job)?.failure == nil)
     }
 
+    @Test("Posts that cannot move count against the memory", arguments: ["delayed", "reserved", "released", "awaited"])
+    func heldPosts(how: String) throws {
+        let site = try TestSite()
+        site.lead(.limitMemory(100_000))
+        site.lead(.limitDisk(1_000_000))
+        let fields: [Value] = [.string("ann"), .string("topic"), .string(String(repeating: "x", count: 1_000))]
+        let (post, any) = (Operation.write(space: "blog", tuple: Tuple(fields)), Template([.any, .any, .any]))
+        for _ in 0..<300 {
+            switch how {
+            case "delayed":
+                let step = Transaction.Step.writeHidden(
+                    space: "blog", .init(fields.map { .value($0) }), lease: .forever,
+                    until: .after(milliseconds: 600_000))
+                site.send(.statement(Transaction([.init(.always, [step])])))
+            case "reserved":
+                site.send(post)
+                site.send(.reserve(space: "blog", template: any, timeout: .none, reservationMilliseconds: 600_000))
+            case "awaited":
+                site.send(
+                    .reserve(space: "blog", template: any, timeout: .forever, reservationMilliseconds: 600_000),
+                    as: "bob")
+                site.send(post)
+            default:
+                site.send(post)
+                site.send(.take(space: "blog", template: any, timeout: .none, holds: true))
+                site.send(.releaseLater(sequence: site.lastSequence, milliseconds: 600_000), keeps: true)
+            }
+        }
+        try site.moveAll()
+        #expect((70...90).contains(site.machine.tuples.heldCount))
+        #expect(site.machine.movableBytes == 0 && site.machine.memoryUse > 80_000)
+        try site.restart()
+        #expect(site.machine.movableBytes == 0 && site.machine.memoryUse == site.plain.memoryUse)
+        #expect(site.difference == nil)
+    }
+
+    @Test("Removing the lease of a post does not get past the limit of the disk")
+    func leases() throws {
+        let site = try TestSite()
+        site.lead(.limitMemory(100_000))
+        site.lead(.limitDisk(200_000))
+        let post = Tuple([.string("ann"), .string("topic"), .string(String(repeating: "x", count: 1_000))])
+        var refusal: Failure?
+        for _ in 0..<200 {
+            let reply = site.send(.writeLeased(space: "blog", tuple: post, leaseMilliseconds: 600_000))
+            guard case .written(let id, _)? = reply else { break }
+            refusal = site.send(.renew(space: "blog", id: id, lease: .forever))?.failure
+        }
+        #expect(refusal?.message.contains("All posts together") == true && site.machine.diskUse <= 200_000)
+    }
+
+    @Test("The name of a space is found after a padded length, too")
+    func paddedName() {
+        for length: [UInt8] in [[4], [0x84, 0], [0x84, 0x80, 0]] {
+            #expect(([7] + length + Array("blog".utf8)).withUnsafeBytes(DiskRule.standard.isSpaceNamed))
+            #expect(!([7] + length + Array("jobs".utf8)).withUnsafeBytes(DiskRule.standard.isSpaceNamed))
+        }
+    }
+
     @Test("A disk that is smaller than the memory refuses no post that fitted before")
     func smallDisk() throws {
         let site = try TestSite()

@@ -3,6 +3,7 @@ import Localization
 @testable import Microblog
 import Synchronization
 import Testing
+import Timeouts
 import TupleSpace
 
 @Suite("Logging errors that no caller sees")

@@ -30,8 +30,8 @@ struct Recovery {
                 loading.visit($0, $1)
                 bytes += $1?.count ?? -bytes
                 if let sentence = progress.sentence($0.index, bytes: bytes) { tell(sentence) }
-            } check: { (metadata) throws(LogError) in
-                try loading.check(metadata)
+            } check: { (metadata, isAlone) throws(LogError) in
+                try loading.check(metadata, isAlone: isAlone)
             }
             for finding in report.findings { tell(finding.description) }
         } catch {

@@ -32,7 +32,7 @@ final class ReplicaThread<Files: FileSystem> {
     private let inbox: ReplicaInbox
     private let storage: StorageThread<Files>
     private let snapshots: SnapshotThread<Files>
-    private let longReads: LongReadThread
+    private let longReads: LongReadThreads
     private let tupleFile: TupleFileThreads
     private let blobs: ServerBlobs
     private let exportedBlobs: any BlobStore
@@ -89,7 +89,7 @@ final class ReplicaThread<Files: FileSystem> {
         self.tupleFile = tupleFile
         self.blobs = blobs
         self.exportedBlobs = exportedBlobs
-        longReads = LongReadThread(inbox: inbox)
+        longReads = LongReadThreads(inbox: inbox)
         self.board = board
         self.welcome = welcome
         self.statusJSON = statusJSON
@@ -275,7 +275,7 @@ final class ReplicaThread<Files: FileSystem> {
         case .blobExported(let token, let result): endpoint.requests.deliver(result, to: token, at: replica.position)
         case .awaitsRestore(let awaits): endpoint.requests.awaitsRestore = awaits
         case .toggleCut: isCut.toggle()
-        case .takeSnapshot: exports.wish(replica.appliedIndex)
+        case .takeSnapshot: exports.wish(replica.appliedIndex, at: .current)
         case .run(let body): body(&replica)
         case .stop(let handsOver):
             guard stop == nil else { return }
@@ -319,7 +319,7 @@ final class ReplicaThread<Files: FileSystem> {
             }
         }
         answer(effects)
-        if let reads = effects.longReads { longReads.answer(reads) }
+        for reads in effects.longReads { longReads.answer(reads) }
         performSnapshots(effects)
         tupleFile.perform(effects)
         // Notices are stored with the time, so publish it first.
@@ -397,6 +397,8 @@ final class ReplicaThread<Files: FileSystem> {
         endpoint.requests.pieceRequests.removeAll()
         let newest = replica.newestFullSnapshotIndex
         for (token, request) in exports.ready(newest) { snapshots.perform(.export(token, request, newest: newest)) }
+        if exports.wantsNewer(than: newest, at: now) { replica.takeSnapshot(full: true) }
+        guard !replica.isFullSnapshotComing else { return }
         for token in exports.late(now) {
             let seconds = SnapshotExports.answerTimeoutMilliseconds / 1_000
             endpoint.requests.refuse(
@@ -404,8 +406,6 @@ final class ReplicaThread<Files: FileSystem> {
                 Failure(.busy, "no snapshot could be taken within \(seconds) seconds; this server's log says why"),
                 at: replica.position)
         }
-        // This does nothing while a snapshot is being taken. A later pass then begins the next one.
-        if exports.wantsNewer(than: newest, at: now) { replica.takeSnapshot(full: true) }
     }
 
     private func exportBlobs() {

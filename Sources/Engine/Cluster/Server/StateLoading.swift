@@ -42,21 +42,31 @@ struct StateLoading {
     }
 
     /// See `SnapshotCheck`.
-    mutating func check(_ metadata: SnapshotMetadata) throws(LogError) -> String? {
+    mutating func check(_ metadata: SnapshotMetadata, isAlone: Bool) throws(LogError) -> String? {
         defer { ended = .current }
         do {
-            if let failure { throw failure }
-            machine = try loader.take()?.finish(indexing?.finish() ?? StateMachine.IndexBuild())
+            machine = try finish(SnapshotPlace(index: metadata.index, term: metadata.term))
             return nil
         } catch TupleFileError.overtaken(let reason) {
             return reason
         } catch TupleFileError.lost(let reason) {
-            guard metadata.configuration.members.count == 1 else { return reason }
+            guard isAlone else { return reason }
             // No peer will repair this server. Its files stay as they are, so that the operator can still put a copy in their place.
             needsBackup = true
             throw .notLoaded("\(reason). This server has no peers that could repair it")
         } catch {
             throw .notLoaded("the snapshot at log index \(metadata.index) cannot be loaded: \(error)")
+        }
+    }
+
+    private mutating func finish(_ place: SnapshotPlace) throws -> StateMachine? {
+        do {
+            if let failure { throw failure }
+            return try loader.take()?.finish(indexing?.finish() ?? StateMachine.IndexBuild())
+        } catch TupleFileError.noRoom {
+            // Only a full snapshot writes a tuple file. It is intact, so the file of the state before it can go.
+            (loader, indexing) = (nil, nil)
+            return try states.loadInPlaceOfOthers(place)
         }
     }
 

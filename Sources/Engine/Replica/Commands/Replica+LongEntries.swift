@@ -37,6 +37,13 @@ package final class EntryToApply: Sendable {
 extension Replica {
     /// A read of the tuple file takes as long as applying this many bytes, if the disk is slow.
     private static let bytesPerRead = 1 << 10
+    private static let longestAllowance: UInt64 = 60_000_000_000
+
+    /// The nanoseconds by which long entries extend the time limits of the requests that wait for them.
+    var longEntryAllowance: UInt64 {
+        guard let (since, until) = applying.holdUp, applying.apart != nil || now < until else { return 0 }
+        return min(now.since(since), Self.longestAllowance)
+    }
 
     /// - Returns: whether another thread applies the entry.
     mutating func leavesToAnotherThread(_ entry: Entry) -> Bool {
@@ -48,6 +55,7 @@ extension Replica {
             applying.bytesInPass += reads * Self.bytesPerRead
             return false
         }
+        if applying.holdUp.map({ now >= $0.until }) ?? true { applying.holdUp = (now, now) }
         applying.apart = entry.index
         counters.longEntries += 1
         effects.entryToApply = EntryToApply(entry, to: machine)
@@ -59,6 +67,7 @@ extension Replica {
         // A snapshot from the leader may have replaced the entry.
         guard applying.apart == result.index, let entry = applying.entries.popFirst() else { return }
         applying.apart = nil
+        applying.holdUp?.until = now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds)
         if isLeader { confirmProposed(through: entry.index) }
         machine = result.machine
         applied = result.applied

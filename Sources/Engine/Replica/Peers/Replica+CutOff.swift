@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Decides which requests are late.
 struct Lateness {
-    /// The present time, less the allowance for slow disks.
+    /// The present time, less the allowances for slow disks and long entries.
     var now: MonotonicTime
     /// The earlier time limit for clients that can ask another server.
     var elsewhere: MonotonicTime
@@ -31,7 +31,8 @@ extension Replica {
     var lateness: Lateness {
         let spared =
             settings.answerTimeoutMilliseconds - min(settings.answerTimeoutMilliseconds, settings.cutOffMilliseconds)
-        let overdue = MonotonicTime(nanoseconds: now.nanoseconds - min(now.nanoseconds, overload.diskAllowance))
+        let allowance = overload.diskAllowance + longEntryAllowance
+        let overdue = MonotonicTime(nanoseconds: now.nanoseconds - min(now.nanoseconds, allowance))
         return Lateness(now: overdue, elsewhere: isCutOff ? now.advanced(byMilliseconds: spared) : overdue)
     }
 }

@@ -83,32 +83,49 @@ struct LongReads: Sendable {
 ///
 /// This is a class because effects are moved several times in each pass. So they contain only a reference, and not a whole state machine.
 public final class LongReadsToAnswer: Sendable {
+    /// Each lane needs a thread of its own, so that a page of old posts does not wait for a query that reads all of them.
+    public enum Lane: CaseIterable, Sendable {
+        /// For queries that are short, except that they read the tuple file. Those that turn out to be long go on to the other lane.
+        case file
+        case long
+    }
+
+    /// The reads of the tuple file that a query may make in the lane `file`. That is enough for the largest page.
+    private static let fileReads = 4 * Limits.pageTuples
+
+    public let lane: Lane
+    /// How many tuples a query may examine.
+    private let limit: Int
     private let picture: StateMachine
     private let questions: [LongReads.Question]
     /// The position of that state.
     private let position: Position
 
-    init(picture: StateMachine, questions: [LongReads.Question], position: Position) {
+    init(picture: StateMachine, questions: [LongReads.Question], position: Position, lane: Lane, limit: Int) {
+        self.lane = lane
+        self.limit = limit
         self.picture = picture
         self.questions = questions
         self.position = position
     }
 
     public struct Answers: Sendable {
-        /// An encoded `Reply` to each question.
-        var replies: [[UInt8]]
+        /// An encoded `Reply` to each question; nil if it is too long for the lane.
+        var replies: [[UInt8]?]
+        var lane: Lane
         var position: Position
     }
 
     /// Answers all questions. This may take long.
     public func answer() -> Answers {
-        let replies = questions.map { question in
+        let replies = questions.map { question -> [UInt8]? in
             var reply = ByteWriter()
-            question.query.withUnsafeBytes {
-                _ = picture.answer(encoded: $0, as: question.credential, into: &reply)
+            let isAnswered = question.query.withUnsafeBytes {
+                picture.answer(
+                    encoded: $0, as: question.credential, lookingAt: limit, reading: Self.fileReads, into: &reply)
             }
-            return reply.take()
+            return isAnswered ? reply.take() : nil
         }
-        return Answers(replies: replies, position: position)
+        return Answers(replies: replies, lane: lane, position: position)
     }
 }

@@ -89,7 +89,10 @@ extension Replica {
             machine.answer(
                 encoded: $0, as: read.credential, lookingAt: settings.tuplesPerAnswer, into: &effects.replyBytes)
         }
-        guard isAnswered else { return answerApart(read) }
+        guard isAnswered else {
+            let mayReadFile = machine.tuplesInFile > 0 && read.query.withUnsafeBytes(machine.mayConcernDisk)
+            return answerApart(read, in: mayReadFile ? .file : .long)
+        }
         if effects.replyBytes.count - start >= settings.largeReplyBytes {
             reads.lastLargeReply = (now, raft.lastIndex.next)
         }
@@ -137,45 +140,56 @@ extension Replica {
 
     // MARK: - Long queries
 
-    private mutating func answerApart(_ read: ReadRounds.Read) {
+    private mutating func answerApart(_ read: ReadRounds.Read, in lane: LongReadsToAnswer.Lane) {
         let (limit, bytes) = (settings.maximumLongReads, settings.maximumLongReadBytes)
-        guard reads.long.count < limit, reads.long.byteCount + read.query.count <= bytes else {
-            let what = reads.long.count < limit ? "\(bytes) bytes of reads" : "\(limit) reads"
+        guard reads[lane].count < limit, reads[lane].byteCount + read.query.count <= bytes else {
+            let what = reads[lane].count < limit ? "\(bytes) bytes of reads" : "\(limit) reads"
             return effects.reply(
                 .failed(
                     Failure(.busy, "\(what) that examine very many tuples are waiting, which is this server's limit")),
                 to: read.token)
         }
-        reads.long.append(read)
+        reads[lane].append(read)
     }
 
-    /// Starts to answer long queries on another thread. A read that may wait begins to watch before its query runs, so that it misses no tuple.
+    /// Starts to answer long queries on other threads.
     mutating func beginLongReads() {
-        guard reads.long.canBegin, snapshots.installing == nil, effects.longReads == nil else { return }
-        let begun = reads.long.begin(atMost: settings.longReadsPerPicture)
+        guard reads.canBeginLane, snapshots.installing == nil else { return }
+        for lane in LongReadsToAnswer.Lane.allCases where reads[lane].canBegin { begin(lane) }
+    }
+
+    /// A read that may wait begins to watch before its query runs, so that it misses no tuple.
+    private mutating func begin(_ lane: LongReadsToAnswer.Lane) {
+        let begun = reads[lane].begin(atMost: settings.longReadsPerPicture)
         guard !begun.isEmpty else { return }
         for read in begun.flatMap(\.reads) where read.timeout != .none {
             guard let (space, template) = Query.waitable(read.query) else { continue }
-            if !watch(read, space, template, until: MonotonicTime(nanoseconds: .max)) { reads.long.forget(read.token) }
+            if !watch(read, space, template, until: MonotonicTime(nanoseconds: .max)) { reads[lane].forget(read.token) }
         }
         let needsHolders = begun.contains { StateMachine.asksForHolders($0.question.query) }
-        effects.longReads = LongReadsToAnswer(
-            picture: needsHolders ? machine.pictureWithHolders() : machine.picture(), questions: begun.map(\.question),
-            position: position)
+        effects.longReads.append(
+            LongReadsToAnswer(
+                picture: needsHolders ? machine.pictureWithHolders() : machine.picture(),
+                questions: begun.map(\.question), position: position, lane: lane,
+                limit: lane == .file ? settings.tuplesPerAnswer : .max))
     }
 
     /// Handles the answers to `effects.longReads`.
     public mutating func answered(_ answers: LongReadsToAnswer.Answers) {
-        for (askers, reply) in zip(reads.long.end(), answers.replies) {
+        for (askers, reply) in zip(reads[answers.lane].end(), answers.replies) {
             for read in askers {
                 if read.timeout != .none, Query.waitable(read.query) != nil {
                     // Skip reads that an event has answered meanwhile.
                     guard reads.watches[read.token] != nil else { continue }
-                    if reply.first == Reply.noMatchCode {
+                    if reply?.first == Reply.noMatchCode {
                         reads.watches.setDeadline(of: read.token, deadline(read.timeout))
                         continue
                     }
                     reads.watches.forget(read.token)
+                }
+                guard let reply else {
+                    answerApart(read, in: .long)
+                    continue
                 }
                 if hasRoomForReplies {
                     reply.withUnsafeBytes { effects.reply(encoded: $0, to: read.token, at: answers.position) }

@@ -7,7 +7,7 @@ public struct TupleFileSettings: Sendable, Equatable {
     public var keptBytes = 40 << 20
     /// Tuples move after each snapshot. If so much more than `keptBytes` is in memory, a snapshot is taken for that purpose.
     public var stepBytes = 128 << 20
-    /// If the moves cannot keep up, commands in the spaces of such tuples are answered `busy` from this size on.
+    /// If the moves cannot keep up, commands that add such tuples are answered `busy` from this size on.
     public var maximumBytes = Int.max
     /// An entry that reads the file more often is applied on another thread.
     public var readsPerEntry = 500
@@ -101,7 +101,7 @@ extension Replica {
     /// Why a command must wait until tuples have moved; nil if it need not.
     func backlogOfMoves(_ operation: UnsafeRawBufferPointer) -> Failure? {
         guard let limit = settings.tupleFile?.maximumBytes, machine.diskLimit > 0, machine.movableBytes > limit,
-            machine.mayConcernDisk(operation)
+            machine.mayAddToDisk(operation)
         else { return nil }
         return Failure(
             .busy,

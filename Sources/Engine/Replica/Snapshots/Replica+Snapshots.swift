@@ -6,10 +6,13 @@ import TupleSpace
 extension Replica {
     // MARK: - Taking a snapshot
 
+    /// After a failure, a full snapshot pauses so many times as long as a thin one.
+    private static let pausesOfFullSnapshot: UInt64 = 6
+
     mutating func considerSnapshot() {
         guard mayTakeSnapshot, effects.snapshotToTake == nil, now >= snapshots.notBefore else { return }
         let rank = raft.configuration.members.firstIndex { $0.id == id } ?? 0
-        if snapshots.isNewestDamaged || mustNoteMembership || owesPurge || snapshots.isFullWanted || needsMove
+        if snapshots.isNewestDamaged || mustNoteMembership || owesPurge || isFullSnapshotDue || needsMove
             || snapshots.isDue(at: appliedIndex, rank: rank, settings)
         {
             takeSnapshot()
@@ -27,6 +30,11 @@ extension Replica {
             && raft.snapshotMetadata(at: appliedIndex).configuration[id] != nil
     }
 
+    private var isFullSnapshotDue: Bool { snapshots.isFullWanted && now >= snapshots.fullNotBefore }
+
+    /// Whether a full snapshot is being written, or only waits for other work. On a large site, either can take many minutes.
+    package var isFullSnapshotComing: Bool { snapshots.taking?.isFull == true || isFullSnapshotDue && !mayTakeSnapshot }
+
     private var mayTakeSnapshot: Bool {
         snapshots.taking == nil && snapshots.installing == nil && applying.apart == nil && snapshots.move.isIdle
     }
@@ -39,10 +47,11 @@ extension Replica {
     }
 
     /// Begins a snapshot now. Does nothing if one is in progress, or if the newest one would be the same.
-    /// - Parameter full: whether a backup waits for it: see `newestFullSnapshotIndex`.
+    /// - Parameter full: whether a backup waits for it: see `newestFullSnapshotIndex`. If it cannot begin now, the next snapshot is full.
     public mutating func takeSnapshot(full: Bool = false) {
-        let (needsFull, replacesNewest) = (full || snapshots.isFullWanted, appliedIndex == snapshots.newest.index)
-        guard mayTakeSnapshot,
+        if full, snapshots.taking?.isFull != true { snapshots.isFullWanted = true }
+        let (needsFull, replacesNewest) = (isFullSnapshotDue, appliedIndex == snapshots.newest.index)
+        guard mayTakeSnapshot, needsFull || !full,
             replacesNewest ? mustReplaceNewest(needsFull: needsFull) : appliedIndex > snapshots.newest.index
         else { return }
         let metadata = raft.snapshotMetadata(at: appliedIndex)
@@ -71,6 +80,10 @@ extension Replica {
             snapshots.owesMove = machine.tupleFile != nil
             snapshots.appliedBytes = max(settings.snapshotBytes, snapshots.newestBytes) * 2
             snapshots.notBefore = now.advanced(byMilliseconds: settings.snapshotRetryMilliseconds)
+            if taken?.isFull == true, machine.tupleFile != nil {
+                let pause = Self.pausesOfFullSnapshot * settings.snapshotRetryMilliseconds
+                snapshots.fullNotBefore = now.advanced(byMilliseconds: pause)
+            }
             return
         }
         let isNews =

@@ -16,9 +16,11 @@ struct SnapshotState: Sendable {
 
     /// The snapshot that is being written; nil if there is none.
     var taking: (isFull: Bool, replacesNewest: Bool)?
-    /// Whether a follower waits for a full snapshot.
+    /// Whether a follower or a backup waits for a full snapshot.
     var isFullWanted = false
     var notBefore = MonotonicTime.zero
+    /// A disk without room for a full snapshot may have room for thin ones, which must not wait.
+    var fullNotBefore = MonotonicTime.zero
     /// The bytes that were applied since the last snapshot.
     var appliedBytes = 0
     /// The commands that were answered since the last snapshot. Nearly all commands are.

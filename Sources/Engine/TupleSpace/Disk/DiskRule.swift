@@ -55,6 +55,15 @@ package struct DiskRule: Sendable {
         number(of: space).map { parts[$0].includes(tuple) } ?? false
     }
 
+    /// Whether the tuple that a transaction writes can be included.
+    func mayInclude(_ tuple: Transaction.TupleExpression, in space: String) -> Bool {
+        shapes.contains { shape in
+            guard shape.space == space, shape.fields == tuple.fields.count else { return false }
+            guard !shape.tags.isEmpty, case .value(let first)? = tuple.fields.first else { return true }
+            return shape.tags.contains { first == .string($0) }
+        }
+    }
+
     func part(for space: UnsafeRawBufferPointer) -> SpaceRule {
         number(of: space).map { parts[$0] } ?? SpaceRule([], 0)
     }
@@ -64,6 +73,10 @@ package struct DiskRule: Sendable {
     /// Whether some bytes contain the name of one of the spaces, after its length. Every operation on a space does.
     func isSpaceNamed(in bytes: UnsafeRawBufferPointer) -> Bool {
         bytes.indices.contains { offset in
+            // A length may be padded with further bytes, of which the last is 0.
+            if bytes[offset] == 0, offset > 0, bytes[offset - 1] >= 0x80 {
+                return spaces.contains { bytes[(offset + 1)...].starts(with: $0) }
+            }
             let end = offset + 1 + Int(bytes[offset])
             return lengths >> UInt64(bytes[offset]) & 1 == 1 && end <= bytes.count
                 && concerns(UnsafeRawBufferPointer(rebasing: bytes[offset + 1..<end]))

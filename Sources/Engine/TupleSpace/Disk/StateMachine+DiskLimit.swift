@@ -22,8 +22,43 @@ extension StateMachine {
 
     /// - Parameter replacement: the tuple that will take its place; nil for the tuple itself.
     func footprint(ofTuple id: UInt64, as replacement: UnsafeRawBufferPointer? = nil) -> Footprint {
-        let hasLease = diskLimit > 0 && tuples.leaseEnd(of: id) != nil
-        return tuples.with(id) { footprint(of: replacement ?? $1, in: $0, hasLease: hasLease) } ?? Footprint()
+        let isPinned = diskLimit > 0 && (tuples.leaseEnd(of: id) != nil || tuples.isHeld(id))
+        return tuples.with(id) { footprint(of: replacement ?? $1, in: $0, hasLease: isPinned) } ?? Footprint()
+    }
+
+    /// Why a caller may not change the lease of a tuple; nil if they may. A tuple with a lease stays in memory, so it changes its limit.
+    func refusalToRenew(_ renewal: OperationView.Renewal, for caller: Caller) -> Failure? {
+        guard diskLimit > 0, renewal.lease != 0, tuples.spaces.rule.concerns(renewal.space),
+            let after = tuples.with(renewal.id, { footprint(of: $1, in: $0, hasLease: renewal.lease != nil) })
+        else { return nil }
+        return refusalToKeep(after - footprint(ofTuple: renewal.id), for: caller)
+    }
+
+    /// Why a caller may not reserve another tuple of a space; nil if they may. A reserved tuple stays in memory, and no other limit bounds them.
+    func refusalToReserve(in space: UnsafeRawBufferPointer, _ caller: Caller) -> Failure? {
+        if let failure = refusalToReserve(caller) { return failure }
+        return diskLimit > 0 && tuples.spaces.rule.concerns(space) ? refusalToKeep(1, for: caller) : nil
+    }
+
+    /// Whether an operation may add a tuple that can move to the file.
+    package func mayAddToDisk(_ operation: UnsafeRawBufferPointer) -> Bool {
+        guard mayConcernDisk(operation), let view = OperationView(operation) else { return false }
+        return mayAddToDisk(view)
+    }
+
+    private func mayAddToDisk(_ operation: OperationView) -> Bool {
+        let rule = tuples.spaces.rule
+        switch operation {
+        case .write(let write): return rule.includes(write.tuple, in: write.space)
+        case .keyed(let keyed): return OperationView(keyed.operation).map { $0.isKeyable && mayAddToDisk($0) } ?? false
+        case .statement(let bytes, _):
+            let steps = Transaction(encoded: bytes, extended: true)?.alternatives.flatMap(\.steps) ?? []
+            return steps.contains { step in
+                guard case .write(let space, let tuple, _) = step else { return false }
+                return rule.mayInclude(tuple, in: space)
+            }
+        default: return false
+        }
     }
 
     /// Why a caller may not store so much more; nil if they may.

@@ -4,7 +4,7 @@ import ByteCoding
 /// reads of a cold disk can outlast the election timeout. Where an operation runs never changes its result.
 extension StateMachine {
     /// The reads of the file that a query may make without another thread.
-    static let readsPerQuery = 8
+    public static let readsPerQuery = 8
 
     /// Runs `body` on a copy of the state that can read the file only so often.
     /// - Returns: nil if that was not enough.

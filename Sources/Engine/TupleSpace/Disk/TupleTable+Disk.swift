@@ -6,9 +6,10 @@ extension TupleTable {
     var movableBytes: Int { diskUse.total - disk.bytes }
 
     /// Whether a tuple counts against the disk, wherever it is.
+    /// - Parameter isPinned: whether it is held or has a lease, and so stays in memory.
     @inline(__always)
-    func isForDisk(_ tuple: UnsafeRawBufferPointer, in space: UInt16, hasLease: Bool) -> Bool {
-        !hasLease && spaces.rules[Int(space)].includes(tuple)
+    func isForDisk(_ tuple: UnsafeRawBufferPointer, in space: UInt16, isPinned: Bool) -> Bool {
+        !isPinned && spaces.rules[Int(space)].includes(tuple)
     }
 
     // MARK: - Reading

@@ -1,7 +1,8 @@
 import ByteCoding
 
-// All servers keep the same tuples in memory, apart from those that may move to disk. So the total size of the tables has a limit, which the leader derives from the memory of the smallest
-// server. No user may have more of it than remains free for all others. The last part is reserved for servers and operators.
+// All servers keep the same tuples in memory, apart from those that may move to disk. So the total size of the tables has a limit, which the leader
+// derives from the memory of the smallest server. No user may have more of it than remains free for all others.
+// The last part is reserved for servers and operators.
 
 /// How much memory the tuplespace takes, by its own estimate, in bytes.
 public struct MemoryReport: Equatable, Sendable {
@@ -100,19 +101,21 @@ extension StateMachine {
             case .nothing, .hold: sum
             case .read(let id): keepsReply ? sum + Footprint(memory: tuples.with(id) { $1.count } ?? 0) : sum
             case .take(let id): keepsReply ? sum : sum - footprint(ofTuple: id)
-            case .write(_, let space, let tuple, let lease, _, _):
-                lease == 0 ? sum : sum + footprint(of: tuple, in: space, hasLease: lease != nil)
+            case .write(_, let space, let tuple, let lease, let delay, _):
+                lease == 0 ? sum : sum + footprint(of: tuple, in: space, hasLease: lease != nil, isHidden: delay > 0)
             case .replace(let id, let tuple):
                 sum + tuple.withUnsafeBytes { footprint(ofTuple: id, as: $0) } - footprint(ofTuple: id)
             }
         }
     }
 
-    private func footprint(of tuple: [UInt8], in space: String, hasLease: Bool) -> Footprint {
+    private func footprint(of tuple: [UInt8], in space: String, hasLease: Bool, isHidden: Bool) -> Footprint {
         var name = space
-        return name.withUTF8 { name in
+        let visible = name.withUTF8 { name in
             tuple.withUnsafeBytes { footprint(of: $0, in: UnsafeRawBufferPointer(name), hasLease: hasLease) }
         }
+        // A hidden tuple needs memory now, and nobody can refuse it when it appears.
+        return isHidden ? visible + Footprint(memory: visible.disk) : visible
     }
 
     // MARK: - Operators

@@ -11,7 +11,7 @@ struct TupleTable: Sendable {
     private(set) var spaces: SpaceTable
     private(set) var heldCount = 0
     private(set) var memory = MemoryUse()
-    /// Like `memory`, for the tuples that the `DiskRule` includes and that have no lease, wherever they are.
+    /// Like `memory`, for the tuples that the `DiskRule` includes and that are neither leased nor held, wherever they are.
     var diskUse = MemoryUse()
     /// Whether the feature level allows a tuple file.
     var mayHaveFile = false
@@ -39,9 +39,9 @@ struct TupleTable: Sendable {
     }
 
     @inline(__always)
-    private mutating func charge(_ tuple: UnsafeRawBufferPointer, in space: UInt16, hasLease: Bool, to owner: UInt64) {
+    private mutating func charge(_ tuple: UnsafeRawBufferPointer, in space: UInt16, isPinned: Bool, to owner: UInt64) {
         let cost = MemoryCost.of(tuple: tuple)
-        if isForDisk(tuple, in: space, hasLease: hasLease) {
+        if isForDisk(tuple, in: space, isPinned: isPinned) {
             diskUse.add(cost, to: owner)
         } else {
             memory.add(cost, to: owner)
@@ -50,9 +50,10 @@ struct TupleTable: Sendable {
 
     @inline(__always)
     private mutating func refund(_ place: SlabStore.Place) {
-        let (space, hasLease, owner) = (records.label(place), records.trailer(place) != nil, records.owner(place))
+        let (space, owner) = (records.label(place), records.owner(place))
+        let isPinned = records.isHeld(place) || records.trailer(place) != nil
         let cost = records.withBytes(place, MemoryCost.of)
-        if records.withBytes(place, { isForDisk($0, in: space, hasLease: hasLease) }) {
+        if records.withBytes(place, { isForDisk($0, in: space, isPinned: isPinned) }) {
             diskUse.remove(cost, from: owner)
         } else {
             memory.remove(cost, from: owner)
@@ -62,8 +63,8 @@ struct TupleTable: Sendable {
     /// Replaces the bytes, the lease or the owner of a tuple that the index does not need to know of.
     private mutating func rewrite(_ place: SlabStore.Place, _ tuple: [UInt8], leaseEnd: UInt64?, owner: UInt64) {
         refund(place)
-        let space = records.label(place)
-        tuple.withUnsafeBytes { charge($0, in: space, hasLease: leaseEnd != nil, to: owner) }
+        let (space, isPinned) = (records.label(place), records.isHeld(place) || leaseEnd != nil)
+        tuple.withUnsafeBytes { charge($0, in: space, isPinned: isPinned, to: owner) }
         records.rewrite(place, tuple, trailer: leaseEnd, owner: owner)
     }
 
@@ -98,7 +99,7 @@ struct TupleTable: Sendable {
         leaseEnd: UInt64? = nil, owner: UInt64
     ) {
         records.append(id, label: space, held: held, tuple, trailer: leaseEnd, owner: owner)
-        charge(tuple, in: space, hasLease: leaseEnd != nil, to: owner)
+        charge(tuple, in: space, isPinned: held || leaseEnd != nil, to: owner)
         spaces.grow(Int(space))
         if let leaseEnd { leases.insert(Deadline(time: leaseEnd, id: id)) }
         if held { heldCount += 1 } else { index.insert(id, space: space, keys: keys) }
@@ -110,7 +111,7 @@ struct TupleTable: Sendable {
         owner: UInt64, into batch: inout UnindexedTuples
     ) {
         records.append(id, label: space, held: held, tuple, trailer: leaseEnd, owner: owner)
-        charge(tuple, in: space, hasLease: leaseEnd != nil, to: owner)
+        charge(tuple, in: space, isPinned: held || leaseEnd != nil, to: owner)
         spaces.grow(Int(space))
         if let leaseEnd, !hasPassed { leases.insert(Deadline(time: leaseEnd, id: id)) }
         guard !held else { return heldCount += 1 }
@@ -136,16 +137,33 @@ struct TupleTable: Sendable {
         guard let place = placeToChange(id), !records.isHeld(place) else { return }
         let space = records.label(place)
         records.withBytes(place) { index.remove(id, space: space, named: spaces.names[Int(space)], tuple: $0) }
-        records.setHeld(place, true)
-        heldCount += 1
+        setHeld(place, true)
     }
 
     /// Makes a held tuple visible.
     mutating func unhold(_ id: UInt64, keys: UnsafeBufferPointer<UInt64>) {
         guard let place = placeToChange(id), records.isHeld(place) else { return }
         index.insert(id, space: records.label(place), keys: keys)
-        records.setHeld(place, false)
-        heldCount -= 1
+        setHeld(place, false)
+    }
+
+    /// A held tuple cannot move to the file, so it counts against the memory.
+    @inline(__always)
+    private mutating func setHeld(_ place: SlabStore.Place, _ isHeld: Bool) {
+        records.setHeld(place, isHeld)
+        heldCount += isHeld ? 1 : -1
+        let space = records.label(place)
+        guard !spaces.rules[Int(space)].isEmpty,
+            records.withBytes(place, { isForDisk($0, in: space, isPinned: records.trailer(place) != nil) })
+        else { return }
+        let (cost, owner) = (records.withBytes(place, MemoryCost.of), records.owner(place))
+        if isHeld {
+            diskUse.remove(cost, from: owner)
+            memory.add(cost, to: owner)
+        } else {
+            memory.remove(cost, from: owner)
+            diskUse.add(cost, to: owner)
+        }
     }
 
     mutating func remove(_ id: UInt64) {

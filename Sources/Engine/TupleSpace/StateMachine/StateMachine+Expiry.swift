@@ -19,12 +19,7 @@ extension StateMachine {
             if case .noMatch = refusal, mutations.contains(.goneTuplesAreRenewed) { return .done }
             return refusal
         }
-        // A tuple with a lease stays in memory.
-        if diskLimit > 0, renewal.lease ?? 0 > 0, tuples.spaces.rule.concerns(renewal.space),
-            let failure = refusalToKeep(footprint(ofTuple: renewal.id).disk, for: command.who)
-        {
-            return .failed(failure)
-        }
+        if let failure = refusalToRenew(renewal, for: command.who) { return .failed(failure) }
         note(.leased, renewal.id)
         if !mutations.contains(.renewalsKeepTheEnd) {
             tuples.setLeaseEnd(of: renewal.id, renewal.lease.map(leaseEnd))

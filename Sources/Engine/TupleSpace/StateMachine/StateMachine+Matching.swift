@@ -97,7 +97,7 @@ extension StateMachine {
         switch waiter.hold {
         case .session: break
         case .none, .reservation:
-            if waiter.hold != .none, let failure = refusalToReserve(Caller(name: waiter.caller)) {
+            if waiter.hold != .none, let failure = refusalToReserve(in: space, Caller(name: waiter.caller)) {
                 return .over(failure)
             }
             if let slot = table.slot(of: waiter.session), keepsTooMuch(slot) { return .over(.keepsTooMuch) }

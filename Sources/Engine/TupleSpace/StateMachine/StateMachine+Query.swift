@@ -16,11 +16,12 @@ extension StateMachine {
 
     /// Like `answer`, on the bytes of an encoded query, appending an encoded reply: the hot path of reads.
     /// - Parameter limit: how many tuples or names the query may examine here. Longer queries are answered from a `picture`, on another thread.
-    /// - Returns: false, with nothing appended, if the query must examine more than `limit`, or read much of the tuple file.
+    /// - Parameter reads: how often it may read the tuple file, if it has a `limit`.
+    /// - Returns: false, with nothing appended, if the query needs more than that.
     @discardableResult
     public func answer(
         encoded query: UnsafeRawBufferPointer, as credential: Credential = .anonymous, lookingAt limit: Int = .max,
-        into reply: inout ByteWriter
+        reading reads: Int = readsPerQuery, into reply: inout ByteWriter
     ) -> Bool {
         guard let query = QueryView(query) else {
             Reply.failed(.malformedQuery(query)).encode(into: &reply)
@@ -30,7 +31,7 @@ extension StateMachine {
             return answer(query, as: credential, limit, into: &reply)
         }
         let start = reply.count
-        let made = trial(reads: Self.readsPerQuery) { $0.answer(query, as: credential, limit, into: &reply) }
+        let made = trial(reads: reads) { $0.answer(query, as: credential, limit, into: &reply) }
         if made == nil { reply.bytes.removeSubrange(start...) }
         return made?.result ?? false
     }

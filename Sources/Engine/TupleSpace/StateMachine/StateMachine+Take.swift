@@ -14,7 +14,7 @@ extension StateMachine {
             guard milliseconds <= Limits.reservationMilliseconds else {
                 return .failed(.reservationTooLong(milliseconds))
             }
-            if let failure = refusalToReserve(command.who) { return .failed(failure) }
+            if let failure = refusalToReserve(in: take.space, command.who) { return .failed(failure) }
         }
         let permission = permission(.read, .take, in: take.space, for: command.who)
         if let failure = permission.failure { return .failed(failure) }
@@ -145,7 +145,9 @@ extension StateMachine {
     ) -> Outcome {
         guard delay <= Limits.leaseMilliseconds else { return .failed(.delayTooLong(delay)) }
         guard let outcome = table[slot].outcome(sequence), let id = outcome.heldTuple else { return .done }
-        if delay > 0, let failure = refusalToReserve(command.who) { return .failed(failure) }
+        if delay > 0, case let failure?? = tuples.with(id, { space, _ in refusalToReserve(in: space, command.who) }) {
+            return .failed(failure)
+        }
         // Encode the reply now. It must stay the same if the client asks again, even if somebody else has taken the tuple by then.
         table[slot].change(sequence, to: .encoded(encoded(outcome)))
         if delay > 0 {

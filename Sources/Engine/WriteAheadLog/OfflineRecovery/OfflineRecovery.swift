@@ -72,7 +72,13 @@ public struct OfflineRecovery<Files: FileSystem>: Sendable {
     private let recovered: RecoveredLog
     private let nextSegmentID: UInt64
     private let options: LogOptions
-    private let store: SnapshotStore<Files>
+    package let store: SnapshotStore<Files>
+
+    /// The snapshot with which the new cluster begins; nil if there is none.
+    package var snapshot: SnapshotPlace? {
+        let snapshot = recovered.snapshot
+        return snapshot.index > .zero ? SnapshotPlace(index: snapshot.index, term: snapshot.term) : nil
+    }
 
     /// Locks a data directory and opens its log like a start of the server, which also repairs the effects of a crash.
     /// - Throws: `.directory(.inUse)` while a server runs on it.

@@ -5,9 +5,10 @@ import Raft
 public typealias SnapshotVisit = (SnapshotPlace, [UInt8]?) -> Void
 
 /// Called for a snapshot whose file is intact, after its chunks were visited.
+/// - Parameter isAlone: whether this server is the only voter by the latest configuration in its log. Then no peer can repair it.
 /// - Returns: why it is useless all the same; nil if it can be used.
 /// - Throws: to end the opening before any snapshot is given up.
-public typealias SnapshotCheck = (SnapshotMetadata) throws(LogError) -> String?
+public typealias SnapshotCheck = (SnapshotMetadata, _ isAlone: Bool) throws(LogError) -> String?
 
 /// Chooses the snapshot with which the log is opened, by the first rule that applies:
 ///
@@ -81,9 +82,17 @@ extension LogOpening {
             note(.snapshotDamaged(file: store.file(place), reason: error.description))
             return nil
         }
-        guard let problem = try check(metadata) else { return metadata }
+        guard let problem = try check(metadata, isAlone(orBy: metadata)) else { return metadata }
         note(.snapshotDamaged(file: store.file(place), reason: problem))
         return nil
+    }
+
+    /// - Parameter snapshot: counts only if it is later than everything in the log.
+    private func isAlone(orBy snapshot: SnapshotMetadata) -> Bool {
+        let newest = snapshot.index > replay.snapshot.index ? snapshot : replay.snapshot
+        let change = replay.entries.last { $0.kind == .configuration && $0.index > newest.index }
+        let latest = change.flatMap { Configuration(payload: $0.payload) } ?? newest.configuration
+        return latest.voters == [identity.node] && !latest.isJoint
     }
 
     private mutating func note(_ finding: OpenReport.Finding) {

@@ -1,3 +1,4 @@
+import Timeouts
 import TupleSpace
 
 /// The policies of the microblog's spaces, and their upgrade from earlier versions.

@@ -1,3 +1,4 @@
+import Timeouts
 import TupleSpace
 
 /// Deletes old posts in rounds. One server claims a round, and no server starts the next one until that claim has expired.

@@ -1,3 +1,4 @@
+import Timeouts
 import TupleSpace
 
 /// Work that one server does for the whole cluster, such as sending a notification.

@@ -1,5 +1,6 @@
 import Federation
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// The index is the log up to one position. It is built from the state at a position, and then applies whole log entries in their order.

@@ -1,4 +1,5 @@
 import SMTP
+import Timeouts
 import TupleSpace
 
 /// How a server hands mails over. Only tests change it.

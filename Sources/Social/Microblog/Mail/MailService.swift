@@ -1,5 +1,6 @@
 import Localization
 import SMTP
+import Timeouts
 import TupleSpace
 
 /// The site's optional e-mail: the admins' settings, and the background work that sends it.

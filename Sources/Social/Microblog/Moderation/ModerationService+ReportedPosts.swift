@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import Timeouts
 import TupleSpace
 
 /// Copies of reported posts. They stay until moderators have resolved the report, whoever deletes the posts, blocks somebody or leaves. Nobody but

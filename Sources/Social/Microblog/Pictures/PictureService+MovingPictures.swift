@@ -2,6 +2,7 @@ import Blobs
 import InputFiles
 import Pictures
 import Semaphores
+import Timeouts
 import TupleSpace
 
 /// Version 0.1.0 kept the bytes of pictures in tuples, and so in every server's memory. Any server moves them to the blob store, one after the other.

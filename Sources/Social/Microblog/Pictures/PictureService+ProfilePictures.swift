@@ -1,6 +1,7 @@
 import Blobs
 import Pictures
 import Semaphores
+import Timeouts
 import TupleSpace
 
 /// Avatars and headers that earlier releases stored without libvips. Some are photos of several megabytes, which apps

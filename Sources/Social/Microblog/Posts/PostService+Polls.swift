@@ -1,4 +1,5 @@
 import Localization
+import Timeouts
 import TupleSpace
 
 extension PostService {

@@ -1,4 +1,5 @@
 import Localization
+import Timeouts
 import TupleSpace
 
 /// Scheduled posts. Any server that runs at the given time publishes them.

@@ -1,6 +1,7 @@
 import Blobs
 import Pictures
 import Semaphores
+import Timeouts
 import TupleSpace
 
 /// Previews of the pages to which posts link. Servers fetch the pages (`PreviewFetcher`). Here are the rules, and what all servers share.

@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import Timeouts
 import TupleSpace
 
 /// People who want to follow somebody who approves each follower.

@@ -1,4 +1,5 @@
 import Localization
+import Timeouts
 import TupleSpace
 
 /// Keeps what a later restore must know, and finishes a restore: people stay signed in, and admins learn what the restore undid.

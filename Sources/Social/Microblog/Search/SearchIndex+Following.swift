@@ -1,5 +1,6 @@
 import Storage
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// The search index takes the changed posts from the index's `SearchBacklog`. After the index was rebuilt, it also reviews all posts and rows.

@@ -1,5 +1,6 @@
 import Storage
 import Synchronization
+import Timeouts
 import TupleSpace
 import WriteAheadLog
 

@@ -127,7 +127,7 @@ extension SimulatedCluster {
         for i in effects.events.indices { steps.append(.events(i)) }
         for i in effects.endedSubscriptions.indices { steps.append(.endedSubscription(i)) }
         for i in effects.clusterOutcomes.indices { steps.append(.outcome(i)) }
-        if effects.longReads != nil { steps.append(.answerLongReads) }
+        for i in effects.longReads.indices { steps.append(.answerLongReads(i)) }
         if effects.entryToApply != nil { steps.append(.applyEntry) }
         if effects.tuplesToMove != nil { steps.append(.moveTuples) }
         if effects.snapshotToTake != nil { steps.append(.takeSnapshot) }
@@ -197,8 +197,8 @@ extension SimulatedCluster {
                 return checker.report("one outcome to a request", "\(name(server)) tells \(outcome), unasked")
             }
             tell(outcome, of: request, server)
-        case .answerLongReads:
-            guard let reads = effects.longReads else { return }
+        case .answerLongReads(let i):
+            let reads = effects.longReads[i]
             // Some reads of a tuple file outlast a whole snapshot and its move.
             let isSlow = faults.contains(.tupleFiles) && server.random.chance(percent: 30)
             plan(

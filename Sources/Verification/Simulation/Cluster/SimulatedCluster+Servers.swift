@@ -77,7 +77,7 @@ extension SimulatedCluster {
             let (log, recovered, report) = try WriteAheadLog.open(
                 directory, snapshots: states.snapshots, options: logOptions,
                 visit: { _, chunk in if chunk == nil { loaded = nil } },
-                check: { (metadata) throws(LogError) in
+                check: { (metadata, _) throws(LogError) in
                     do throws(TupleFileError) {
                         loaded = try states.load(SnapshotPlace(index: metadata.index, term: metadata.term))
                         return nil

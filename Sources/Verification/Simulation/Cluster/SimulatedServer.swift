@@ -249,7 +249,7 @@ struct Performance {
         case events(Int)
         case endedSubscription(Int)
         case outcome(Int)
-        case answerLongReads
+        case answerLongReads(Int)
         case applyEntry
         case moveTuples
         case takeSnapshot

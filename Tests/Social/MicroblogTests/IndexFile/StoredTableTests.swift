@@ -2,6 +2,7 @@ import Foundation
 import Simulation
 import Synchronization
 import Testing
+import Timeouts
 import WriteAheadLog
 
 @testable import Microblog

@@ -1,4 +1,5 @@
 import Federation
+import Timeouts
 import TupleSpace
 
 /// The maintenance that the servers do while federation is on, and for a week after it was turned off. Each transaction

@@ -1,4 +1,5 @@
 import Federation
+import Timeouts
 import TupleSpace
 
 /// A change that a `DeliveryScheduler` must learn of.

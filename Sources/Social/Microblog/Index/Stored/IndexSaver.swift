@@ -1,4 +1,5 @@
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// Saves an index that follows one feed: every few seconds, when many chunks have changed, before each snapshot, and at its end.

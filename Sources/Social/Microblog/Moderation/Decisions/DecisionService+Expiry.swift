@@ -1,3 +1,4 @@
+import Timeouts
 import TupleSpace
 
 /// The background work for decisions. All servers do it, and the first one's transaction wins.
