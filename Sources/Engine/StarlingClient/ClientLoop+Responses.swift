@@ -140,9 +140,7 @@ extension ClientLoop {
             return submit(entry.request)
         }
         if entry.mayBeDone, case .caller = entry.request.completion, !entry.isEndOfSession {
-            return finish(
-                id,
-                .failure(Failure(.outcomeUnknown, "the session expired before the answer came; it may have been done")))
+            return finish(id, .failure(.expiredUnanswered))
         }
         finish(id, .failure(.sessionOver))
     }

@@ -186,4 +186,9 @@ extension Answer {
 
 extension Failure {
     static let sessionOver = Failure(.sessionExpired, "the session has ended")
+    static let expiredUnanswered = Failure(
+        .outcomeUnknown, "the session expired before the answer came; it may have been done")
+
+    /// Whether a request has failed because its session is over.
+    var isLossOfSession: Bool { code == .sessionExpired || self == .expiredUnanswered }
 }

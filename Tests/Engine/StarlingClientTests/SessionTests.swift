@@ -32,6 +32,28 @@ struct SessionTests {
         #expect(cluster.machine.tupleCount == 0)
     }
 
+    @Test("a worker goes on if its session expires while the answer to its result is lost")
+    func workerWithoutAnswer() async throws {
+        let cluster = try TestCluster()
+        defer { cluster.stop() }
+        let client = try client(cluster)
+        let jobs = client.queue("jobs")
+        for job in ["first", "second"] { try await jobs.add(job) }
+        let working = Task {
+            try await jobs.work(timeout: .milliseconds(1), log: { _ in }) { job in
+                if job.text == "first" { cluster.setAll { $0.lostReplies = 100 } }
+                return "done"
+            }
+        }
+        while cluster.counters.repliesLost == 0 { await Task.yield() }
+        for session in cluster.machine.sessions { cluster.expire(session.id) }
+        while !cluster.machine.sessions.isEmpty { await Task.yield() }
+        cluster.setAll { $0.lostReplies = 0 }
+        // The worker cannot know that its first result was stored.
+        #expect(try await working.value == 1)
+        await client.close()
+    }
+
     @Test("a task that is cancelled before it asks gets nothing either")
     func cancelledBefore() async throws {
         let cluster = try TestCluster()

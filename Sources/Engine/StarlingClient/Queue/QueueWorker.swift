@@ -119,7 +119,7 @@ public final class QueueWorker: Sendable {
                 } catch {
                     // The end of the session returns a job that it may hold.
                     try? await session.end()
-                    if (error as? Failure)?.code != .sessionExpired { throw error }
+                    if (error as? Failure)?.isLossOfSession != true { throw error }
                     rules.logger.warning("a worker of queue '\(queue.name)' has lost its session; its job has returned")
                 }
             } catch {
