@@ -169,5 +169,7 @@ private final class JumpingClock: Clock {
         let passed = now.duration(to: deadline)
         time.withLock { $0 = deadline.time }
         await store.pass(milliseconds: UInt64(passed / .milliseconds(1)))
+        // Like a real sleep, this lets other tasks run.
+        await Task.yield()
     }
 }

@@ -12,7 +12,10 @@ struct BackgroundTablesTests {
 
     private func plan(_ process: IndexProcess, at now: UInt64) async throws -> RetentionPlan {
         try await process.blog.database.catchUp(.local)
-        return try RetentionSweep(IndexedRemotePosts(index: process.blog.index), Self.limits, swept: 0, now: now).plan()
+        // The sweep blocks until a task has saved the index.
+        return try await blocking { [index = process.blog.index] in
+            try RetentionSweep(IndexedRemotePosts(index: index), Self.limits, swept: 0, now: now).plan()
+        }
     }
 
     @Test("a restarted server continues its ledger of remote posts, and decides as before")
