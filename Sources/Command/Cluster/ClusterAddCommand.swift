@@ -203,6 +203,10 @@ struct Promotion {
     private func progress(_ member: MemberStatus?) -> String {
         guard let member else { return "no server answers" }
         guard member.isReachable else {
+            // A new server answers the leader at once, but sends its status only when it knows the members.
+            if member.roundTripMilliseconds != nil, member.silentMilliseconds == nil {
+                return "\(name) gets a snapshot from the leader; on a large site, that takes minutes"
+            }
             return "\(name) has not responded yet: does it listen for peers at \(member.peerAddress)?"
         }
         return
