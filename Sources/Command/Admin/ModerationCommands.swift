@@ -122,13 +122,13 @@ struct UserHistoryCommand: AsyncParsableCommand {
             ])
         }
         var table = Table(("TIME", .left), ("WHAT", .left), ("WHO", .left), ("END", .left), ("TEXT", .left))
-        for decision in decisions {
-            table.add(
-                PostText.text(clock.time(of: decision.id)), decision.kind.rawValue, decision.moderator.text,
-                (decision.ended ?? decision.until).map { PostText.text($0) } ?? "", decision.explanation)
+        let decided = decisions.map { decision in
+            let end = (decision.ended ?? decision.until).map { PostText.text($0) } ?? ""
+            return (id: decision.id, what: decision.kind.rawValue, who: decision.moderator, end: end, text: decision.explanation)
         }
-        for note in notes.reversed() {
-            table.add(PostText.text(clock.time(of: note.id)), "note", note.author.text, "", note.text)
+        let noted = notes.map { (id: $0.id, what: "note", who: $0.author, end: "", text: $0.text) }
+        for row in (decided + noted).sorted(by: { $0.id > $1.id }) {
+            table.add(PostText.text(clock.time(of: row.id)), row.what, row.who.text, row.end, row.text)
         }
         table.lines.forEach { Terminal.line($0) }
     }

@@ -73,7 +73,10 @@ struct SpamRulesCommand: AsyncParsableCommand {
                 let examples = trial.examples.map { "  \($0.author): \($0.excerpt) (\($0.reason))" }
                 Terminal.complain(([summary.description] + examples).joined(separator: "\n"))
             }
-            guard !dryRun else { return old }
+            guard !dryRun else {
+                Terminal.complain("This was a dry run, so the rules are unchanged.")
+                return old
+            }
             return try await microblog.spam.changeRules(by: .operator(operatorName)) { rules in
                 for entry in remove where !rules.remove(entry) {
                     throw CLIError(
