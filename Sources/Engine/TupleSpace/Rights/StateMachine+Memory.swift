@@ -148,8 +148,10 @@ extension StateMachine {
     func tuplesToClear(of user: String) -> [(id: UInt64, reservation: UInt64?)] {
         let owner = CallerCounts.key(Array(user.utf8))
         var found: [(id: UInt64, reservation: UInt64?)] = []
+        // Swift would copy a captured machine for each tuple.
+        let (policies, reservations) = (rights.policies, reservations)
         func examine(_ record: SlabStore.Record) -> Bool {
-            guard record.owner == owner, rights.policies[record.label] == nil else { return true }
+            guard record.owner == owner, policies[record.label] == nil else { return true }
             let reservation = record.isHeld ? reservations.id(ofTuple: record.id, in: record.label) : nil
             if !record.isHeld || reservation != nil { found.append((record.id, reservation)) }
             return found.count < Limits.clearedTuples

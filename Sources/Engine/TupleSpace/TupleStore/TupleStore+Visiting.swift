@@ -32,25 +32,32 @@ extension StateMachine {
         let permission = permission(.read, in: space, for: caller)
         if let failure = permission.failure { return .failure(failure) }
         guard let number = tuples.spaces.number(of: space) else { return .success(()) }
-        var verdicts = Verdicts(permission, for: caller)
-        func examine(_ id: UInt64, _ tuple: UnsafeRawBufferPointer) {
-            let encoded = EncodedFields(tuple)
-            guard fields.contains(encoded.count), verdicts.allows(tuple, in: self) else { return }
-            visit(TupleID(id), encoded)
-        }
-        let rule = tuples.spaces.rules[Int(number)]
         let isInFile = tuples.disk.counts.keys.contains { $0.space == number && fields.contains(Int($0.fields)) }
         if isInFile, !onlyResident {
+            let allows = check(of: permission, for: caller)
             tuples.forEachRecord { record in
-                if record.label == number, !record.isHeld { examine(record.id, record.bytes) }
+                guard record.label == number, !record.isHeld else { return true }
+                let encoded = EncodedFields(record.bytes)
+                if fields.contains(encoded.count), allows(record.bytes) { visit(TupleID(record.id), encoded) }
                 return true
             }
         } else {
-            tuples.records.forEachVisible(labelled: number) {
-                if !onlyResident || !rule.includes($1) { examine($0, $1) }
+            var verdicts = Verdicts(permission, for: caller)
+            let rule = tuples.spaces.rules[Int(number)]
+            tuples.records.forEachVisible(labelled: number) { id, tuple in
+                guard !onlyResident || !rule.includes(tuple) else { return }
+                let encoded = EncodedFields(tuple)
+                if fields.contains(encoded.count), verdicts.allows(tuple, in: self) { visit(TupleID(id), encoded) }
             }
         }
         return .success(())
+    }
+
+    /// Checks tuples with one copy of this machine. If the closure for `forEachRecord` captured the machine, Swift would copy it for each tuple.
+    @inline(never)
+    private func check(of permission: Permission, for caller: Caller) -> (UnsafeRawBufferPointer) -> Bool {
+        var verdicts = Verdicts(permission, for: caller)
+        return { verdicts.allows($0, in: self) }
     }
 }
 
