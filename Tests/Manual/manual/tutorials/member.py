@@ -1,0 +1,76 @@
+"""The member's tutorial. Each label in italics must be on a page of its step. The browser tests cover what needs JavaScript."""
+
+import re
+import subprocess
+
+from . import steps
+from .browser import Browser
+
+PASSWORD = "a horse on the battery"
+# An example of a name, an icon, and a link that needs a mail server.
+NOT_CHECKED = {"María Gómez", "…", "Add an e-mail address"}
+GREETING = "Hello! I am new, and I row on Saturdays. #rowing"
+
+
+def join(maria, _bob):
+    maria.press("Create account", name="maria_gomez", password=PASSWORD)
+    for label in ("Home", "Save", "Follow"):
+        maria.find(label)
+    maria.press("Follow everybody here")
+    maria.expect("Who rows tomorrow?")
+    maria.press("Set up notifications")
+
+
+def post(maria, _bob):
+    maria.press("Home")
+    maria.press("Post", message=GREETING)
+    maria.press("Everyone")
+    maria.find("Edit", GREETING)
+    maria.press("Delete", GREETING)
+    maria.press("Undo")
+    maria.press("Everyone")
+    maria.press("#rowing", GREETING)
+    maria.expect(GREETING)
+
+
+def answer(maria, bob):
+    maria.press("Home")
+    for label in ("Boost", "Like", "Bookmark"):
+        maria.find(label, "Who rows tomorrow?")
+    maria.press("Reply", "Who rows tomorrow?")
+    maria.press("Post", message="Count me in.")
+    maria.find("Notifications")
+    bob.press("Notifications")
+    bob.expect("Count me in.")
+
+
+def write_privately(maria, _bob):
+    maria.press("bob", "Who rows tomorrow?")
+    maria.press("Message")
+    maria.press("Send", message="Which boat?")
+    maria.press("Messages")
+    maria.expect("Which boat?")
+
+
+def come_back(maria, _bob):
+    maria.press("Home")
+    for label in ("Mute @bob", "Block @bob", "Report @bob"):
+        maria.find(label, "Who rows tomorrow?")
+
+
+def admin(*arguments):
+    return subprocess.run(["starling", "admin", *arguments], input=PASSWORD, capture_output=True, text=True, check=True).stderr
+
+
+def follow():
+    admin("user", "create", "ada", "--role", "admin")
+    link = re.search(r"http\S+", admin("invite", "--people", "2"))[0]
+    bob = Browser(link)
+    bob.press("Create account", name="bob", password=PASSWORD)
+    bob.press("Post", message="Who rows tomorrow?")
+    maria = Browser(link)
+    for (number, text), step in zip(steps("member").items(), (join, post, answer, write_privately, come_back), strict=True):
+        maria.found.clear()
+        step(maria, bob)
+        missing = set(re.findall(r"\*([^*\n]+)\*", text)) - maria.found - NOT_CHECKED
+        assert not missing, f"step {number} names labels that this test has not found: {sorted(missing)}"
