@@ -15,7 +15,7 @@ import debian_package
 import release_number
 from contents import Program, output
 
-BUILD = "swift build -c release --product starling"
+BUILD = "script/support/release-build starling"
 
 
 def notes() -> str:

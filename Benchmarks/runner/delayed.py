@@ -71,7 +71,7 @@ def measure(call: Callable[[], object], repeats: int, samples: Path) -> list[flo
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     cluster = Cluster(options.starling, processes, work, say)
     cluster.start(flags=["--no-request-limits"])
     cluster.wait_ready()

@@ -150,7 +150,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     peer = Starling(options, processes, work)
     peer.build()
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "chaos-clients"], 3600)
+        processes.build("chaos-clients")
     described = machine.describe(work)
     cluster = Cluster(options.starling, processes, work / "failover", say, peer.curve)
     cluster.start()

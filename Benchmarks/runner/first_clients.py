@@ -93,7 +93,7 @@ def rate(options: argparse.Namespace, processes: Processes, port: int) -> float:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     cluster = Cluster(options.starling, processes, work / "starling", say)
     cluster.start()

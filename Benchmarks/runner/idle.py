@@ -130,7 +130,7 @@ def use(before: list[dict[int, Thread]], after: list[dict[int, Thread]], seconds
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     programs = {AFTER: options.starling} | ({BEFORE: options.before} if options.before else {})
     sides = {name: Side(options, processes, work / name, program, say) for name, program in programs.items()}

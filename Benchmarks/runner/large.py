@@ -189,7 +189,7 @@ def cold(site: LargeSite) -> list[str]:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     site = LargeSite(options, processes, (options.data or work / "site").absolute(), say)
 
     def show(title: str, lines: list[str]) -> None:

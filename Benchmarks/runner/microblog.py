@@ -182,7 +182,7 @@ def slower(options: argparse.Namespace, processes: Processes, url: str, target: 
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     timelines: dict[int, float] = {}
     for posts in sorted({min(SMALL, options.posts), options.posts}):

@@ -254,7 +254,7 @@ def run_elsewhere(options: argparse.Namespace, processes: Processes, work: Path,
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     if options.elsewhere:
         return run_elsewhere(options, processes, work, say)
     described = machine.describe(work)

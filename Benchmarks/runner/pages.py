@@ -80,7 +80,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if not Path(PYTHON).exists():
         raise Failure("the browser's library is missing: script/bootstrap bench installs it")
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     cluster = Cluster(options.starling, processes, work, say)
     cluster.start(flags=["--no-request-limits"])

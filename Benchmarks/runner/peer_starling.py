@@ -26,7 +26,7 @@ class Starling:
 
     def build(self) -> None:
         if self.options.build:
-            self.processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+            self.processes.build("starling")
         if not os.access(self.program, os.X_OK):
             raise Failure(f"{self.program} is not there: build it, or measure others with --only etcd")
 

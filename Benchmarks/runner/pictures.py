@@ -124,7 +124,7 @@ def wait_for_copies(cluster: Cluster, files: int) -> None:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     cluster = Cluster(options.starling, processes, work / "cluster", say)
     cluster.start(flags=["--no-request-limits"])

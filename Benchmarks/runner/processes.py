@@ -83,6 +83,10 @@ class Processes:
         self.running.append(process)
         return process
 
+    def build(self, product: str) -> None:
+        """Builds a program in .build/release."""
+        self.run(["script/support/release-build", product], 3600)
+
     def run(
         self,
         command: Sequence[str],

@@ -78,7 +78,7 @@ def markdown(profiles: dict[str, Shares]) -> list[str]:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     say("sampling an idle leader")
     resting = idle.Side(options, processes, work / "idle", options.starling, say)
     time.sleep(options.seconds)

@@ -177,7 +177,7 @@ def write_request(token: str) -> Request:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     programs = {BEFORE: options.before, AFTER: options.starling} if options.before else {AFTER: options.starling}
     sides = {name: Side(options, processes, work / name, program, say) for name, program in programs.items()}

@@ -98,7 +98,7 @@ def is_indexed(cluster: Cluster, name: str, posts: int) -> bool:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     say(f"posting {options.posts:,} times")
     cluster = Cluster(options.starling, processes, work, say)
     cluster.start(flags=["--no-request-limits"])

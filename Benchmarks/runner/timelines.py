@@ -128,7 +128,7 @@ def rate(url: str, token: str, what: str, options: argparse.Namespace, processes
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     described = machine.describe(work)
     programs = {AFTER: options.starling} | ({BEFORE: options.before} if options.before else {})
     sides: dict[str, Side] = {}

@@ -67,7 +67,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "tuplespace-benchmark"], 3600)
+        processes.build("tuplespace-benchmark")
     if not os.access(options.program, os.X_OK):
         raise Failure(f"{options.program} is not there: build it, or leave --no-build away")
     described = machine.describe(work)

@@ -97,7 +97,7 @@ def conversion(processes: Processes, cluster: Cluster, token: str, file: Path, s
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     if options.build:
-        processes.run(["swift", "build", "-c", "release", "--product", "starling"], 3600)
+        processes.build("starling")
     say("making two videos")
     large = repeated(processes, NOISE, f"-fs {98 * MIB}", work / "large.mp4")
     phone = repeated(processes, HDR, "-t 20", work / "phone.mov")
