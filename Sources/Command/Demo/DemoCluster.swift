@@ -106,6 +106,12 @@ final class DemoCluster: Sendable {
         return true
     }
 
+    /// Whether most servers run, and are neither cut off nor paused.
+    var hasMajority: Bool {
+        let unwell = harmed.withLock { Set($0.values.joined()) }
+        return names.compactMap(pid).count { !unwell.contains($0) } * 2 > names.count
+    }
+
     /// Ends all cuts and pauses.
     func heal() {
         let former = harmed.withLock { all in
