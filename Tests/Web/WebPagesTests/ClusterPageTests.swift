@@ -142,6 +142,7 @@ struct ClusterPageTests {
         try await withServer(cluster: FakeCluster(leader: leader, reachable: reachable)) { client in
             let page = try await client.get("/cluster").body
             #expect(page.contains("</span>\(word)</h2>") && page.contains(text), "\(page)")
+            if leader == nil { #expect(!page.contains("up to date")) }
         }
     }
 

@@ -79,6 +79,7 @@ struct DemoPageTests {
         try await withDemo { client in
             let page = try await client.get("/cluster").body
             #expect(page.contains("<code>start c</code>") && !page.contains("systemctl"))
+            #expect(page.contains("<code>heal</code>"))
         }
     }
 }

@@ -121,7 +121,8 @@ struct ClusterPageView: FramedView {
         let trails: String? =
             switch member.trailsBy {
             case nil: nil
-            case 0: member.role == .leader || !member.isReachable ? nil : say("up to date")
+            // Without a leader, this server may be cut off, and then does not know how far the others are.
+            case 0: member.role == .leader || !member.isReachable || status.leader == nil ? nil : say("up to date")
             case let behind?: say("\(behind) changes behind")
             }
         return Member(
