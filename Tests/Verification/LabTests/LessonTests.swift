@@ -15,6 +15,12 @@ struct LessonTests {
         #expect(!violation.contains(#/\b[0-9a-f]{16}\b/#), "servers have names")
     }
 
+    @Test("the last step of a broken run shows the network as it was then")
+    func lastStep() throws {
+        let steps = try #require(Lesson.election.play(withRule: false)).steps
+        #expect(steps.last?.state.cuts == [[0, 2]])
+    }
+
     @Test("in figure 8, a majority has the entry that is overwritten")
     func figureEight() throws {
         let steps = try #require(Lesson.figureEight.play(withRule: true)).steps

@@ -32,7 +32,7 @@ extension Lesson {
         room.wait(for: "c to lead") { cluster.isLeader(2) }
         room.nominate(nil)
         cluster.setClockRate(2, percent: 1)
-        room.tell("Server c has won with b’s vote, and now a’s request for the same term reaches b.")
+        room.tell("Server c has won with b’s vote, but a’s request for the same term is still on its way to b.")
         cluster.run(milliseconds: 900)
         room.tell("Server b has refused, so term 1 has one leader. The network heals.")
         room.loses = { _, _, _ in false }

@@ -19,6 +19,8 @@ final class Recorder {
     private var latest: [[Int]: String] = [:]
     private var words: [UInt64: String] = [:]
     private var faults = 0
+    /// Whether an invariant is broken. What a script does afterwards is not part of the run.
+    private var hasEnded = false
 
     func say(_ kind: RunRecording.Step.Kind, _ sentence: String) { said.append((kind, sentence)) }
 
@@ -34,6 +36,11 @@ final class Recorder {
 
     /// Makes the steps for everything that has happened since the last call.
     func look(at cluster: SimulatedCluster) {
+        guard !hasEnded else { return }
+        if let violation = cluster.violation {
+            say(.violation, "This breaks the invariant “\(violation.invariant)”: \(violation.details).")
+            hasEnded = true
+        }
         let now = cluster.servers.map { server(of: $0, cluster) }
         var news = said.filter { $0.kind == .story }
         news += cluster.trace.schedule.dropFirst(faults).map { (.fault, Self.sentence(ofFault: $0)) }
@@ -52,9 +59,6 @@ final class Recorder {
     }
 
     func recording(of cluster: SimulatedCluster) -> RunRecording {
-        if let violation = cluster.violation {
-            say(.violation, "This breaks the invariant “\(violation.invariant)”: \(violation.details).")
-        }
         look(at: cluster)
         return RunRecording(steps: Array(steps), omitted: omitted, violation: cluster.violationText)
     }

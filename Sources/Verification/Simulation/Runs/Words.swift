@@ -123,6 +123,7 @@ extension Value {
         switch self {
         case .string(let text): text
         case .int(let number): "\(number)"
+        case .bytes(let bytes): "<\(bytes.count) bytes>"
         default: "\(self)"
         }
     }
