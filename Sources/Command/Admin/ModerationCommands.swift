@@ -124,7 +124,10 @@ struct UserHistoryCommand: AsyncParsableCommand {
         var table = Table(("TIME", .left), ("WHAT", .left), ("WHO", .left), ("END", .left), ("TEXT", .left))
         let decided = decisions.map { decision in
             let end = (decision.ended ?? decision.until).map { PostText.text($0) } ?? ""
-            return (id: decision.id, what: decision.kind.rawValue, who: decision.moderator, end: end, text: decision.explanation)
+            return (
+                id: decision.id, what: decision.kind.rawValue, who: decision.moderator, end: end,
+                text: decision.explanation
+            )
         }
         let noted = notes.map { (id: $0.id, what: "note", who: $0.author, end: "", text: $0.text) }
         for row in (decided + noted).sorted(by: { $0.id > $1.id }) {
