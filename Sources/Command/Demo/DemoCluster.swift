@@ -130,7 +130,8 @@ final class DemoCluster: Sendable {
         await withTaskGroup(of: String?.self) { group in
             for name in names {
                 group.addTask { [self] in
-                    guard let exit = await stop(name), exit != .code(0) else { return nil }
+                    // A server that is still starting does not handle the signal yet, and has nothing to finish.
+                    guard let exit = await stop(name), exit != .code(0), exit != .signal(SIGTERM) else { return nil }
                     return "server \(name) \(exit.text)"
                 }
             }
