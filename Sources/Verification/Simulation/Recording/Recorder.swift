@@ -19,7 +19,7 @@ final class Recorder {
     private var latest: [[Int]: String] = [:]
     private var words: [UInt64: String] = [:]
     private var faults = 0
-    /// Whether an invariant is broken. What a script does afterwards is not part of the run.
+    /// Whether an invariant is broken. The recording ends there, even if a script goes on.
     private var hasEnded = false
 
     func say(_ kind: RunRecording.Step.Kind, _ sentence: String) { said.append((kind, sentence)) }
