@@ -142,7 +142,14 @@ struct ClusterPageTests {
         try await withServer(cluster: FakeCluster(leader: leader, reachable: reachable)) { client in
             let page = try await client.get("/cluster").body
             #expect(page.contains("</span>\(word)</h2>") && page.contains(text), "\(page)")
-            if leader == nil { #expect(!page.contains("up to date")) }
+        }
+    }
+
+    @Test("calls a server up to date only while there is a leader", arguments: ["a", nil])
+    func upToDate(leader: String?) async throws {
+        try await withServer(cluster: FakeCluster(leader: leader)) { client in
+            let page = try await client.get("/cluster").body
+            #expect(page.contains("up to date") == (leader != nil))
         }
     }
 
