@@ -33,6 +33,25 @@ struct LastingFaultTests {
         #expect(cluster.servers.map { $0.process?.replica.overloadCause } == (0..<3).map { $0 == leader ? .link : nil })
     }
 
+    @Test("A leader hands over although the result of a link test waits in the queue of its slow downlink")
+    func lateResult() throws {
+        let (cluster, leader) = try cluster()
+        cluster.beginSteadyLoad(bytes: 4_000)
+        cluster.run(milliseconds: 2_000)
+        cluster.slowLinks(bytesPerSecond: 20_000) { _, to in to == leader }
+        // A router's queue fills gradually, and delays urgent messages too.
+        for delay in stride(from: UInt64(100), through: 1_500, by: 100) {
+            for follower in 0..<3 where follower != leader {
+                cluster.setDistance(from: follower, to: leader, milliseconds: delay)
+            }
+            cluster.run(milliseconds: 100)
+        }
+        cluster.run(milliseconds: 8_500)
+        cluster.checkWrites(for: 4_000, within: 1_000, "the followers' writes succeed") { $0 != leader }
+        #expect(cluster.violationText == nil)
+        #expect(cluster.leader != leader && transfers(cluster) == 1)
+    }
+
     @Test("A follower with a slow link moves no leader", arguments: [true, false])
     func slowFollower(isUplink: Bool) throws {
         let (cluster, leader) = try cluster()

@@ -4,7 +4,6 @@ import Raft
 struct HandOver: Sendable {
     struct Test: Sendable {
         let number: UInt64
-        let tested: NodeID
         let bytesPerSecond: UInt64
         /// False if the test only checks that a follower's slow commands are not the fault of its own link.
         let isOfSuccessor: Bool
@@ -30,7 +29,8 @@ struct HandOver: Sendable {
     var queuedAt = MonotonicTime.zero
     /// When this leader last had a reason to test.
     var suspectedAt = MonotonicTime.zero
-    var test: Test?
+    /// The last test of each voter. It outlasts later tests and a back-off, because a slow downlink also delays its result.
+    var openTests: [NodeID: Test] = [:]
     /// The voters that were tested since the last back-off.
     var tested: Set<NodeID> = []
     var notBefore = MonotonicTime.zero
@@ -44,13 +44,12 @@ struct HandOver: Sendable {
         notBefore = now.advanced(byMilliseconds: backOff)
         backOff = min(2 * backOff, Self.backOffs.upperBound)
         tested = []
-        test = nil
     }
 
     /// Forgets the measurements that concern the former leader.
     mutating func changeLeader(at now: MonotonicTime) {
         congestion = nil
-        test = nil
+        openTests = [:]
         tested = []
         queuedAt = now
     }

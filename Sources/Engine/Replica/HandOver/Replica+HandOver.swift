@@ -70,28 +70,32 @@ extension Replica {
             if !handOver.tested.isEmpty { handOver.backOff(at: now) }
             return
         }
-        begin(.init(number: now.nanoseconds, tested: next, bytesPerSecond: needed, isOfSuccessor: asSuccessor))
+        begin(.init(number: now.nanoseconds, bytesPerSecond: needed, isOfSuccessor: asSuccessor), of: next)
     }
 
     private func canBeTested(_ voter: NodeID) -> Bool { supports(FeatureLevels.slowMachines, voter) }
 
-    private mutating func begin(_ test: HandOver.Test) {
-        handOver.test = test
-        handOver.tested.insert(test.tested)
+    private mutating func begin(_ test: HandOver.Test, of voter: NodeID) {
+        handOver.openTests[voter] = test
+        handOver.tested.insert(voter)
         let roundTrips = 3 * peers.longestLeastRoundTrip / 1_000_000
-        handOver.notBefore = now.advanced(byMilliseconds: HandOver.testMilliseconds + roundTrips)
+        // A test that follows a late result must not end a back-off.
+        handOver.notBefore = max(
+            handOver.notBefore, now.advanced(byMilliseconds: HandOver.testMilliseconds + roundTrips))
         let request = LinkTestMessage(test: test.number, content: .request(bytesPerSecond: test.bytesPerSecond))
-        effects.send(.linkTest(request), to: test.tested)
+        effects.send(.linkTest(request), to: voter)
     }
 
     mutating func linkTestPassed(_ number: UInt64, by voter: NodeID) {
-        guard let test = handOver.test, test.number == number, test.tested == voter else { return }
+        guard let test = handOver.openTests[voter], test.number == number else { return }
+        handOver.openTests[voter] = nil
         guard test.isOfSuccessor else {
             // Perhaps only the link between these two servers is slow. So a third one should lead.
             guard let third = successors.first(where: { $0 != voter && canBeTested($0) }) else { return }
             return begin(
-                .init(number: number &+ 1, tested: third, bytesPerSecond: test.bytesPerSecond, isOfSuccessor: true))
+                .init(number: number &+ 1, bytesPerSecond: test.bytesPerSecond, isOfSuccessor: true), of: third)
         }
+        handOver.openTests = [:]
         handOver.backOff(at: now)
         let drain = HandOver.drainMilliseconds
         if (try? raft.transfer(to: voter, drainMilliseconds: drain, into: &raftEffects)) != nil {
