@@ -55,6 +55,17 @@ class StageTests(unittest.TestCase):
         self.assertIn("inner FAILED", output)
         self.assertNotRegex(output, "== (later|next)")
 
+    def test_a_script_that_goes_on_names_all_failures_and_fails_at_its_end(self):
+        script = """
+            goes_on=true
+            side() { stage inner false; stage later true; }
+            start_lane side; finish_lane side; stage outer {}; stage last true"""
+        for command, failures in (("false", "inner\nouter\n"), ("true", "inner\n")):
+            code, output = run(script.replace("{}", command))
+            self.assertEqual(code, 1, output)
+            self.assertRegex(output, "(?s)== later.*== last")
+            self.assertTrue(output.endswith(f"Failed:\n{failures}"), output)
+
     def test_a_failure_stops_the_lanes(self):
         # The sleeping process inherits the output as descriptor 3, so `run` would wait for it.
         code, output = run("""
