@@ -266,11 +266,15 @@ struct DeliveryTests {
             }
             try await eventually("each of them has a record") { try await records() >= silent.count }
             for number in 1...20 { _ = try await site.post("number \(number)") }
-            // `reached` parses 11,000 documents. Without the pause and the count, it would take the processor time that the deliveries need.
-            try await eventually("the others have the next posts") {
-                try await Task.sleep(for: .milliseconds(200))
-                return peer.requests.count >= 22 * hosts.count && reached("number 20") == hosts.count
+            // Each post has its own time limit: an unoptimised build needs about a minute of processor time for all of them.
+            for number in 1...20 {
+                try await eventually("the others have \(number) more posts") {
+                    try await Task.sleep(for: .milliseconds(200))
+                    let posts = peer.requests.count { $0.method == "POST" && $0.header("Host")?.first == "h" }
+                    return posts >= (2 + number) * hosts.count
+                }
             }
+            #expect(reached("number 20") == hosts.count)
             try await eventually("no other record is left") {
                 let late = try await server.count(LateRecord.template, in: FederationSpaces.hosts).count
                 return try await records() <= silent.count + 1 && late == 0
