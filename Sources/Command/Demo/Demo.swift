@@ -271,13 +271,13 @@ struct Demo {
     }
 
     private func tellWhenReady(_ name: String) async {
-        // The next command waits for this one, and may be what brings the majority back.
-        guard cluster.hasMajority else {
-            return Terminal.line("server \(name) waits for a majority: start another server, or heal")
-        }
         let clock = ContinuousClock()
         let began = clock.now
         while cluster.pid(name) != nil, !Task.isCancelled, clock.now - began < .seconds(30) {
+            // The next command waits for this one, and may be what brings the majority back.
+            if !cluster.hasMajority, await cluster.isAlive(name) {
+                return Terminal.line("server \(name) waits for a majority: start another server, or heal")
+            }
             if await cluster.isReady(name) {
                 return Terminal.line("server \(name) has caught up after \(Figures.text(clock.now - began))")
             }

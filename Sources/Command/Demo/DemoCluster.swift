@@ -160,9 +160,14 @@ final class DemoCluster: Sendable {
         return try? ClusterStatus.read(String(decoding: response.body, as: UTF8.self))
     }
 
-    func isReady(_ name: String) async -> Bool {
+    func isReady(_ name: String) async -> Bool { await passes("/writez", name) }
+
+    /// Whether the server has started. Until then, the signal for a cut would end it.
+    func isAlive(_ name: String) async -> Bool { await passes("/livez", name) }
+
+    private func passes(_ path: String, _ name: String) async -> Bool {
         guard let server = server(name) else { return false }
-        return (try? await Self.ask(server.httpAddress, "/writez", within: .seconds(2)))?.status == 200
+        return (try? await Self.ask(server.httpAddress, path, within: .seconds(2)))?.status == 200
     }
 
     /// The server that considers itself the leader.

@@ -96,10 +96,12 @@ import Waiting
     @Test("Commands may come by a pipe") func commandsMayComeByAPipe() async throws {
         let directory = try TemporaryDirectory()
         let arguments = ["demo", "--data", "demo", "--no-load", "--port-base", String(Ports.base(for: 3))]
-        let input = "kill b\nkill c\ncut a\nstart b\nquit\n"
+        let input = "kill b\nkill c\ncut a\nstart b\ncut b\nheal\nstart c\nkill b\nquit\n"
         let result = try await Program.run(arguments, in: directory, input: input, within: 120)
         #expect(result.code == 0 && result.output.contains("server b was killed (signal 9). Keep"), "\(result)")
         #expect(result.output.contains("server b waits for a majority"), "\(result)")
+        // The cut comes right after the start, and must not end the server.
+        #expect(result.output.components(separatedBy: "server b was killed (signal 9)").count == 3, "\(result)")
     }
 
     @Test("A server that is cut off or paused is left out until `heal`, and the others take posts")
