@@ -2,6 +2,7 @@ import CommandArguments
 import CMemory
 import Cluster
 import Gateways
+import Glibc
 import HTTPServer
 import Microblog
 import Raft
@@ -31,7 +32,7 @@ struct ServeCommand: AsyncParsableCommand {
 
             The server listens at the addresses of its plan, unless flags name others. The first start of a cluster waits \
             until all its servers are running. Ctrl-C or SIGTERM stops the server cleanly, a second one at once; after \
-            kill -9 it continues from its data directory. SIGUSR1 makes it take a snapshot.
+            kill -9 it continues from its data directory. Once it has started, SIGUSR1 makes it take a snapshot.
             """)
 
     @Option(help: Setting.data.help)
@@ -162,6 +163,8 @@ struct ServeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        // A start can take long, and the signal's default action would end the process meanwhile.
+        signal(SIGUSR1, SIG_IGN)
         ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
         let settings = try Settings(

@@ -105,6 +105,8 @@ import Waiting
         #expect(Ports.ask("/livez", port: base + 40).hasPrefix("HTTP/1.1 200"))
         #expect(Ports.ask("/readyz", port: base + 40).hasPrefix("HTTP/1.1 503"))
         #expect((0..<3).allSatisfy { PlanSource.isEmpty("\(directory.path)/s\($0)") })
+        // A request for a snapshot must not end a server that is still starting.
+        servers[0].send(SIGUSR1)
         servers[2].kill()
         servers[2] = try start(2)
         for number in 0..<3 { try await ready(number) }
