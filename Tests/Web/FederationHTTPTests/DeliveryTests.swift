@@ -228,9 +228,12 @@ struct DeliveryTests {
         OpenFiles.allowMany()
         let hosts = (1...500).map { "h\($0).example" }
         let silent = (1...1_000).map { "silent\($0).example" }
-        let peer = try await TestPeer.start { _, host in
+        let delivered = Mutex(0)
+        let peer = try await TestPeer.start { request, host in
             // Our server gives up before that.
-            host.hasPrefix("silent") ? .init(202, after: .seconds(600)) : nil
+            if host.hasPrefix("silent") { return .init(202, after: .seconds(600)) }
+            if request.method == "POST" { delivered.withLock { $0 += 1 } }
+            return nil
         }
         let store = InMemoryTupleStore()
         try await FederatedSite.use(peer, hosts: hosts + silent, store: store) { site in
@@ -269,12 +272,10 @@ struct DeliveryTests {
             // Each post has its own time limit: an unoptimised build needs about a minute of processor time for all of them.
             for number in 1...20 {
                 try await eventually("the others have \(number) more posts") {
-                    try await Task.sleep(for: .milliseconds(200))
-                    let posts = peer.requests.count { $0.method == "POST" && $0.header("Host")?.first == "h" }
-                    return posts >= (2 + number) * hosts.count
+                    delivered.withLock { $0 } >= (2 + number) * hosts.count
                 }
             }
-            #expect(reached("number 20") == hosts.count)
+            try await eventually("each of them has the last one") { reached("number 20") == hosts.count }
             try await eventually("no other record is left") {
                 let late = try await server.count(LateRecord.template, in: FederationSpaces.hosts).count
                 return try await records() <= silent.count + 1 && late == 0
