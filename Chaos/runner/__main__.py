@@ -90,7 +90,8 @@ class Run:
 
     def posts(self) -> subprocess.Popen[str]:
         addresses = [f"{self.servers.network.address(name)}:7480" for name in NAMES]
-        words = self.servers.network.words("clients", [sys.executable, Path(__file__).with_name("post_load.py"), *addresses])
+        script = Path(__file__).with_name("post_load.py")
+        words = self.servers.network.words("clients", [sys.executable, script, str(self.chosen.seconds), *addresses])
         return subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def check_posts(self, posts: subprocess.Popen[str]) -> None:
@@ -124,7 +125,10 @@ class Run:
 
 def play(chosen: argparse.Namespace, network: Network, directory: Path) -> tuple[int, dict[str, Any], list[str]]:
     servers = Servers(Path(chosen.program).absolute(), network, NAMES, directory, say, chosen.transport)
-    servers.more_arguments = ["--memory-mebibytes", "16"] if chosen.posts else []
+    if chosen.posts:
+        servers.more_arguments = ["--memory-mebibytes", "16"]
+        # Ten long tuples fill this memory, and the servers rightly refuse all other writes while they are there.
+        servers.long_lease = 1
     try:
         servers.prepare()
         for name in NAMES:

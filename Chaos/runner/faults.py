@@ -172,7 +172,8 @@ class LinksThatHeal(SlowLinks):
         seconds = self.load.recovery(time.monotonic())
         self.load.__exit__()
         if seconds > LIMIT:
-            self.servers.unexpected.append(f"writes still failed {LIMIT:.0f} s after slow links were good again")
+            error = next((write.error for write in reversed(self.load.writes()) if write.error), "no answer")
+            self.servers.unexpected.append(f"writes still failed {LIMIT:.0f} s after slow links were good again: {error}")
 
 
 class FullDisk(Fault):

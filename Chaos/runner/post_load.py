@@ -1,6 +1,6 @@
 """Writes and deletes tuples that move to disk, until its input ends. Then compares each server with what was acknowledged, and prints JSON.
 
-usage: post_load.py ADDRESS...
+usage: post_load.py SECONDS ADDRESS...
 """
 
 import http.client
@@ -12,7 +12,8 @@ import time
 from typing import Any
 
 TEXT = "x" * 4000
-SECONDS_BETWEEN = 0.005
+# The posts of a run, which are spread over its seconds. Their idempotency keys stay in memory, with the replies of the takes: about 5 of the 8 MiB.
+POSTS = 4000
 # How long a request is repeated until its outcome is known.
 PATIENCE = 180
 
@@ -50,11 +51,15 @@ def numbers(address: str) -> list[int]:
 
 
 def main() -> None:
-    addresses = sys.argv[1:]
+    seconds, addresses = float(sys.argv[1]), sys.argv[2:]
+    began = time.monotonic()
     kept: list[int] = []
     problems: list[str] = []
     written = 0
-    while not select.select([sys.stdin], [], [], SECONDS_BETWEEN)[0]:
+    while True:
+        pause = max(0.0, began + seconds * written / POSTS - time.monotonic()) if written < POSTS else None
+        if select.select([sys.stdin], [], [], pause)[0]:
+            break
         written += 1
         if "id" not in (answer := ask(addresses, "tuples", {"tuple": ["details", "ann", written, TEXT]}, f"write {written}")):
             problems.append(f"post {written} was refused: {answer}")

@@ -24,6 +24,7 @@ class Write:
     ended: float
     status: int
     retry_after: str | None
+    error: str
 
 
 class SteadyLoad:

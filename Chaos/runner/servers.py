@@ -56,6 +56,8 @@ class Servers:
         # Listed servers form their cluster and replace their predecessors by themselves, as under Compose and Kubernetes.
         self.are_listed = False
         self.more_arguments: list[str] = []
+        # The seconds for which the tuples of `write_long` stay.
+        self.long_lease = 60
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.writers: list[subprocess.Popen[bytes]] = []
         self.disks: dict[str, Disk] = {}
@@ -261,7 +263,7 @@ class Servers:
     def write_long(self, name: str, count: int) -> None:
         """Begins so many writes of 0.9 MB at a server, from which the tuples go by themselves. What becomes of them is not judged."""
         body = self.path("long.json")
-        body.write_text(json.dumps({"tuple": ["long", "x" * 900_000], "lease": 60}), encoding="ascii")
+        body.write_text(json.dumps({"tuple": ["long", "x" * 900_000], "lease": self.long_lease}), encoding="ascii")
         words = ["curl", "-s", "-m", "60", "-o", "/dev/null", "-H", "Content-Type: application/json", "-d", f"@{body}"]
         words.append(f"http://{self.network.address(name)}:7480/v1/spaces/long/tuples")
         for _ in range(count):

@@ -17,17 +17,18 @@ AUTHORIZATION = {"Authorization": f"Bearer {os.environ['TOKEN']}"} if os.environ
 
 
 def write(address: str, body: bytes) -> None:
-    begun, status, pause = time.monotonic(), 0, None
+    begun, status, pause, error = time.monotonic(), 0, None, "no answer"
     connection = http.client.HTTPConnection(address, timeout=30)
     try:
         connection.request("POST", "/v1/spaces/steady/tuples", body, {"Content-Type": "application/json", **AUTHORIZATION})
         answer = connection.getresponse()
         status, pause = answer.status, answer.getheader("Retry-After")
+        error = "" if status == 201 else answer.read().decode(errors="replace").strip()
     except (OSError, http.client.HTTPException):
         pass  # The status 0 says that no answer came.
     finally:
         connection.close()
-    line = json.dumps({"begun": begun, "ended": time.monotonic(), "status": status, "retry_after": pause})
+    line = json.dumps({"begun": begun, "ended": time.monotonic(), "status": status, "retry_after": pause, "error": error})
     # One system call, because other threads and processes append to the same file.
     os.write(sys.stdout.fileno(), f"{line}\n".encode())
 
