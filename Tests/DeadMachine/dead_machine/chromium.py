@@ -22,14 +22,17 @@ SIX_REQUESTS = "Promise.all([1, 2, 3, 4, 5, 6].map((n) => fetch(`/about?${n}`).t
 
 
 @contextmanager
-def open_page(site: Site, has_script: bool = True) -> Iterator[Page]:
+def open_page(site: Site, has_script: bool = True, preconnects: bool = True) -> Iterator[Page]:
     """A new profile at the site's first page. Playwright's usual flags are left out, because they change how Chromium connects."""
     key = base64.b64decode("".join(run("openssl", "pkey", "-in", KEY, "-pubout").stdout.splitlines()[1:-1]))
     flags = "--headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking --remote-debugging-pipe".split()
     flags.append(f"--ignore-certificate-errors-spki-list={base64.b64encode(hashlib.sha256(key).digest()).decode()}")
     with sync_playwright() as playwright, tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         Path(profile, "Default").mkdir()
-        settings = {"profile": {"default_content_setting_values": {"javascript": 1 if has_script else 2}}}
+        settings = {
+            "profile": {"default_content_setting_values": {"javascript": 1 if has_script else 2}},
+            "net": {"network_prediction_options": 0 if preconnects else 2},
+        }
         Path(profile, "Default/Preferences").write_text(json.dumps(settings))
         browser = playwright.chromium.launch_persistent_context(
             profile,
@@ -70,7 +73,8 @@ def click_after_reading(site: Site, has_script: bool) -> float:
 
 
 def click_at_once(site: Site, has_script: bool) -> float:
-    with open_page(site, has_script) as page:
+    """Without a script, nothing rescues a click over a connection that Chromium has opened ahead: see docs/decisions/http.md."""
+    with open_page(site, has_script, preconnects=has_script) as page:
         time.sleep(3)
         click(page, "/")
         site.kill()
