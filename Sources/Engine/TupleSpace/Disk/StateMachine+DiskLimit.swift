@@ -14,6 +14,9 @@ extension StateMachine {
     /// The bytes that count against `diskLimit`; 0 while there is none.
     public var diskUse: Int { diskLimit > 0 ? tuples.diskUse.total : 0 }
 
+    /// Whether tuples of a space may count against the disk.
+    func mayHavePosts(_ space: UnsafeRawBufferPointer) -> Bool { diskLimit > 0 && tuples.spaces.rule.concerns(space) }
+
     func footprint(of tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, hasLease: Bool) -> Footprint {
         let cost = MemoryCost.of(tuple: tuple)
         let isForDisk = diskLimit > 0 && !hasLease && tuples.spaces.rule.includes(tuple, in: space)
@@ -28,7 +31,7 @@ extension StateMachine {
 
     /// Why a caller may not change the lease of a tuple; nil if they may. A tuple with a lease stays in memory, so it changes its limit.
     func refusalToRenew(_ renewal: OperationView.Renewal, for caller: Caller) -> Failure? {
-        guard diskLimit > 0, renewal.lease != 0, tuples.spaces.rule.concerns(renewal.space),
+        guard renewal.lease != 0, mayHavePosts(renewal.space),
             let after = tuples.with(renewal.id, { footprint(of: $1, in: $0, hasLease: renewal.lease != nil) })
         else { return nil }
         return refusalToKeep(after - footprint(ofTuple: renewal.id), for: caller)
@@ -37,7 +40,7 @@ extension StateMachine {
     /// Why a caller may not reserve another tuple of a space; nil if they may. A reserved tuple stays in memory, and no other limit bounds them.
     func refusalToReserve(in space: UnsafeRawBufferPointer, _ caller: Caller) -> Failure? {
         if let failure = refusalToReserve(caller) { return failure }
-        return diskLimit > 0 && tuples.spaces.rule.concerns(space) ? refusalToKeep(1, for: caller) : nil
+        return mayHavePosts(space) ? refusalToKeep(1, for: caller) : nil
     }
 
     /// Whether an operation may add a tuple that can move to the file.

@@ -41,6 +41,9 @@ public enum FeatureLevels {
     /// Posts and the facts about them may move to a tuple file, and count against the disk: see `DiskRule`.
     public static let disk: UInt32 = 10
 
+    /// The memory limits the tuples that idempotency keys keep in the replies of reservations and of taken posts.
+    public static let keptReplies: UInt32 = 10
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 10
 

@@ -66,6 +66,34 @@ extension StateMachine {
             of: waiters.memory.total, limit: limit, kept: limit / 8, .waitersTooLarge(limit))
     }
 
+    /// Whether an operation under an idempotency key may leave more tuples in memory than before, because the key keeps its reply. A reserved
+    /// tuple is then there twice, and a post has counted against the disk so far.
+    func replyAddsMemory(_ operation: OperationView) -> Bool {
+        switch operation {
+        case .reserve: true
+        case .take(let take): mayHavePosts(take.space)
+        case .takeByID(let space, _): mayHavePosts(space)
+        case .takeAll(let takeAll): mayHavePosts(takeAll.space)
+        // `growth` counts the reply.
+        case .statement: false
+        // Their replies have no tuples.
+        case .write, .replace, .renew, .reservation, .rare, .cancel, .release, .keyed, .openSession, .endSession,
+            .expireSessions, .acknowledge:
+            false
+        }
+    }
+
+    /// Why an idempotency key may not keep such a reply; nil if it may. Replies may exceed the limit by a part, so that workers can empty a queue
+    /// that fills the memory.
+    func refusalToKeepReply(for caller: Caller) -> Failure? {
+        guard memoryLimit > 0, featureLevel >= FeatureLevels.keptReplies else { return nil }
+        let limit = min(Int(clamping: memoryLimit), .max / 2)
+        let extra = limit / Int(Limits.memoryForCommands)
+        return refusal(
+            for: caller, having: memoryUse(of: CallerCounts.owner(caller.name)), of: memoryUse, limit: limit + extra,
+            kept: extra, .repliesTooLarge)
+    }
+
     /// Whether the user of a session has so many unacknowledged replies, in all their sessions, that they must acknowledge some before they get more.
     func keepsMoreThanOthers(_ session: Session) -> Bool {
         guard memoryLimit > 0 else { return false }
@@ -100,7 +128,8 @@ extension StateMachine {
             switch step {
             case .nothing, .hold: sum
             case .read(let id): keepsReply ? sum + Footprint(memory: tuples.with(id) { $1.count } ?? 0) : sum
-            case .take(let id): keepsReply ? sum : sum - footprint(ofTuple: id)
+            case .take(let id):
+                keepsReply ? sum + Footprint(memory: footprint(ofTuple: id).disk) : sum - footprint(ofTuple: id)
             case .write(_, let space, let tuple, let lease, let delay, _):
                 lease == 0 ? sum : sum + footprint(of: tuple, in: space, hasLease: lease != nil, isHidden: delay > 0)
             case .replace(let id, let tuple):
@@ -190,6 +219,11 @@ extension Failure {
             "Your tuples take \(bytes >> 20) MiB of memory, and no user may have more than what remains free of the \(limit >> 20) MiB. Delete some."
         )
     }
+
+    static let repliesTooLarge = Failure(
+        .limitReached,
+        "An idempotency key keeps the tuples of its response for an hour, and there is no memory left for them. Try again later, or without a key."
+    )
 
     static func waitersTooLarge(_ limit: Int) -> Failure {
         Failure(

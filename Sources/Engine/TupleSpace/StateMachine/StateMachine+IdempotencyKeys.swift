@@ -26,6 +26,7 @@ extension StateMachine {
             for: command.who, having: keys.shares[CallerCounts.key(command.caller)], of: keys.count,
             limit: Limits.idempotencyKeys, .idempotencyFull)
         if let full { return .failed(full) }
+        if replyAddsMemory(operation), let failure = refusalToKeepReply(for: command.who) { return .failed(failure) }
         let outcome = perform(operation, command, slot: slot, key: (keyed.key, keyed.digest), into: &applied)
         keep(outcome, caller: command.caller, key: (keyed.key, keyed.digest))
         return outcome

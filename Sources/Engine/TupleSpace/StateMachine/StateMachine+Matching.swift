@@ -102,13 +102,15 @@ extension StateMachine {
             }
             if let slot = table.slot(of: waiter.session), keepsTooMuch(slot) { return .over(.keepsTooMuch) }
         }
-        guard rights.hasPolicies || waiter.isMarked else { return .admitted }
+        guard rights.hasPolicies || waiter.isMarked || waiter.isKeyed else { return .admitted }
         let verdict = identify(waiter) { caller -> Admission in
             // The plan of a transaction checks its rights.
             if waiter.isTransaction || mutations.contains(.waitersAreNotChecked) { return .admitted }
             let permission = permission(.read, .take, in: space, for: caller)
             if let failure = permission.failure { return .over(failure) }
-            return allows(permission, tuple, for: caller) ? .admitted : .passedOver
+            guard allows(permission, tuple, for: caller) else { return .passedOver }
+            guard waiter.isKeyed, waiter.hold != .none || mayHavePosts(space) else { return .admitted }
+            return refusalToKeepReply(for: caller).map { .over($0) } ?? .admitted
         }
         return verdict ?? (mutations.contains(.removedTokensWait) ? .admitted : .over(.unknownToken))
     }
