@@ -12,7 +12,8 @@ import time
 from typing import Any
 
 TEXT = "x" * 4000
-# The posts of a run, which are spread over its seconds. Their idempotency keys stay in memory, with the replies of the takes: about 5 of the 8 MiB.
+# The posts of a run, which are spread over its seconds.
+# Their idempotency keys stay in memory, with the replies of the takes: about 5 of the 8 MiB.
 POSTS = 4000
 # How long a request is repeated until its outcome is known.
 PATIENCE = 180
