@@ -2,7 +2,7 @@
 #define STARLING_CVERSION_H
 
 /// The number of this release, or of the next one. `script/release --number` writes it here and to all packages.
-#define STARLING_VERSION "0.3.0"
+#define STARLING_VERSION "0.4.0"
 
 #ifdef __cplusplus
 extern "C"
