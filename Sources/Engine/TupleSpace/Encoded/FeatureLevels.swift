@@ -44,8 +44,11 @@ public enum FeatureLevels {
     /// The memory limits the tuples that idempotency keys keep in the replies of reservations and of taken posts.
     public static let keptReplies: UInt32 = 10
 
+    /// A server that has lost its state, but not its log, can ask its peers for a snapshot.
+    public static let stateRepair: UInt32 = 11
+
     /// The highest level that any feature needs.
-    public static let highest: UInt32 = 10
+    public static let highest: UInt32 = 11
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.
