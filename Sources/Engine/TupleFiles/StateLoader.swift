@@ -1,6 +1,5 @@
 import ByteCoding
 import Raft
-import Synchronization
 import TupleSpace
 import WriteAheadLog
 
@@ -50,7 +49,6 @@ package struct StateLoader<Files: FileSystem> {
                 _ = try writer?.finish(index: needed.index, lastID: needed.lastID)
             }
         }
-        store.loadedIndex.withLock { [place] in $0 = place.index }
         var machine: StateMachine
         do throws(MalformedBytes) {
             machine = try restorer.finish(index, file: file)

@@ -1,5 +1,4 @@
 import Raft
-import Synchronization
 import TupleSpace
 import WriteAheadLog
 
@@ -10,8 +9,6 @@ import WriteAheadLog
 package final class StateStore<Files: FileSystem>: Sendable {
     package let snapshots: SnapshotStore<Files>
     package let tuples: TupleFolder
-    /// The log index of the last snapshot that was loaded.
-    let loadedIndex = Mutex(LogIndex.zero)
 
     package init(snapshots: SnapshotStore<Files>, tuples: TupleFolder) {
         self.snapshots = snapshots
@@ -99,10 +96,10 @@ package final class StateStore<Files: FileSystem>: Sendable {
         return try loader.finish(nil)
     }
 
-    /// Removes the tuple files that no state uses, and then loads a full snapshot. This is for a disk without room for two files.
-    /// - Precondition: the snapshot is intact, and no earlier one is needed.
+    /// Removes the tuple files of earlier snapshots, and then loads a full snapshot. This is for a disk without room for two files.
+    /// - Precondition: the snapshot fits the log.
     package func loadInPlaceOfOthers(_ place: SnapshotPlace) throws(TupleFileError) -> StateMachine {
-        try tuples.removeUnused()
+        try removeTupleFiles(unneededFrom: place.index)
         return try load(place)
     }
 
@@ -128,7 +125,23 @@ package final class StateStore<Files: FileSystem>: Sendable {
     ///   - marked: the snapshot with which the log would be opened now.
     package func prune(keeping needed: Set<LogIndex>, marked: LogIndex) throws(TupleFileError) {
         try snapshotting { () throws(SnapshotError) in try snapshots.prune(keeping: needed.union([marked])) }
-        // Until the log names the snapshot that was loaded, a start needs the file of the state before it.
-        if marked >= loadedIndex.withLock({ $0 }) { try tuples.removeUnused() }
+        try removeTupleFiles(unneededFrom: marked)
+    }
+
+    /// Removes the tuple files that neither this snapshot nor a later one names. If one of these cannot be read, all files stay.
+    private func removeTupleFiles(unneededFrom first: LogIndex) throws(TupleFileError) {
+        try tuples.removeAll { () throws(TupleFileError) in
+            let places = try accessing { () throws(FileSystemError) in try snapshots.places() }
+            guard first == .zero || places.contains(where: { $0.index == first }) else {
+                throw .lost("the snapshot at log index \(first) is missing")
+            }
+            var names: Set<UInt64> = []
+            for place in places where place.index >= first {
+                var finder = TupleFileFinder()
+                _ = try snapshotting { () throws(SnapshotError) in try snapshots.verify(place) { finder.consume($0) } }
+                if let name = finder.name { names.insert(name) }
+            }
+            return names
+        }
     }
 }

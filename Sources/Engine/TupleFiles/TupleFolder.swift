@@ -125,17 +125,24 @@ package final class TupleFolder: Sendable {
 
     // MARK: - Removing
 
-    /// Removes the files that no state of this process uses.
-    func removeUnused() throws(TupleFileError) {
+    /// Removes the files that are neither open nor needed by a start.
+    /// - Parameter needed: reads the names of the latter from the disk. It is called only if a file is not open, and if it throws, all files stay.
+    func removeAll(except needed: () throws(TupleFileError) -> Set<UInt64>) throws(TupleFileError) {
         try opened.withLock { (opened) throws(TupleFileError) in
-            let listed = try accessing { () throws(FileSystemError) in try files.list(path) }
-            let names = listed.filter { $0.hasPrefix(Self.prefix) }.compactMap {
-                UInt64($0.dropFirst(Self.prefix.count).prefix(16), radix: 16)
-            }
-            for name in Set(names).sorted() where !opened.contains(where: { $0.name == name && $0.file != nil }) {
-                try remove(name)
-            }
+            // This comes first. Only an open file can be named by a snapshot that is written meanwhile.
+            let closed = try names().subtracting(opened.filter { $0.file != nil }.map(\.name))
+            guard !closed.isEmpty else { return }
+            for name in try closed.subtracting(needed()).sorted() { try remove(name) }
         }
+    }
+
+    /// The names of all tuple files, also of incomplete ones.
+    func names() throws(TupleFileError) -> Set<UInt64> {
+        let listed = try accessing { () throws(FileSystemError) in try files.list(path) }
+        return Set(
+            listed.filter { $0.hasPrefix(Self.prefix) }.compactMap {
+                UInt64($0.dropFirst(Self.prefix.count).prefix(16), radix: 16)
+            })
     }
 
     private func remove(_ name: UInt64) throws(TupleFileError) {

@@ -107,6 +107,51 @@ struct StateStoreTests {
         #expect(try names().count == 1 && names() != [old])
     }
 
+    @Test("A server that stops frees its state before it prunes, and keeps its tuple file all the same")
+    func pruningWithoutState() throws {
+        let site = try TestSite()
+        for number in 0..<50 { site.post("post \(number)") }
+        try site.moveAll()
+        let marked = site.metadata.index
+        site.machine = StateMachine()
+        try site.store.prune(keeping: [], marked: marked)
+        try site.restart()
+        #expect(site.machine.count() == .count(50))
+    }
+
+    @Test(
+        "No tuple file goes while the marked snapshot cannot be read", arguments: ["unreadable", "damaged", "missing"])
+    func pruningWithoutSnapshot(fault: String) throws {
+        let site = try TestSite()
+        site.post("first")
+        try site.moveAll()
+        let place = try #require(site.newest)
+        let path = site.store.snapshots.file(place)
+        site.machine = StateMachine()
+        switch fault {
+        case "unreadable": #expect(site.files.makeUnreadable(path, at: 300))
+        case "damaged": #expect(site.files.rot(path, at: 300))
+        default: try site.files.remove(path)
+        }
+        #expect(throws: TupleFileError.self) { try site.store.prune(keeping: [], marked: place.index) }
+        #expect(try site.files.list("data").count { $0.hasSuffix(".sqlite") } == 1)
+    }
+
+    @Test("The name of a snapshot's tuple file is found in pieces of any size", arguments: [1, 2, 5, 13, 100_000])
+    func nameInPieces(size: Int) throws {
+        let site = try TestSite()
+        site.post("first")
+        try site.moveAll()
+        for isThin in [true, false] {
+            var (bytes, finder) = ([UInt8](), TupleFileFinder())
+            site.machine.capture().encode(isThin: isThin) { bytes += $0 }
+            for start in stride(from: 0, to: bytes.count, by: size) {
+                finder.consume(Array(bytes[start...].prefix(size)))
+            }
+            #expect(finder.name == (isThin ? site.machine.tupleFile!.name : nil))
+        }
+    }
+
     @Test("The keys of a tuple file stay the same in every release")
     func keys() {
         var bytes = ByteWriter()
