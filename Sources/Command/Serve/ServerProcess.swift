@@ -68,8 +68,8 @@ struct ServerProcess {
         let staged = StagedRestore(data: configuration.dataDirectory, backups: "\(plan.backups.location)")
         let isRestored = try await blocking { () throws in try staged.finish() }
         if isRestored { log.say("the restored backup is in \(configuration.dataDirectory)") }
-        let (removals, removal) = AsyncStream<String>.makeStream()
-        let server = try await start(configuration) { removal.yield($0) }
+        let (ends, ending) = AsyncStream<End>.makeStream()
+        let server = try await start(configuration) { ending.yield($0) }
         let isMember = await isMember(server)
         if let problem = problem(with: server, isMember: isMember) {
             await blocking { server.stop() }
@@ -83,7 +83,7 @@ struct ServerProcess {
         let cuts = plan.gateway.isDemo ? ServerSignal(SIGUSR2) { server.toggleCut() } : nil
         defer { cuts?.cancel() }
         let announcement = isMember ? nil : announce(server)
-        let end = await serveUntilAsked(server, signals, removals)
+        let end = await serveUntilAsked(server, signals, ends)
         announcement?.cancel()
         await blocking { [indexKeeper] in indexKeeper.waitForLastSave() }
         await blocking { server.stop() }
@@ -102,7 +102,7 @@ struct ServerProcess {
 
     /// At the first start of a cluster, this waits for the other servers. A signal simply ends the process until then.
     private func start(
-        _ configuration: ServerConfiguration, onRemoved: @escaping @Sendable (String) -> Void
+        _ configuration: ServerConfiguration, onEnd: @escaping @Sendable (End) -> Void
     ) async throws -> Server {
         let (name, log) = (configuration.plan.name, log)
         do throws(StartFailure) {
@@ -114,15 +114,24 @@ struct ServerProcess {
                         log.say($0, $1)
                         parent?.tell("STATUS=\($1)")
                     },
-                    onRemoved: { index in
-                        let place = index.map { " at log index \($0)" } ?? ""
-                        onRemoved("server \(name) was removed from the cluster\(place)")
+                    onEnd: { end in
+                        switch end {
+                        case .removed(let index):
+                            let place = index.map { " at log index \($0)" } ?? ""
+                            onEnd(.removed("server \(name) was removed from the cluster\(place)"))
+                        case .restart(let reason):
+                            log.say("the server starts again: \(reason)")
+                            onEnd(.restart)
+                        }
                     },
                     onFailure: { [plan] in Self.fail(plan, because: $0) })
             }
         } catch {
             guard error.needsBackup else { throw error }
-            throw CLIError(.failed, "\(error). \(await adviceOnBackups())")
+            throw CLIError(
+                .failed,
+                "\(error). If you have an intact copy of that file, put it back and start again. "
+                    + "Otherwise `starling operator salvage` saves all that is readable. \(await adviceOnBackups())")
         }
     }
 
@@ -131,9 +140,9 @@ struct ServerProcess {
         let listing = Task { try await place.backups() }
         guard let newest = try? await listing.value(within: .seconds(10))?.last else {
             return
-                "There is no backup in \(place): restore one from elsewhere with `starling operator snapshot restore`"
+                "There is no backup in \(place), but `starling operator snapshot restore` takes one from elsewhere"
         }
-        return "Restore its newest backup, \(place)/\(newest.name), with `starling operator snapshot restore`"
+        return "Or restore its newest backup, \(place)/\(newest.name), with `starling operator snapshot restore`"
     }
 
     private func findsBackups() async -> Bool {
@@ -229,7 +238,7 @@ struct ServerProcess {
     }
 
     private func serveUntilAsked(
-        _ server: Server, _ signals: StopSignals, _ removals: AsyncStream<String>
+        _ server: Server, _ signals: StopSignals, _ ends: AsyncStream<End>
     ) async -> End {
         let gateway: GatewayServer
         var configuration = plan.gateway
@@ -299,7 +308,7 @@ struct ServerProcess {
                 return .asked
             }
             group.addTask {
-                for await sentence in removals { return .removed(sentence) }
+                for await end in ends { return end }
                 return .asked
             }
             group.addTask { await keepPlace(of: server) }

@@ -32,8 +32,10 @@ extension Replica {
         if effects.membersChanged { membersChanged() }
         if let target = effects.transferFailed { transferFailed(target) }
         if effects.roleChanged { roleChanged() }
-        applying.entries.append(contentsOf: effects.committed)
+        if stateRepair == nil || snapshots.installing != nil { applying.entries.append(contentsOf: effects.committed) }
+        stateRepair?.waitingBytes += effects.committed.reduce(0) { $0 + $1.payload.count }
         if !effects.confirmedReads.isEmpty || !effects.failedReads.isEmpty {
+            floor.index = floor.index ?? effects.confirmedReads.first?.index
             judgePositions(by: effects.confirmedReads)
             reads.rounds.confirmed(effects.confirmedReads)
             reads.rounds.failed(effects.failedReads)
@@ -68,6 +70,7 @@ extension Replica {
             effects.notices.append(.lostLeadership(raft.term))
             if raft.diskHangs { effects.notices.append(.diskTooSlowToLead) }
             snapshots.catchUps = [:]
+            stateRepair?.hasStrandedFollower = false
             for peer in snapshots.sender.endAll() { followUps.append(.snapshotSent(to: peer, index: nil)) }
         }
         wasLeader = leads

@@ -49,6 +49,7 @@ extension Replica {
     private var hasUnplannedWork: Bool {
         if commands.postponed != nil || commands.queuedBytes > 0 || reads.rounds.hasGathered { return true }
         if subscriptions.areCatchingUp || !snapshots.sender.outgoing.isEmpty || !requests.isIdle { return true }
+        if !floor.subscriptions.isEmpty { return true }
         // After its start, a server hurries to hear the others.
         return standstill.isRecent || now.since(startedAt) < 1_000_000_000 || isLeader && awaitsClocks
     }

@@ -29,6 +29,7 @@ public struct Replica: Sendable {
     var wasRemoved = false
     var handOver = HandOver()
     var linkTest: LinkTest?
+    var unfitLeader: UnfitLeader?
 
     // MARK: Clients
 
@@ -38,6 +39,9 @@ public struct Replica: Sendable {
     var applying = ApplyQueue()
     var applied = Applied()
     var reads = ReadQueue()
+    var floor: ReadFloor
+    /// False while the shell's gateways refuse their clients, for example during the build of an index.
+    public var gatewaysServe = true
     var subscriptions = Subscriptions()
     var unreached = UnreachedPositions()
     /// Why this server refuses commands; nil if it takes them.
@@ -57,6 +61,8 @@ public struct Replica: Sendable {
     var snapshots: SnapshotState
     var digests = DigestHistory()
     var voteRepair = VoteRepair()
+    /// Not nil while this server has no state. `machine` is empty then.
+    var stateRepair: StateRepair?
 
     // MARK: Time and random numbers
 
@@ -87,27 +93,32 @@ public struct Replica: Sendable {
     }
 
     /// - Parameters:
-    ///   - machine: the state machine from the recovered snapshot, or a new one if the snapshot's index is 0.
+    ///   - machine: the state machine from the recovered snapshot, or a new one if the snapshot's index is 0. Nil if that snapshot cannot be used.
     ///   - seed: the seed of all random decisions, such as election timeouts.
     public init(
-        id: NodeID, cluster: ClusterID, recovered: RecoveredLog, machine: StateMachine,
+        id: NodeID, cluster: ClusterID, recovered: RecoveredLog, machine: StateMachine?,
         settings: ReplicaSettings = ReplicaSettings(), now: MonotonicTime, seed: UInt64
     ) {
         self.id = id
+        if machine == nil { stateRepair = StateRepair(progressAt: now) }
+        let machine = machine ?? StateMachine()
         self.machine = machine
+        floor = ReadFloor(recovered, of: id)
+        if settings.mutations.contains(.readsBelowFloor) { floor.index = .zero }
         self.settings = settings
         self.now = now
         startedAt = now
         leaderlessSince = now
         clocksAwaitedSince = now
         snapshots = SnapshotState(newest: recovered.snapshot)
-        snapshots.isNewestFull = machine.tupleFile == nil || machine.wasSpilled
+        snapshots.isNewestFull = stateRepair == nil && (machine.tupleFile == nil || machine.wasSpilled)
+        snapshots.isNewestDamaged = stateRepair != nil
         commands = CommandQueue(settings, seed: seed)
         requests = ClusterRequestQueue(seed: seed)
         random = SplitMix(seed: ~seed)
         raft = Node(id: id, cluster: cluster, recovered: recovered, settings: settings.raft, now: now, seed: seed)
         lastAtStart = raft.status.last
-        self.machine.begin(after: recovered.snapshot.index.rawValue)
+        if !lacksState { self.machine.begin(after: recovered.snapshot.index.rawValue) }
         subscriptions.dispatched = self.machine.lastPosition
     }
 
@@ -129,7 +140,9 @@ public struct Replica: Sendable {
         let last = machine.lastPosition
         return last.index == machine.appliedIndex ? last : Position(index: machine.appliedIndex, ordinal: 0)
     }
-    public func isSubscription(_ token: RequestToken) -> Bool { subscriptions[token] != nil }
+    public func isSubscription(_ token: RequestToken) -> Bool {
+        subscriptions[token] != nil || floor.subscriptions.contains { $0.token == token }
+    }
     /// The number of reads that wait for a tuple.
     public var watchCount: Int { reads.watches.count }
     public var subscriptionCount: Int { subscriptions.count }
@@ -216,7 +229,7 @@ public struct Replica: Sendable {
                 return noteRefused(sender, "a Raft message that claims to be from \(message.from)")
             }
             if peers.supports(message.featureLevel, sender) { askForClock(of: sender) }
-            step(.message(message))
+            if stateRepair == nil || !lacksRoom(for: message) { step(.message(message)) }
         case .forward: break  // Handled above, without decoding.
         case .refused(let keys): receiveRefused(keys)
         case .keepAlive(let alive):
@@ -230,6 +243,8 @@ public struct Replica: Sendable {
             receiveSnapshotProgress(index, nextOffset: next, complete: complete, from: sender)
         case .reminder(let index, let term): step(.reminded(of: index, in: term))
         case .strain(let strain): peers.received(strain, from: sender, at: now)
+        case .obstacle(let obstacle): peers.received(obstacle, from: sender, at: now)
+        case .stateRequest(let index): receiveStateRequest(atLeast: index, from: sender)
         case .linkTest(let message): receive(message, from: sender)
         case .memory(let bytes): peers.hasMemory(bytes, sender)
         case .disk(let bytes): peers.hasDisk(bytes, sender)
@@ -245,6 +260,7 @@ public struct Replica: Sendable {
         sendForwarded()
         sendKeepAlives()
         beginReads()
+        seekFloor()
         beginLongReads()
         continueSubscriptions()
         advanceMove()

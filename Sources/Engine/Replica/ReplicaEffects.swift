@@ -95,6 +95,8 @@ public struct ReplicaEffects: Sendable {
     /// Whether `Replica.reachableMembers` or `Replica.isRemoved` may have changed.
     public var membersChanged = false
     public var notices: [Notice] = []
+    /// Whether the shell must note on the disk that the log needs repair, and start the server again: see `StateRepair`.
+    public var givesUpLog = false
     /// The reason why the server must stop; nil if it need not.
     public var fatal: String?
 
@@ -104,7 +106,7 @@ public struct ReplicaEffects: Sendable {
         messages.isEmpty && writes.isEmpty && replies.isEmpty && events.isEmpty && endedSubscriptions.isEmpty
             && longReads.isEmpty && snapshotToTake == nil && snapshotToLoad == nil && snapshotReads.isEmpty
             && snapshotChunks.isEmpty && tuplesToMove == nil && entryToApply == nil
-            && notices.isEmpty && fatal == nil && clusterOutcomes.isEmpty && !membersChanged
+            && notices.isEmpty && fatal == nil && clusterOutcomes.isEmpty && !membersChanged && !givesUpLog
     }
 
     public mutating func reset() {
@@ -124,6 +126,7 @@ public struct ReplicaEffects: Sendable {
         clusterOutcomes.removeAll(keepingCapacity: true)
         membersChanged = false
         notices.removeAll(keepingCapacity: true)
+        givesUpLog = false
         fatal = nil
     }
 
@@ -196,6 +199,11 @@ public enum Notice: Sendable, Equatable {
     case diskTooSlowToLead
     /// This leader hands over, because the successor has proved to have a faster link.
     case linkTooSlowToLead(successor: NodeID)
+    /// This leader hands over, because it cannot serve.
+    case unfitToLead(successor: NodeID)
+    /// This server has no state, and asks a peer for it, or hears none that has one.
+    case asksForState(NodeID)
+    case nobodyHasState
     /// A member sent a message that could not be used, for this reason. Reported at most once a second.
     case refused(from: NodeID, String)
 }

@@ -126,4 +126,6 @@ public struct ReplicaMutations: OptionSet, Sendable {
     public static let stragglersAreIgnored = ReplicaMutations(rawValue: 1 << 15)
     /// Tuples move to the tuple file before their snapshot is durable.
     public static let movesBeforeSnapshot = ReplicaMutations(rawValue: 1 << 16)
+    /// A server that has restarted answers local reads from its snapshot.
+    public static let readsBelowFloor = ReplicaMutations(rawValue: 1 << 17)
 }

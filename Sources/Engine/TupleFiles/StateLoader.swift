@@ -34,6 +34,10 @@ package struct StateLoader<Files: FileSystem> {
         }
         let rows = restorer.takeSpilled()
         if writer == nil, !rows.isEmpty, let name = restorer.neededFile?.name {
+            if try store.tuples.names().contains(name) {
+                // Later snapshots may need the present file of that name, so only an intact snapshot may replace it.
+                _ = try snapshotting { [store, place] () throws(SnapshotError) in try store.snapshots.verify(place) }
+            }
             writer = try TupleFileWriter(store.tuples.create(name), in: store.tuples)
         }
         for row in rows { try writer?.insert(row) }

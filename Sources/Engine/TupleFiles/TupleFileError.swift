@@ -17,11 +17,12 @@ package enum TupleFileError: Error, Sendable, CustomStringConvertible {
     /// The caller has interrupted the work.
     case stopped
 
-    /// Whether another snapshot, or the server's peers, may still provide the state.
-    package var concernsOneSnapshot: Bool {
+    /// Nil unless another snapshot, or the server's peers, may still provide the state.
+    package var snapshotProblem: SnapshotProblem? {
         switch self {
-        case .lost, .overtaken: true
-        default: false
+        case .lost, .overtaken: .useless(description)
+        case .storage(let error) where error.isReadError: .unreadable(description)
+        default: nil
         }
     }
 
@@ -61,8 +62,14 @@ extension StorageError {
     var isLoss: Bool {
         switch cause {
         case .damage: true
-        case .fileSystem(let error): error.code == .notFound || error.code == .inputOutput && error.operation == "read"
+        case .fileSystem(let error): error.code == .notFound
         case .statement: false
         }
+    }
+
+    /// Whether the disk could not read the file. It may be intact all the same.
+    var isReadError: Bool {
+        guard case .fileSystem(let error) = cause else { return false }
+        return error.code == .inputOutput && error.operation == "read"
     }
 }

@@ -11,7 +11,7 @@ package final class TupleFolder: Sendable {
         /// No write leaves less room on the disk.
         package var freeBytesKept: UInt64 = 0
         /// The time after which a move compares the whole file with its checksums.
-        package var checkMilliseconds: UInt64 = 7 * 86_400_000
+        package var checkMilliseconds: UInt64 = 86_400_000
         package var rowsPerCommit = 100_000
         /// Only tests change these.
         package var rule = DiskRule.standard
@@ -28,25 +28,28 @@ package final class TupleFolder: Sendable {
 
     private static let prefix = "tuples-"
     private static let suffix = ".sqlite"
-    /// Marks a file as damaged, and contains the reason. A start reads too little of a file to find the damage again.
-    private static let damagedSuffix = ".damaged"
 
     let path: String
     let files: any FileSystem
     let settings: Settings
     private let onFailure: @Sendable (String) -> Void
+    private let onCheck: @Sendable (_ file: String) -> Void
     /// The lock also keeps a file from being removed while it is opened.
     private let opened = Mutex<[Opened]>([])
 
     /// - Parameter onFailure: called, on any thread, when a file that a state uses cannot be read or written. A read then finds nothing, so this
     ///   must not let the caller's results leave the process.
+    /// - Parameter onCheck: called again and again while a file that has failed before is read as a whole.
     package init(
-        _ path: String, files: any FileSystem, settings: Settings, onFailure: @escaping @Sendable (String) -> Void
+        _ path: String, files: any FileSystem, settings: Settings,
+        onCheck: @escaping @Sendable (_ file: String) -> Void = { _ in },
+        onFailure: @escaping @Sendable (String) -> Void
     ) {
         self.path = path
         self.files = files
         self.settings = settings
         self.onFailure = onFailure
+        self.onCheck = onCheck
     }
 
     private func file(_ name: UInt64) -> String {
@@ -80,12 +83,8 @@ package final class TupleFolder: Sendable {
     func open(_ reference: TupleFileReference, at index: UInt64) throws(TupleFileError) -> (TupleFile, FileProgress) {
         let file = file(reference.name)
         let names = try accessing { () throws(FileSystemError) in try files.list(path) }.map { "\(path)/\($0)" }
-        if names.contains(file + Self.damagedSuffix) {
-            let reason = try? files.open(file + Self.damagedSuffix, .read).readAll()
-            throw .lost(
-                reason.flatMap { $0.isEmpty ? nil : String(decoding: $0, as: UTF8.self) } ?? "\(file) is damaged")
-        }
         guard names.contains(file) else { throw .lost("\(file) is missing") }
+        if FailureMark.allCases.contains(where: { names.contains(file + $0.rawValue) }) { try recheck(reference.name) }
         let found: (file: TupleFile, progress: FileProgress)
         do throws(StorageError) {
             found = try opened.withLock { (opened) throws(StorageError) in
@@ -104,23 +103,38 @@ package final class TupleFolder: Sendable {
         return found
     }
 
+    /// Reads all of a marked file, and removes the mark if it is sound. The error may have passed, or an operator may have put an intact copy back.
+    private func recheck(_ name: UInt64) throws(TupleFileError) {
+        let path = file(name)
+        do throws(TupleFileError) {
+            let file = try storing { () throws(StorageError) in
+                try TupleFile(name: name, DatabaseFile(path: path, in: files)) { _, _ in }
+            }
+            try TupleFileWriter(file, in: self).check {
+                onCheck(path)
+                return true
+            }
+            // The sums cover neither the list of free pages nor the order of the trees.
+            let verdict: String = try storing { () throws(StorageError) in
+                try SQLiteDatabase(file.database).rows("PRAGMA quick_check(1)").joined().joined()
+            }
+            if let failure = file.database.failure { throw .storage(failure) }
+            guard verdict == "ok" else { throw .storage(StorageError(path, .damage(verdict))) }
+        } catch .storage(let error) where error.isLoss {
+            throw .lost(error.description)
+        }
+        try FailureMark.removeAll(beside: path, in: self)
+    }
+
     private func register(_ name: UInt64, _ database: DatabaseFile, in opened: inout [Opened]) throws(StorageError)
         -> TupleFile
     {
         let file = try TupleFile(name: name, database) { [self] file, error in
-            if error.isLoss { markDamaged(file, error) }
+            FailureMark(error)?.write(error.description, beside: file.database.path, in: self)
             onFailure(error.description)
         }
         opened = opened.filter { $0.file != nil } + [Opened(name: name, file: file)]
         return file
-    }
-
-    private func markDamaged(_ file: TupleFile, _ error: StorageError) {
-        // If this fails, the next start uses the file until it meets the damage again.
-        guard let mark = try? files.open(file.database.path + Self.damagedSuffix, .create) else { return }
-        try? mark.write(Array(error.description.utf8), at: 0)
-        try? mark.syncData()
-        try? files.syncDirectory(path)
     }
 
     // MARK: - Removing
@@ -147,13 +161,6 @@ package final class TupleFolder: Sendable {
 
     private func remove(_ name: UInt64) throws(TupleFileError) {
         try storing { () throws(StorageError) in try DatabaseFile.remove(path: file(name), in: files) }
-        try accessing { () throws(FileSystemError) in
-            do throws(FileSystemError) {
-                try files.remove(file(name) + Self.damagedSuffix)
-                try files.syncDirectory(path)
-            } catch {
-                guard error.code == .notFound else { throw error }
-            }
-        }
+        try FailureMark.removeAll(beside: file(name), in: self)
     }
 }

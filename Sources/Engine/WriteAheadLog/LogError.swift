@@ -12,6 +12,10 @@ public enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
     case directory(LogDirectoryError)
     /// The state in an intact snapshot cannot be built, for this reason. Nothing was given up.
     case notLoaded(String)
+    /// No snapshot can be used, for this reason, and the server has no peers. Nothing was given up.
+    case noState(String)
+    /// A file cannot be read. It may be intact, so nothing was given up.
+    case unreadable(FileSystemError)
 
     /// The error of an operation that did not affect existing data of the log.
     init(_ error: FileSystemError) { self = error.mayPass ? .diskFull(error) : .failed(error) }
@@ -30,6 +34,11 @@ public enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
             error.description
         case .notLoaded(let reason):
             reason
+        case .noState(let reason):
+            "\(reason). This server has no peers that could repair it, and has changed none of its data"
+        case .unreadable(let error):
+            "\(error). No data was changed. Check the disk and the file's permissions, and start again: "
+                + "docs/administration/troubleshooting.md says what to do if the error stays"
         }
     }
 }

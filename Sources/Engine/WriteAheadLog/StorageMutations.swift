@@ -33,4 +33,6 @@ public struct StorageMutations: OptionSet, Hashable, Sendable {
     public static let anyTupleFileFits = StorageMutations(rawValue: 1 << 12)
     /// A move deletes rows of the tuple file that a long read still needs.
     public static let movesIgnoreReaders = StorageMutations(rawValue: 1 << 13)
+    /// A server without a usable snapshot gives up its sound log, and its vote.
+    public static let lostStateCostsLog = StorageMutations(rawValue: 1 << 14)
 }

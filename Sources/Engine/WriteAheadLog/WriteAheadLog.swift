@@ -21,11 +21,13 @@ public final class WriteAheadLog<Files: FileSystem>: Sendable {
     /// - Parameter visit: lets the caller build the state while the snapshot is being checked, so that it is read only once.
     public static func open(
         _ directory: LogDirectory<Files>, snapshots: SnapshotStore<Files>, options: LogOptions = LogOptions(),
-        visit: SnapshotVisit = { _, _ in }, check: SnapshotCheck = { _, _ in nil }
+        visit: SnapshotVisit = { _, _ in }, check: SnapshotCheck = { _ in nil }
     ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog, report: OpenReport) {
         var opening = try LogOpening(directory, mutations: options.mutations)
+        opening.givesUpUnreadable = options.givesUpUnreadable
         try opening.readSegments()
         let mustMark = try opening.chooseSnapshot(snapshots, visit: visit, check: check)
+        try opening.recordDamage()
         opening.raiseTerm()
         var core = LogCore(opening, options)
         let recovered = RecoveredLog(

@@ -7,7 +7,7 @@ import Waiting
 
 /// Servers with 8 MiB for tuples get twice as much of what may move to disk.
 @Suite("Servers that keep old tuples on disk") struct TupleFileTests {
-    private static let small = ["--memory-mebibytes", "16", "--trailing-entries", "10"]
+    private static let small = ["--memory-mebibytes", "16", "--trailing-entries", "10", "--segment-mebibytes", "1"]
     private static let count = 160
 
     private static func text(_ number: Int) -> String { "number \(number) " + String(repeating: "z", count: 100_000) }
@@ -72,16 +72,21 @@ import Waiting
         #expect(try await cluster.waitForEnd(name) == 1)
     }
 
-    @Test("A cluster holds more than its memory, and repairs a server whose tuple file is damaged")
+    @Test("A cluster holds more than its memory, and repairs a majority whose tuple files are damaged")
     func cluster() async throws {
         try await withCluster(servers: 3, Self.small) { cluster in
             try await fill(cluster)
-            #expect(try await cluster.stop("c") == 0)
-            try damage("c", cluster)
-            try await expectEnd(of: "c", cluster)
-            try cluster.start("c", Self.small)
-            try await cluster.waitUntilReady("c")
-            try await expectAll(at: cluster.httpAddress("c"))
+            for name in ["b", "c"] {
+                #expect(try await cluster.stop(name) == 0)
+                try damage(name, cluster)
+                try await expectEnd(of: name, cluster)
+            }
+            for name in ["b", "c"] { try cluster.start(name, Self.small) }
+            for name in ["b", "c"] {
+                try await cluster.waitUntilReady(name)
+                try await expectAll(at: cluster.httpAddress(name))
+                #expect(cluster.log(name).contains("keeps its log and its vote"))
+            }
             try await eventually("c has its tuples on disk again") {
                 try metric("starling_file_tuples", "c", cluster) > 100
             }

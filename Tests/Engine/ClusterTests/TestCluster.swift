@@ -113,7 +113,9 @@ final class TestCluster: Sendable {
             try Server(
                 configuration, statusJSON: { "{\"name\":\"\($0.server)\"}" },
                 log: { _, line in self.logLines.withLock { $0.append("\(name): \(line)") } },
-                onRemoved: { index in self.removals.withLock { $0[name] = .some(index) } },
+                onEnd: { end in
+                    if case .removed(let index) = end { self.removals.withLock { $0[name] = .some(index) } }
+                },
                 onFailure: { reason in self.failed.withLock { $0.append("\(name): \(reason)") } })
         }
     }

@@ -32,6 +32,7 @@ struct PeerMessageTests {
             .snapshotPiece(SnapshotChunk(index: LogIndex(5), term: Term(6), offset: 7, total: 800, bytes: [1, 2])),
             .snapshotProgress(index: LogIndex(5), nextOffset: .max, complete: true),
             .snapshotRefused(index: LogIndex(5), reason: "the checksum of a chunk does not match"),
+            .obstacle(.isBehind), .obstacle(.lacksState), .stateRequest(atLeast: LogIndex(5)),
             .reminder(index: LogIndex(5), term: Term(6)),
             .clock(PeerClock(wall: 1_700_000_000_000, sentAt: 1, echo: 0, echoHeld: .max)),
         ] + ClusterRequestCodingTests.messages

@@ -42,6 +42,7 @@ struct World {
         var notices: [Notice] = []
         var outcomes: [RequestToken: [ClusterOutcome]] = [:]
         var fatal: String?
+        var givesUpLog = false
         var snapshotsToTake: [ReplicaEffects.SnapshotToTake] = []
         var longReads: [LongReadsToAnswer] = []
         /// They are answered when the test says so, by `answerLongReads`.
@@ -107,7 +108,7 @@ struct World {
 
     private static func boot(
         _ number: UInt64, _ snapshot: SnapshotMetadata, _ hardState: HardState, _ entries: [Entry],
-        _ machine: StateMachine,
+        _ machine: StateMachine?,
         _ settings: ReplicaSettings, _ milliseconds: UInt64, mayVote: Bool = true, committed: LogIndex = .zero
     ) -> Replica {
         Replica(
@@ -161,6 +162,7 @@ struct World {
         servers[i].notices += effects.notices
         for (token, outcome) in effects.clusterOutcomes { servers[i].outcomes[token, default: []].append(outcome) }
         servers[i].fatal = servers[i].fatal ?? effects.fatal
+        if effects.givesUpLog { servers[i].givesUpLog = true }
         for reads in effects.longReads {
             servers[i].longReads.append(reads)
             if !servers[i].longReadsAreSlow { answerLongReads(i) }
@@ -262,14 +264,15 @@ struct World {
     }
 
     /// - Parameter mayVote: false if the log was found damaged.
-    mutating func restart(_ i: Int, mayVote: Bool = true) {
+    mutating func restart(_ i: Int, mayVote: Bool = true, hasState: Bool = true) {
         let server = servers[i]
         var machine = StateMachine()
         if server.snapshot.index > .zero, let image = server.images[server.snapshot.index] {
             machine = Self.restore(image)
         }
         servers[i].replica = Self.boot(
-            UInt64(i + 1), server.snapshot, server.hardState, server.entries, machine, settings, milliseconds,
+            UInt64(i + 1), server.snapshot, server.hardState, server.entries, hasState ? machine : nil, settings,
+            milliseconds,
             mayVote: mayVote, committed: server.committed)
         servers[i].isDown = false
     }

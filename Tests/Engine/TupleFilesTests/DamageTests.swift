@@ -32,13 +32,13 @@ struct DamageTests {
         try site.files.syncDirectory("data")
     }
 
-    /// Starts again, reads everything in every way, and lets the weekly check run.
+    /// Starts again, reads everything in every way, and lets the daily check run.
     /// - Returns: the failure, or nil if all results were right.
     private func problem(_ site: TestSite) throws -> String? {
         do {
             try site.restart(losing: .nothing)
         } catch let error as TupleFileError {
-            #expect(error.concernsOneSnapshot, "\(error)")
+            #expect(error.snapshotProblem != nil, "\(error)")
             return error.description
         }
         let isRight =
@@ -60,12 +60,43 @@ struct DamageTests {
             #expect(site.files.rot(site.tupleFile, at: page * Self.pageBytes + 1_000 + page))
             guard let problem = try problem(site) else { continue }
             #expect(problem.contains("page \(page + 1) of \(site.tupleFile) is damaged"))
-            // The next start does not try the file again.
+            // The next start checks the whole file.
             #expect(try self.problem(site) == problem)
             noticed += 1
         }
         // Five pages are free, and the log has newer copies of at most two.
         #expect(pages > 15 && noticed >= pages - 7)
+    }
+
+    @Test("A marked file is used again once an intact copy is back", arguments: [".damaged", ".unreadable"])
+    func intactAgain(mark: String) throws {
+        let site = try site()
+        let (path, intact) = (site.tupleFile, try contents(site))
+        let offset = try #require(intact.firstRange(of: Array("post 200 ".utf8))).lowerBound
+        #expect(
+            mark == ".damaged" ? site.files.rot(path, at: offset) : site.files.makeUnreadable(path, at: UInt64(offset)))
+        #expect(try problem(site) != nil)
+        #expect(try site.files.list("data").contains { $0.hasSuffix(mark) })
+        #expect(throws: TupleFileError.self) { try site.restart(losing: .nothing) }
+        try site.files.remove(path)
+        try replace(path, by: intact, in: site)
+        #expect(try problem(site) == nil)
+        #expect(try !site.files.list("data").contains { $0.hasSuffix(mark) })
+    }
+
+    @Test("A damaged full snapshot does not replace the tuple file that later snapshots need")
+    func damagedFallback() throws {
+        let site = try TestSite()
+        site.settings.spilledAbove = 0
+        for number in 0..<100 { site.post("post \(number) " + String(repeating: "x", count: 9_000)) }
+        try site.perform(site.snapshot())
+        let full = try #require(site.newest)
+        site.post("later")
+        try site.perform(site.snapshot())
+        #expect(site.files.rot(site.store.snapshots.file(full), at: Int(try site.store.snapshots.size(full)) - 100))
+        try site.open()
+        #expect(throws: TupleFileError.self) { try site.store.load(full) }
+        #expect(try problem(site) == nil)
     }
 
     @Test("A file that is cut, missing or an older copy makes its snapshot useless")
@@ -105,7 +136,7 @@ struct DamageTests {
         #expect(site.machine.digest != site.plain.digest)
     }
 
-    @Test("A write that the disk has lost is found by the weekly check, and enters no full snapshot")
+    @Test("A write that the disk has lost is found by the daily check, and enters no full snapshot")
     func lostWrites() throws {
         func changed() throws -> (TestSite, before: [UInt8]) {
             let site = try site()

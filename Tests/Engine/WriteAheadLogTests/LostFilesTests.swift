@@ -134,14 +134,19 @@ struct LostFilesTests {
         }
     }
 
-    @Test("an unreadable sector counts as damage, never as a torn tail")
+    @Test("an unreadable sector ends the opening; if an operator gives it up, it is damage, and never a torn tail")
     func unreadableEntries() throws {
         for index in [70, 80] as [UInt64] {
-            let (server, log) = try filled()
+            var (server, log) = try filled()
             log.close()
             server.files.crash(.nothing)
             let (name, offset) = try file(server, withEntry: index)
             server.files.makeUnreadable(name, at: UInt64(offset))
+            let names = try server.names
+            let error = #expect(throws: LogError.self) { try server.open() }
+            #expect(error?.description.contains("No data was changed") == true)
+            #expect(try server.names == names)
+            server.options.givesUpUnreadable = true
             let (_, recovered, report) = try server.open()
             #expect(!recovered.mayVote && recovered.snapshot.index == LogIndex(60))
             #expect(report.findings.contains { "\($0)".contains("cannot read") }, "\(report.findings)")

@@ -67,8 +67,8 @@ struct MutationTests {
         try server.publish(snapshot(40), bytes: 3000)
         try log.append([write(snapshot: snapshot(40), keepsTail: true)])
         try log.compact(before: LogIndex(41))
-        let recovered = try server.restart(.everything).recovered
-        return recovered.snapshot == snapshot(40) && recovered.mayVote ? nil : "the state is gone"
+        let (_, recovered, report) = try server.restart(.everything)
+        return recovered.snapshot == snapshot(40) && !report.lacksState ? nil : "the state is gone"
     }
 
     @Sendable static func segmentName(_ mutations: StorageMutations, _ seed: UInt64) throws -> String? {

@@ -214,34 +214,6 @@ struct RepairTests {
         }
     }
 
-    @Test(
-        "without a whole snapshot and a log that reaches back, the server starts from nothing and cannot vote"
-    )
-    func noSnapshotIsWhole() throws {
-        let server = Server(options: tinyOptions)
-        let (log, _, _) = try server.open()
-        try log.append([write(hardState: HardState(term: Term(3), vote: NodeID(2)))])
-        for index in 1...80 { try log.append([write([entry(UInt64(index), bytes: 1000)])]) }
-        for place in [50, 70] as [UInt64] {
-            try server.publish(snapshot(place))
-            try log.append([write(snapshot: snapshot(place), keepsTail: true)])
-        }
-        try log.compact(before: LogIndex(45))
-        server.files.crash(.everything)
-        for place in [50, 70] as [UInt64] {
-            server.files.rot("data/" + SnapshotPlace(index: LogIndex(place), term: Term(1)).fileName, at: 150)
-        }
-        for _ in 0..<2 {
-            let (_, recovered, report) = try server.restart()
-            #expect(!recovered.mayVote && recovered.entries.isEmpty && recovered.snapshot == genesis)
-            #expect(recovered.hardState.term == Term(3))
-            #expect(
-                report.findings.contains {
-                    "\($0)".contains("will not vote until its peers have repaired it")
-                        || "\($0)".contains("the repair is not finished")
-                })
-        }
-    }
 }
 
 @Suite("The simulated process ends where it is told to")

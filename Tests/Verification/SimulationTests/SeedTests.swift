@@ -1,4 +1,5 @@
 import Testing
+import WriteAheadLog
 
 @testable import Simulation
 
@@ -60,6 +61,15 @@ struct SeedTests {
         let result = await Simulator.runMany(seeds: 1..<13, options: options, threads: 2)
         #expect(result.failures.isEmpty, Self.describe(result))
         #expect(result.statistics.repairs > 0)
+    }
+
+    @Test("A cluster survives damage to the tuple files of a majority, because its servers keep their logs")
+    func damagedMajority() async throws {
+        var options = try #require(KnownMutation.named("lostStateCostsLog")?.first).huntOptions(mutated: false)
+        let result = await Simulator.runMany(seeds: 1..<13, options: options, threads: 2)
+        #expect(result.failures.isEmpty, Self.describe(result))
+        options.storageMutations = .lostStateCostsLog
+        #expect((1..<13 as Range<UInt64>).contains { Simulator.run(seed: $0, options: options).failure != nil })
     }
 
     @Test(

@@ -40,7 +40,7 @@ final class ReplicaThread<Files: FileSystem> {
     private let welcome: Welcome
     private let statusJSON: @Sendable () -> String
     private let onNotice: @Sendable (Notice) -> Void
-    private let onRemoved: @Sendable (LogIndex?) -> Void
+    private let onEnd: @Sendable (ServerEnd) -> Void
     private let onFailure: @Sendable (String) -> Void
 
     private let poller = Poller()
@@ -53,6 +53,7 @@ final class ReplicaThread<Files: FileSystem> {
     private var compactBefore: LogIndex?
     private var exports = SnapshotExports()
     private var hasMembers = false
+    private var gatewaysServe: @Sendable () -> Bool = { true }
     private var needsMemberFile: Bool
     private var removedSince: MonotonicTime?
     private var hasToldRemoval = false
@@ -74,7 +75,7 @@ final class ReplicaThread<Files: FileSystem> {
         blobs: ServerBlobs,
         exportedBlobs: any BlobStore, board: StatusBoard, welcome: Welcome,
         statusJSON: @escaping @Sendable () -> String, isRepairing: Bool, onNotice: @escaping @Sendable (Notice) -> Void,
-        onRemoved: @escaping @Sendable (LogIndex?) -> Void, onFailure: @escaping @Sendable (String) -> Void
+        onEnd: @escaping @Sendable (ServerEnd) -> Void, onFailure: @escaping @Sendable (String) -> Void
     ) {
         self.replica = replica
         self.transport = transport
@@ -94,7 +95,7 @@ final class ReplicaThread<Files: FileSystem> {
         self.welcome = welcome
         self.statusJSON = statusJSON
         self.onNotice = onNotice
-        self.onRemoved = onRemoved
+        self.onEnd = onEnd
         self.onFailure = onFailure
         wasRepairing = isRepairing
     }
@@ -274,6 +275,7 @@ final class ReplicaThread<Files: FileSystem> {
         case .sendBlob(let bytes, let server, let lane): _ = transport.sendBlob(bytes, to: server, over: lane)
         case .blobExported(let token, let result): endpoint.requests.deliver(result, to: token, at: replica.position)
         case .awaitsRestore(let awaits): endpoint.requests.awaitsRestore = awaits
+        case .watchGateways(let serve): gatewaysServe = serve
         case .toggleCut: isCut.toggle()
         case .takeSnapshot: exports.wish(replica.appliedIndex, at: .current)
         case .run(let body): body(&replica)
@@ -325,6 +327,11 @@ final class ReplicaThread<Files: FileSystem> {
         // Notices are stored with the time, so publish it first.
         if !effects.notices.isEmpty { publishTime() }
         for notice in effects.notices { onNotice(notice) }
+        if effects.givesUpLog, stop == nil {
+            let reason = "its peers run an earlier release, which repairs only a server without a log"
+            storage.perform(.demandRepair(reason, replica.status.term))
+            onEnd(.restart(reason))
+        }
         if let reason = effects.fatal { onFailure(reason) }
         effects.reset()
         swap(&effects, &replica.effects)
@@ -427,7 +434,7 @@ final class ReplicaThread<Files: FileSystem> {
         guard let since = removedSince else { return removedSince = now }
         guard !hasToldRemoval, now.since(since) >= 500_000_000 else { return }
         hasToldRemoval = true
-        onRemoved(replica.removedAt)
+        onEnd(.removed(at: replica.removedAt))
     }
 
     private func housekeeping(_ now: MonotonicTime) {
@@ -445,7 +452,8 @@ final class ReplicaThread<Files: FileSystem> {
         }
         if wasRepairing == ask({ $0.mayVote }) {
             wasRepairing.toggle()
-            storage.perform(wasRepairing ? .demandRepair(replica.status.term) : .markRepaired)
+            let reason = "the log lacks entries that this server had acknowledged"
+            storage.perform(wasRepairing ? .demandRepair(reason, replica.status.term) : .markRepaired)
         }
         considerRemoval(now)
         // A heartbeat is not enough: the configuration may still have the leader's former key or address.
@@ -460,6 +468,7 @@ final class ReplicaThread<Files: FileSystem> {
         boardIsBehind = urgent != published
         guard now.since(publishedAt) > (boardIsBehind ? 100_000_000 : 500_000_000) else { return }
         (publishedAt, published, boardIsBehind) = (now, urgent, false)
+        replica.gatewaysServe = gatewaysServe()
         publish()
         blobs.update(isCurrent: ask { $0.leader != nil && !$0.isCutOff })
     }

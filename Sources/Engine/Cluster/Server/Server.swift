@@ -57,13 +57,12 @@ public final class Server: Sendable {
     /// - Parameters:
     ///   - statusJSON: renders the status for native clients.
     ///   - log: receives messages for operators, from any thread.
-    ///   - onRemoved: called once, from any thread, if the server is no longer a member and should be stopped for good. The argument is the log index
-    ///     of the removal, if the server has it.
+    ///   - onEnd: called, from any thread, if the server should be stopped.
     ///   - onFailure: called with the reason if the server cannot go on and the process must end. Called from any thread, perhaps more than once.
     package init(
         _ configuration: ServerConfiguration, statusJSON: @escaping @Sendable (ClusterStatus) -> String,
         log tell: @escaping @Sendable (LogLevel, String) -> Void,
-        onRemoved: @escaping @Sendable (LogIndex?) -> Void = { _ in },
+        onEnd: @escaping @Sendable (ServerEnd) -> Void = { _ in },
         onFailure: @escaping @Sendable (String) -> Void
     ) throws(StartFailure) {
         let log: @Sendable (String) -> Void = { tell(.info, $0) }
@@ -102,7 +101,7 @@ public final class Server: Sendable {
         self.directory = directory
 
         let meters = Meters()
-        let tuples = TupleFolder(for: configuration, onFailure: onFailure)
+        let tuples = TupleFolder(for: configuration, log: log, onFailure: onFailure)
         let recovery = try Recovery(directory, tuples: tuples, options: configuration.log, log)
         let supported = configuration.settings.raft.supportedFeatureLevel
         if let reason = recovery.recovered.reasonNotToStart(supportedFeatureLevel: supported) {
@@ -160,13 +159,13 @@ public final class Server: Sendable {
             memberFile: configuration.memberFile,
             Listeners(
                 statusJSON: statusJSON, log: tell,
-                onRemoved: { [directory] index in
+                onEnd: { [directory] end in
                     do throws(LogDirectoryError) {
-                        try directory.noteRemoval(at: index)
+                        if case .removed(let index) = end { try directory.noteRemoval(at: index) }
                     } catch {
                         warn("the removal of this server could not be recorded: \(error)")
                     }
-                    onRemoved(index)
+                    onEnd(end)
                 }, onFailure: onFailure))
     }
 
@@ -174,7 +173,7 @@ public final class Server: Sendable {
     private struct Listeners: Sendable {
         var statusJSON: @Sendable (ClusterStatus) -> String
         var log: @Sendable (LogLevel, String) -> Void
-        var onRemoved: @Sendable (LogIndex?) -> Void
+        var onEnd: @Sendable (ServerEnd) -> Void
         var onFailure: @Sendable (String) -> Void
     }
 
@@ -213,7 +212,7 @@ public final class Server: Sendable {
                     onNotice: { notice in
                         board.note(notice)
                         log(notice.level, notice.text { id in board.current.name(of: id) ?? "\(id)" })
-                    }, onRemoved: listeners.onRemoved, onFailure: listeners.onFailure
+                    }, onEnd: listeners.onEnd, onFailure: listeners.onFailure
                 ).run()
                 sockets.0.close()
                 ended.close()
@@ -250,6 +249,10 @@ public final class Server: Sendable {
 
     /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
     package func setAwaitsRestore(_ awaits: Bool) { inbox.post(.awaitsRestore(awaits)) }
+
+    /// Makes this server hand over its leadership while its gateways refuse their clients.
+    /// - Parameter serve: called on the replica thread, several times a second.
+    package func watchGateways(_ serve: @escaping @Sendable () -> Bool) { inbox.post(.watchGateways(serve)) }
 
     /// Sends a question to the replica thread, and waits for the answer.
     /// - Returns: how long that took in nanoseconds; nil if there was no answer within the time.

@@ -16,8 +16,6 @@ struct StateLoading {
     private var ended = MonotonicTime.zero
     /// The state of the last snapshot that was read, if it can be used.
     private(set) var machine: StateMachine?
-    /// Whether a server without peers has lost its tuple file.
-    private(set) var needsBackup = false
 
     init(_ states: StateStore<PosixFileSystem>) { self.states = states }
 
@@ -42,19 +40,13 @@ struct StateLoading {
     }
 
     /// See `SnapshotCheck`.
-    mutating func check(_ metadata: SnapshotMetadata, isAlone: Bool) throws(LogError) -> String? {
+    mutating func check(_ metadata: SnapshotMetadata) throws(LogError) -> SnapshotProblem? {
         defer { ended = .current }
         do {
             machine = try finish(SnapshotPlace(index: metadata.index, term: metadata.term))
             return nil
-        } catch TupleFileError.overtaken(let reason) {
-            return reason
-        } catch TupleFileError.lost(let reason) {
-            guard isAlone else { return reason }
-            // No peer will repair this server. Its files stay as they are, so that the operator can still put a copy in their place.
-            needsBackup = true
-            throw .notLoaded("\(reason). This server has no peers that could repair it")
         } catch {
+            if let problem = (error as? TupleFileError)?.snapshotProblem { return problem }
             throw .notLoaded("the snapshot at log index \(metadata.index) cannot be loaded: \(error)")
         }
     }
@@ -66,6 +58,9 @@ struct StateLoading {
         } catch TupleFileError.noRoom {
             // Only a full snapshot writes a tuple file. It is intact, so the file of the state before it can go.
             (loader, indexing) = (nil, nil)
+            guard try states.snapshots.places().first == place else {
+                throw TupleFileError.lost("the disk has no room for its tuples beside those of later snapshots")
+            }
             return try states.loadInPlaceOfOthers(place)
         }
     }

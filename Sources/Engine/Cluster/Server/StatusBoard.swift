@@ -203,7 +203,7 @@ extension Notice {
     var level: LogLevel {
         switch self {
         case .snapshotDamaged, .snapshotRefused, .diverged, .transferFailed, .refused, .removed, .forgot, .peerForgot,
-            .lost, .clockIsWrong, .overloaded, .disksAreSlow, .diskTooSlowToLead, .linkTooSlowToLead:
+            .lost, .clockIsWrong, .overloaded, .disksAreSlow, .diskTooSlowToLead, .linkTooSlowToLead, .nobodyHasState:
             .warning
         default: .info
         }
@@ -216,7 +216,7 @@ extension Notice {
         case .leaderChanged(nil, _): .hasNoLeader
         case .sendingSnapshot(_, let id): .isFarBehind(name(id))
         case .snapshotInstalled: .hasCaughtUp(here)
-        case .forgot: .isRepaired(here)
+        case .forgot, .asksForState: .isRepaired(here)
         case .peerForgot(let id, _): .isRepaired(name(id))
         case .joined(let name): .hasJoined(name)
         case .left(let name): .hasLeft(name)
@@ -280,6 +280,11 @@ extension Notice {
         case .diskTooSlowToLead: "this server's disk is slow: a write has waited for it for more than half a second"
         case .linkTooSlowToLead(let successor):
             "this server's link to the others is too slow for the load: it hands leadership to \(name(successor)), whose link is faster"
+        case .unfitToLead(let successor): "this server cannot serve yet: it hands leadership to \(name(successor))"
+        case .asksForState(let id): "this server has its log, but no usable state: it asks \(name(id)) for a snapshot"
+        case .nobodyHasState:
+            "this server has its log, but no usable state, and hears no server that can send one. Start or upgrade the other servers."
+                + " If none has a sound state, use `starling operator salvage`: see docs/administration/troubleshooting.md"
         case .overloadEnded: "this server commits in time again"
         case .refused(let from, let reason): "a message from \(name(from)) was refused: \(reason)"
         }

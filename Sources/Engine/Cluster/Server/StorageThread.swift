@@ -11,8 +11,8 @@ final class StorageThread<Files: FileSystem>: Sendable {
         /// - Parameter then: receives the index of the snapshot that the log names.
         case compact(before: LogIndex, then: @Sendable (_ marked: LogIndex) -> Void)
         case endSegment
-        /// Notes that this server lacks entries that it had acknowledged. This was found out in the given term.
-        case demandRepair(Term)
+        /// Notes that the log needs repair, for a reason that was found in the given term.
+        case demandRepair(String, Term)
         case markRepaired
     }
 
@@ -113,8 +113,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
             try log.compact(before: index)
             then(log.markedIndex)
         case .endSegment: try log.endSegment()
-        case .demandRepair(let term):
-            try log.demandRepair("the log lacks entries that this server had acknowledged", term: term)
+        case .demandRepair(let reason, let term): try log.demandRepair(reason, term: term)
         case .markRepaired: try log.markRepaired()
         }
     }

@@ -14,6 +14,8 @@ struct LeaderReads: Sendable {
     var index = LogIndex.zero
     /// Reads that came during a round. That round cannot confirm them, so they share the next one.
     var waiting: [Request] = []
+    /// See `commitAlone`.
+    var hasCommittedAlone = false
 }
 
 /// The reads of a follower. It asks the leader for the index (dissertation 6.4, end), with one request for all reads that came before.
@@ -79,7 +81,9 @@ extension Node {
     }
 
     /// Before it has committed an entry of its own term, a leader may not know the latest commit (dissertation 6.4; scenario 8).
-    private var knowsLatestCommit: Bool { leaderIsCurrent || isPlanted(.readBeforeOwnTermCommit) }
+    private var knowsLatestCommit: Bool {
+        leaderIsCurrent || leaderReads.hasCommittedAlone || isPlanted(.readBeforeOwnTermCommit)
+    }
 
     /// Whether a majority has answered the present round. Answers of other terms never get here (scenario 9).
     private var roundIsConfirmed: Bool {

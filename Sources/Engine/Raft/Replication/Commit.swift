@@ -6,6 +6,17 @@ extension Node {
         if index > commit, isOfCurrentTerm(index) { advanceCommit(to: index, into: &effects) }
     }
 
+    /// Lets the only voter answer reads, although its full disk refuses the first entry of its term. No other server can be elected without its vote,
+    /// so none can replace the entries on its disk.
+    public mutating func commitAlone(into effects: inout Effects) {
+        guard role == .leader, voters.isOnly(id), log.term(at: durability.durable.next) == term, !leaderIsCurrent else {
+            return
+        }
+        advanceCommit(to: durability.durable, into: &effects)
+        leaderReads.hasCommittedAlone = true
+        advanceReads(into: &effects)
+    }
+
     /// Raises the commit index, but never beyond the log. Delivers the newly committed entries, each exactly once.
     mutating func advanceCommit(to index: LogIndex, into effects: inout Effects) {
         let index = min(index, log.last)

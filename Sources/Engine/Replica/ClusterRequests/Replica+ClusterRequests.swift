@@ -220,7 +220,7 @@ extension Replica {
             return answer(served.asker, served.question.id, .transferred(to: id, raft.term))
         }
         do throws(TransferRefusal) {
-            let chosen = try raft.transfer(to: target, into: &raftEffects)
+            let chosen = try raft.transfer(to: target ?? preferredSuccessor, into: &raftEffects)
             setState(served, .transfer(to: chosen, raft.term))
             counters.transfersBegun += 1
             effects.notices.append(.transferring(to: chosen))

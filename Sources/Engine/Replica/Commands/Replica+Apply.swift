@@ -150,6 +150,7 @@ extension Replica {
             reviewCatchUps()
             reviewReads()
             askForVoteRepair()
+            handOverIfUnfit()
         }
         // A server that has just started reports its log early. If it had more before, the others can tell it before it votes.
         let isNew = now.since(startedAt) < 1_000_000_000
@@ -157,6 +158,7 @@ extension Replica {
         if now.since(timers.status) >= interval * 1_000_000 {
             timers.status = now
             sendStatus()
+            askForState()
         }
     }
 
@@ -168,6 +170,8 @@ extension Replica {
                 role: raft.role, term: raft.term, commit: raft.commit, applied: appliedIndex, last: raft.durableIndex,
                 checkpoint: checkpoint.index, digest: checkpoint.digest, sentAt: now.nanoseconds, echo: echo.clock,
                 echoHeld: echo.held, version: settings.version)
+            // This comes first, so that no peer takes the status for that of a server that can serve.
+            tellObstacle(to: member.id)
             effects.send(.status(status), to: member.id)
             tellMemory(to: member.id)
             tellStrain(to: member.id)

@@ -15,6 +15,7 @@ extension Replica {
                 ),
                 to: token)
         }
+        guard stateRepair == nil else { return effects.reply(.failed(.lacksState), to: token) }
         if let failure = diskFailure ?? tooManyPending ?? backlogOfMoves(operation) {
             return effects.reply(.failed(failure), to: token)
         }
@@ -100,7 +101,7 @@ extension Replica {
         diskFailure = sentence.map { Failure(.diskFull, $0) }
         guard diskFailure != nil, raft.role == .leader else { return }
         // If nobody can take over, a leader whose disk hangs steps down by itself.
-        if let target = try? raft.transfer(to: nil, into: &raftEffects) {
+        if let target = try? raft.transfer(to: preferredSuccessor, into: &raftEffects) {
             counters.transfersBegun += 1
             effects.notices.append(.transferring(to: target))
         }
@@ -125,6 +126,7 @@ extension Replica {
         reads.forget(token)
         subscriptions.end(token)
         unreached.forget(token)
+        floor.subscriptions.removeAll { $0.token == token }
         requests.forget(token)
     }
 

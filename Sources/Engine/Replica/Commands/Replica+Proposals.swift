@@ -7,7 +7,8 @@ import TupleSpace
 extension Replica {
     /// Makes one entry of all collected commands, if it is time for one.
     mutating func proposeBatch() {
-        guard raft.role == .leader else { return }
+        // Only the state has the lease time for an entry.
+        guard raft.role == .leader, stateRepair == nil else { return }
         proposeExpiries()
         guard !commands.batch.isEmpty || commands.postponed != nil, !awaitsClocks else { return }
         guard

@@ -58,7 +58,8 @@ extension Replica {
     /// A voter that lacks committed entries could not be elected.
     private var successors: [NodeID] {
         let (status, voters) = (raft.status, votersWithIdleDisks)
-        return status.peers.filter { $0.match >= status.commit && voters.contains($0.id) }.map(\.id)
+        return status.peers.filter { $0.match >= status.commit && voters.contains($0.id) && obstacle(of: $0.id) == nil }
+            .map(\.id)
     }
 
     private mutating func testNext(of voters: [NodeID], beating rate: UInt64, asSuccessor: Bool) {

@@ -34,6 +34,10 @@ public enum PeerMessage: Sendable, Equatable {
     /// What slows the sender down. Sent from feature level 10 on, like `linkTest`.
     case strain(PeerStrain)
     case linkTest(LinkTestMessage)
+    /// Why the sender cannot serve. Sent from feature level 11 on, like `stateRequest`.
+    case obstacle(ServingObstacle)
+    /// The sender has no state, and asks for a full snapshot of this index or a later one.
+    case stateRequest(atLeast: LogIndex)
 
     private enum Kind: UInt8 {
         case raft = 1, forward, refused, keepAlive, status
@@ -41,6 +45,7 @@ public enum PeerMessage: Sendable, Equatable {
         case uncheckedPiece
         case snapshotProgress, clusterQuestion
         case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory, strain, linkTest, disk
+        case obstacle, stateRequest
     }
 
     /// Encodes the message.
@@ -97,6 +102,12 @@ public enum PeerMessage: Sendable, Equatable {
         case .strain(let strain):
             writer.write(Kind.strain.rawValue)
             strain.encode(into: &writer)
+        case .obstacle(let obstacle):
+            writer.write(Kind.obstacle.rawValue)
+            writer.write(obstacle.rawValue)
+        case .stateRequest(let index):
+            writer.write(Kind.stateRequest.rawValue)
+            writer.write(index.rawValue)
         case .linkTest(let message):
             writer.write(Kind.linkTest.rawValue)
             message.encode(into: &writer)
@@ -184,6 +195,12 @@ public enum PeerMessage: Sendable, Equatable {
         case .memory: self = .memory(try reader.readUInt64("memory"))
         case .disk: self = .disk(try reader.readUInt64("disk"))
         case .strain: self = .strain(try PeerStrain(from: &reader))
+        case .obstacle:
+            guard let obstacle = ServingObstacle(rawValue: try reader.readByte("obstacle")) else {
+                throw MalformedBytes("unknown obstacle", at: 1)
+            }
+            self = .obstacle(obstacle)
+        case .stateRequest: self = .stateRequest(atLeast: LogIndex(try reader.readUInt64("snapshot index")))
         case .linkTest: self = .linkTest(try LinkTestMessage(from: &reader))
         case .clock: self = .clock(try PeerClock(from: &reader))
         case .snapshotProgress:

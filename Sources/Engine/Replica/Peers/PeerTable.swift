@@ -16,6 +16,7 @@ struct PeerTable: Sendable {
         /// The same for its disk.
         var disk: UInt64?
         var strain = (report: PeerStrain.none, at: MonotonicTime.zero)
+        var obstacle: (report: ServingObstacle, at: MonotonicTime)?
         /// The highest index that the peer was reminded of.
         var remindedOf = LogIndex.zero
     }
@@ -57,6 +58,19 @@ struct PeerTable: Sendable {
     func strain(of id: NodeID, at now: MonotonicTime) -> PeerStrain? {
         guard let peer = peers[id], now.since(peer.heardAt) < Self.recent else { return nil }
         return now.since(peer.strain.at) < Self.recent ? peer.strain.report : PeerStrain.none
+    }
+
+    mutating func received(_ obstacle: ServingObstacle, from id: NodeID, at now: MonotonicTime) {
+        peers[id, default: Peer()].obstacle = (obstacle, now)
+    }
+
+    func obstacle(of id: NodeID, at now: MonotonicTime) -> ServingObstacle? {
+        peers[id]?.obstacle.flatMap { now.since($0.at) < Self.recent ? $0.report : nil }
+    }
+
+    /// Nil if the peer has sent no status lately.
+    func recentStatus(of id: NodeID, at now: MonotonicTime) -> PeerStatus? {
+        peers[id].flatMap { now.since($0.statusAt) < Self.recent ? $0.status : nil }
     }
 
     /// Notes that the peer was reminded that it had everything up to `index`.

@@ -68,10 +68,17 @@ extension Replica {
         as credential: Credential = .anonymous
     ) {
         let limit = settings.maximumSubscriptions
-        guard subscriptions.count < limit else {
+        guard subscriptions.count + floor.subscriptions.count < limit else {
             effects.endedSubscriptions.append(
                 (token, Failure(.busy, "\(limit) subscriptions are open at this server, which is its limit")))
             return
+        }
+        guard !lacksState else { return effects.endedSubscriptions.append((token, .lacksState)) }
+        guard hasReachedFloor else {
+            return floor.subscriptions.append(
+                .init(
+                    token: token, space: space, template: template, position: position, credential: credential,
+                    deadline: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds)))
         }
         if position.map(isReached) ?? true, let failure = machine.refusal(toRead: space, as: credential) {
             return effects.endedSubscriptions.append((token, failure))

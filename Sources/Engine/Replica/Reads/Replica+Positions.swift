@@ -47,6 +47,7 @@ extension Replica {
 
     /// Why a read, or a doubtful command, got no answer in time.
     func reason(whyLate read: ReadRounds.Read) -> Failure {
+        if let awaited = read.awaited, awaited <= appliedIndex, !hasReachedFloor { return .belowFloor }
         if let awaited = read.awaited, raft.leader != nil {
             // After `noLeader`, a client that knows other servers asks one of them.
             return Failure(

@@ -17,6 +17,7 @@ extension Replica {
                         .malformed, "the query has \(query.count) bytes; the limit is \(Limits.commandBytes)")),
                 to: token)
         }
+        guard stateRepair == nil else { return effects.reply(.failed(.lacksState), to: token) }
         let limit = settings.maximumPendingReads
         guard reads.count < limit else {
             return effects.reply(
@@ -27,9 +28,9 @@ extension Replica {
             deadline: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds))
         switch consistency {
         case .local:
-            serve(read)
+            if hasReachedFloor { serve(read) } else { reads.rounds.wait(read, for: .zero) }
         case .sequential(let position):
-            if position.index <= machine.appliedIndex, snapshots.installing == nil {
+            if position.index <= machine.appliedIndex, snapshots.installing == nil, hasReachedFloor {
                 serve(read)
             } else {
                 reads.rounds.wait(read, for: LogIndex(position.index))
@@ -50,7 +51,7 @@ extension Replica {
 
     mutating func serveReads() {
         let applied = settings.mutations.contains(.readsBeforeApply) ? LogIndex(.max) : appliedIndex
-        guard snapshots.installing == nil else { return }
+        guard snapshots.installing == nil, hasReachedFloor else { return }
         for read in reads.rounds.ready(at: applied) { serve(read) }
     }
 

@@ -33,10 +33,13 @@ extension Replica {
     private var isFullSnapshotDue: Bool { snapshots.isFullWanted && now >= snapshots.fullNotBefore }
 
     /// Whether a full snapshot is being written, or only waits for other work. On a large site, either can take many minutes.
-    package var isFullSnapshotComing: Bool { snapshots.taking?.isFull == true || isFullSnapshotDue && !mayTakeSnapshot }
+    package var isFullSnapshotComing: Bool {
+        snapshots.taking?.isFull == true || isFullSnapshotDue && !mayTakeSnapshot && !lacksState
+    }
 
     private var mayTakeSnapshot: Bool {
         snapshots.taking == nil && snapshots.installing == nil && applying.apart == nil && snapshots.move.isIdle
+            && !lacksState
     }
 
     /// Whether the newest snapshot must be written again, although nothing was applied since.
@@ -100,13 +103,14 @@ extension Replica {
 
     // MARK: - Sending a snapshot
 
-    mutating func beginSending(to peer: NodeID) {
+    mutating func beginSending(to peer: NodeID, atLeast index: LogIndex = .zero) {
+        stateRepair?.hasStrandedFollower = true
         // If the newest snapshot is damaged, the next one is being written. Consensus asks again until it is ready.
         guard snapshots.newest.index > .zero, !snapshots.isNewestDamaged else {
             followUps.append(.snapshotSent(to: peer, index: nil))
             return
         }
-        let position = snapshotToSend(to: peer)
+        let position = snapshotToSend(to: peer, atLeast: index)
         if position.index == snapshots.newest.index, !snapshots.isNewestFull {
             snapshots.isFullWanted = snapshots.taking?.isFull != true
             return followUps.append(.snapshotSent(to: peer, index: nil))
@@ -117,9 +121,9 @@ extension Replica {
     }
 
     /// The newest snapshot. But an interrupted stream continues if its snapshot still exists, and the log begins right after it or earlier.
-    private func snapshotToSend(to peer: NodeID) -> SnapshotPosition {
+    private func snapshotToSend(to peer: NodeID, atLeast index: LogIndex) -> SnapshotPosition {
         let newest = SnapshotPosition(snapshots.newest)
-        guard let begun = snapshots.sender.unfinished[peer],
+        guard let begun = snapshots.sender.unfinished[peer], begun.index >= index,
             begun == snapshots.previous || begun == snapshots.catchUps[peer]?.snapshot
         else { return newest }
         return raft.status.first <= begun.index.next ? begun : newest
@@ -185,6 +189,10 @@ extension Replica {
     // MARK: - Receiving a snapshot
 
     mutating func receive(_ chunk: SnapshotChunk, from sender: NodeID) {
+        if lacksState, snapshots.installing == nil {
+            if acceptsForRepair(chunk, from: sender) { effects.snapshotChunks.append((sender, chunk)) }
+            return
+        }
         guard chunk.index > raft.commit else {
             // This server already has everything in the snapshot.
             return effects.send(
@@ -213,6 +221,7 @@ extension Replica {
             .snapshotProgress(index: index, nextOffset: nextOffset, complete: complete != nil), to: sender)
         if let complete {
             snapshots.installingFrom = sender
+            if lacksState, complete.index <= raft.commit { return installForRepair(complete) }
             step(.snapshotReceived(complete, from: sender))
         }
     }
@@ -238,10 +247,12 @@ extension Replica {
         snapshots.beginCounting()
         digests.restart()
         snapshots.installing = nil
+        stateRepair = nil
         if isLeader {
             // This server was elected while it was loading the snapshot, and began with the older sessions and lease time.
             leaseClock.raise(to: self.machine.leaseTime, at: now)
             sessions.begin(self.machine.sessions, at: now)
+            confirmProposed(through: metadata.index)
         }
         effects.notices.append(.snapshotInstalled(metadata.index, from: snapshots.installingFrom))
         answerFromSnapshot()

@@ -31,7 +31,7 @@ extension LogDirectory {
     /// Ignores a damaged file, because the server works without it.
     func readOrigin() throws(LogDirectoryError) -> DataOrigin? {
         let bytes = try attempt { () throws(FileSystemError) in
-            try files.readableContents(of: join(path, FileNames.origin)).bytes
+            try files.contents(of: join(path, FileNames.origin))
         }
         let (reading, body) = FileHeader.readWithBody(bytes, expecting: .origin)
         guard case .valid(let header) = reading else { return nil }

@@ -246,7 +246,7 @@ public struct LogDirectory<Files: FileSystem>: Sendable {
     /// Reads whether this server was removed. Ignores a file that is damaged or belongs to another cluster. At worst, the server waits in vain.
     private mutating func readRemoval(_ identity: LogIdentity) throws(LogDirectoryError) {
         let file = join(path, FileNames.removed)
-        let bytes = try attempt { () throws(FileSystemError) in try files.readableContents(of: file).bytes }
+        let bytes = try attempt { () throws(FileSystemError) in try files.contents(of: file) }
         let reading = bytes.withUnsafeBytes { FileHeader.read($0, expecting: .removal) }
         if case .newer = reading { _ = try LogDirectory.valid(reading, file) }
         guard case .valid(let header) = reading, header.cluster == identity.cluster, header.node == identity.node else {

@@ -133,13 +133,17 @@ public final class PosixFile: OpenFile {
 
     public func read(into buffer: UnsafeMutableRawBufferPointer, at offset: UInt64) throws(FileSystemError) -> Int {
         guard let base = buffer.baseAddress else { return 0 }
-        var done = 0
+        var (done, retries) = (0, 2)
         while done < buffer.count {
             let count = pread(number, base + done, buffer.count - done, off_t(clamping: offset) + off_t(done))
             if count == 0 { break }
             if count < 0 {
                 if errno == EINTR { continue }
-                throw .last("read", path)
+                guard errno == EIO, retries > 0 else { throw .last("read", path) }
+                // A loose cable or a network disk can fail for a moment.
+                retries -= 1
+                usleep(10_000)
+                continue
             }
             done += count
         }

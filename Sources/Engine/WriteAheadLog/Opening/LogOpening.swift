@@ -7,7 +7,7 @@ import Raft
 /// has torn its tail, or it is damaged. The segments after damage are set aside, and the server must not vote until it is repaired. Then
 /// `chooseSnapshot` finds the snapshot that the entries follow, and `LogCore` takes over the segments and the offset at which to continue.
 ///
-/// It changes nothing on the disk before it has read the headers of all segments. So it leaves directories of newer versions and other servers alone.
+/// It decides first, and changes nothing on the disk before `recordDamage`. So an opening that fails leaves the directory as it was.
 struct LogOpening<Files: FileSystem> {
     let files: Files
     let path: String
@@ -38,7 +38,13 @@ struct LogOpening<Files: FileSystem> {
     var isDamaged = false
     /// Whether the log's term was raised, because a later one is known to have been in force.
     var hasRaisedTerm = false
+    var hasUnreadableSnapshot = false
+    /// The changes that `recordDamage` makes: the reasons for a repair, and the segments to set aside.
+    private var repairs: [String] = []
+    private var uselessSegments: [String] = []
     let mutations: StorageMutations
+    /// See `LogOptions.givesUpUnreadable`.
+    var givesUpUnreadable = false
 
     init(_ directory: LogDirectory<Files>, mutations: StorageMutations) throws(LogError) {
         self.mutations = mutations
@@ -70,12 +76,13 @@ struct LogOpening<Files: FileSystem> {
             // Ignore impossible ids. They do not come from this program, and there would be no ids after them.
             if id < LogReplay.bound { nextSegmentID = max(nextSegmentID, id + 1) }
         }
-        if found.isEmpty { try noteMissingSegments(names) }
+        if found.isEmpty { noteMissingSegments(names) }
         for position in found.indices {
             guard try !readSegment(found, position) else { continue }
             // Keep the last segment that was read if it has a good batch. Later ones are useless without the entries in between.
             let isKept = segments.last?.id == found[position].id
-            return try setAside(found[(isKept ? position + 1 : position)...].map(\.name))
+            uselessSegments = found[(isKept ? position + 1 : position)...].map(\.name)
+            return
         }
     }
 
@@ -85,7 +92,7 @@ struct LogOpening<Files: FileSystem> {
         let this = found[position]
         guard let header = this.header else {
             report.rows.append(.headerIsDamaged)
-            try noteDamage(this.name, 0, this.whyNot)
+            noteDamage(this.name, 0, this.whyNot)
             return false
         }
         if position == 0 { nextBatch = header.firstBatch }
@@ -97,9 +104,9 @@ struct LogOpening<Files: FileSystem> {
         let isUseless = scan.end == SegmentHeader.recordsBegin
         if case .damage(let reason) = decision {
             if case .unreadable = successor, scan.nonsense == nil {
-                try noteDamage(found[position + 1].name, 0, found[position + 1].whyNot)
+                noteDamage(found[position + 1].name, 0, found[position + 1].whyNot)
             } else {
-                try noteDamage(this.name, scan.end, reason)
+                noteDamage(this.name, scan.end, reason)
             }
             // A segment without a good batch is set aside, like all later ones.
             if isUseless { return false }
@@ -119,8 +126,9 @@ struct LogOpening<Files: FileSystem> {
     private mutating func scan(
         _ this: Found, _ header: SegmentHeader, _ successor: OpeningDecision.Successor
     ) throws(LogError) -> SegmentScan {
-        let (bytes, unreadable) = try step { () throws(FileSystemError) in
-            try files.readableContents(of: join(path, this.name))
+        let file = join(path, this.name)
+        let (bytes, unreadable) = try reading { () throws(FileSystemError) -> ([UInt8], Int?) in
+            givesUpUnreadable ? try files.readableContents(of: file) : (try files.contents(of: file), nil)
         }
         var limit: Int?
         if case .segment(let end, _) = successor { limit = Int(clamping: end) }
@@ -148,7 +156,7 @@ struct LogOpening<Files: FileSystem> {
         for name in names {
             guard let id = FileNames.segmentID(name) else { continue }
             let file = join(path, name)
-            let bytes = try readHeader(of: file)
+            let bytes = try readHeader(of: file, mayBeUnreadable: givesUpUnreadable)
             var this = Found(id: id, name: name)
             switch bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .segment) }) {
             case .newer(let version):
@@ -179,7 +187,7 @@ struct LogOpening<Files: FileSystem> {
     private func refuseForeignSnapshots(_ names: [String]) throws(LogError) {
         for name in names where FileNames.snapshotPlace(name) != nil {
             let file = join(path, name)
-            let bytes = try readHeader(of: file)
+            let bytes = try readHeader(of: file, mayBeUnreadable: true)
             switch bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .snapshot) }) {
             case .newer(let version):
                 throw .directory(.newerVersion(file: file, found: version, supported: FileHeader.supportedVersion))
@@ -190,15 +198,15 @@ struct LogOpening<Files: FileSystem> {
         }
     }
 
-    /// Reads a file's header. Returns an empty array, which counts as a damaged header, if the disk can no longer read it.
-    private func readHeader(of file: String) throws(LogError) -> [UInt8] {
-        try step { () throws(FileSystemError) in
+    /// - Parameter mayBeUnreadable: whether to return an empty array, which counts as a damaged header, if the disk cannot read it.
+    private func readHeader(of file: String, mayBeUnreadable: Bool) throws(LogError) -> [UInt8] {
+        try reading { () throws(FileSystemError) in
             let open = try files.open(file, .read)
             defer { open.close() }
             do throws(FileSystemError) {
                 return try open.readRange(0, count: FileHeader.byteCount)
             } catch {
-                guard error.code == .inputOutput else { throw error }
+                guard mayBeUnreadable, error.code == .inputOutput else { throw error }
                 return []
             }
         }
@@ -207,24 +215,29 @@ struct LogOpening<Files: FileSystem> {
     // MARK: - Damage
 
     /// Notes a lost log. A directory without any segment is new, unless it has a snapshot, or segments that were set aside.
-    private mutating func noteMissingSegments(_ names: [String]) throws(LogError) {
+    private mutating func noteMissingSegments(_ names: [String]) {
         let witness = names.first {
             FileNames.snapshotPlace($0) != nil || FileNames.segmentID($0, damaged: true) != nil
         }
         guard let witness else { return }
-        try noteDamage(FileNames.segment(1), 0, "there is no segment, and there is \(witness)")
+        noteDamage(FileNames.segment(1), 0, "there is no segment, and there is \(witness)")
     }
 
-    /// Notes damage, and makes the need for repair durable. This must come before anything is renamed, so that it is known even after a crash.
-    mutating func noteDamage(_ name: String, _ offset: Int, _ reason: String) throws(LogError) {
+    mutating func noteDamage(_ name: String, _ offset: Int, _ reason: String) {
         isDamaged = true
         let finding = OpenReport.Finding.damage(file: join(path, name), offset: offset, reason: reason)
         report.findings.append(finding)
-        try demandRepair(finding.description)
+        repairs.append(finding.description)
+    }
+
+    /// Carries out the decisions. The need for repair becomes durable before anything is renamed, so that it is known even after a crash.
+    mutating func recordDamage() throws(LogError) {
+        for reason in repairs { try demandRepair(reason) }
+        try setAside(uselessSegments)
     }
 
     /// Makes the need for repair durable, with the highest term that is still readable anywhere in the log.
-    mutating func demandRepair(_ reason: String) throws(LogError) {
+    private mutating func demandRepair(_ reason: String) throws(LogError) {
         let term = mutations.contains(.termOfDamageForgotten) ? .zero : try highestTermOnDisk()
         do throws(LogDirectoryError) {
             try directory.demandRepair(reason, term: term)
@@ -257,7 +270,7 @@ struct LogOpening<Files: FileSystem> {
         return Term(highest)
     }
 
-    mutating func setAside(_ names: [String]) throws(LogError) {
+    private mutating func setAside(_ names: [String]) throws(LogError) {
         guard !names.isEmpty else { return }
         for name in names {
             let aside = name + FileNames.damagedSuffix
@@ -268,13 +281,18 @@ struct LogOpening<Files: FileSystem> {
     }
 
     /// Gives up the whole log, because no snapshot fits it. Keeps its files under other names.
-    mutating func startFromNothing() throws(LogError) {
+    mutating func startFromNothing(because reason: String) {
         guard let genesis else { return }
-        try setAside(segments.map { FileNames.segment($0.id) })
+        repairs.append(reason)
+        uselessSegments += segments.map { FileNames.segment($0.id) }
         segments = []
         mustBeginSegment = true
         isDamaged = true
         replay.dropEverything(base: genesis)
+    }
+
+    private func reading<Result>(_ body: () throws(FileSystemError) -> Result) throws(LogError) -> Result {
+        do { return try body() } catch { throw .unreadable(error) }
     }
 
     func step<Result>(_ body: () throws(FileSystemError) -> Result) throws(LogError) -> Result {

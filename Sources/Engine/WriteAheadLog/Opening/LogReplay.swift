@@ -61,7 +61,7 @@ struct LogReplay: Sendable {
     /// Makes the log begin after a snapshot.
     mutating func mark(_ metadata: SnapshotMetadata, keepsTail: Bool) {
         snapshot = metadata
-        if !keepsTail || contradicts(metadata) { entries.removeAll() }
+        if !keepsTail || contradicts(metadata.index, metadata.term) { entries.removeAll() }
     }
 
     mutating func truncate(from index: LogIndex) {
@@ -79,17 +79,17 @@ struct LogReplay: Sendable {
     }
 
     /// Whether the remaining entries fit a snapshot: they include its last entry, or begin right after it.
-    func agrees(with metadata: SnapshotMetadata) -> Bool {
+    func agrees(with place: SnapshotPlace) -> Bool {
         guard let first = entries.first?.index else { return true }
-        return metadata.index >= first.previous && !contradicts(metadata)
+        return place.index >= first.previous && !contradicts(place.index, place.term)
     }
 
     /// Whether the entries end before a snapshot, or have a different entry at its index. Entries that begin after the snapshot do not contradict it:
     /// the ones in between were removed because of a later snapshot, whose mark follows.
-    private func contradicts(_ metadata: SnapshotMetadata) -> Bool {
-        guard let first = entries.first?.index, metadata.index >= first else { return false }
-        let position = metadata.index - first
-        return position >= entries.count || entries[position].term != metadata.term
+    private func contradicts(_ index: LogIndex, _ term: Term) -> Bool {
+        guard let first = entries.first?.index, index >= first else { return false }
+        let position = index - first
+        return position >= entries.count || entries[position].term != term
     }
 
     /// The first missing index between the snapshot and the entries; nil if none is missing.
@@ -137,7 +137,9 @@ struct LogReplay: Sendable {
                 let metadata = try SnapshotMetadata(index: LogIndex(header.index), term: Term(header.term), body: body)
                 guard header.detail & SnapshotMark.restated == 0 else { continue }
                 // This does not track whether entries of the same batch stay. So any index may follow.
-                if header.detail & SnapshotMark.keepsTail == 0 || contradicts(metadata) { last = nil }
+                if header.detail & SnapshotMark.keepsTail == 0 || contradicts(metadata.index, metadata.term) {
+                    last = nil
+                }
             }
         }
     }

@@ -12,7 +12,9 @@ public struct OpenReport: Sendable, Equatable {
         case snapshotDamaged(file: String, reason: String)
         /// Another snapshot replaces the one that the log names.
         case snapshotReplaced(wanted: LogIndex, used: LogIndex)
-        /// No snapshot fits the log. This server starts with an empty state, and its peers must repair it.
+        /// No snapshot can be used, but the log is sound. The server votes, and must fetch the state from a peer.
+        case stateMissing(wanted: LogIndex)
+        /// No snapshot fits the log, which needs repair, too. This server starts with an empty state, and its peers must repair it.
         case snapshotMissing(wanted: LogIndex)
         /// An earlier start demanded a repair, for this reason, which is not complete yet.
         case repairPending(String)
@@ -32,6 +34,9 @@ public struct OpenReport: Sendable, Equatable {
                 "\(file): \(reason)"
             case .snapshotReplaced(let wanted, let used):
                 "the snapshot at \(wanted) cannot be used; that at \(used) takes its place"
+            case .stateMissing(let wanted):
+                "the snapshot at \(wanted) cannot be used and no other fits the log: this server keeps its log and its vote, "
+                    + "and serves nothing until a peer has sent it the state"
             case .snapshotMissing(let wanted):
                 "the snapshot at \(wanted) cannot be used and no other fits the log: this server starts from nothing, "
                     + "and will not vote until its peers have repaired it"
@@ -50,4 +55,13 @@ public struct OpenReport: Sendable, Equatable {
     var rows: [OpeningDecision.Row] = []
 
     public init() {}
+
+    /// Whether the recovered log follows a snapshot that cannot be used.
+    public var lacksState: Bool { findings.contains { if case .stateMissing = $0 { true } else { false } } }
+
+    /// Why the first snapshot that was tried cannot be used.
+    var snapshotProblem: String? {
+        for case .snapshotDamaged(_, let reason) in findings { return reason }
+        return nil
+    }
 }

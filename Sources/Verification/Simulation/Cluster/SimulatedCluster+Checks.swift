@@ -209,6 +209,13 @@ extension SimulatedCluster {
     ) {
         if case .failed(let failure) = reply, failure.code == .busy || failure.code == .noLeader { return }
         let model = checker.reference.model
+        if applied < server.shownBeforeStart {
+            checker.report(
+                "no server goes back in time",
+                "\(name(server)) answers operation \(request.operation) at \(applied), and has shown \(server.shownBeforeStart) before its start"
+            )
+        }
+        server.shown = max(server.shown, applied)
         var floor = LogIndex.zero
         switch consistency {
         case .linearizable: floor = request.floor

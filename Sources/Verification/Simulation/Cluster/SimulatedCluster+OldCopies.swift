@@ -21,6 +21,8 @@ extension SimulatedCluster {
         server.hasEverLostData = true
         server.files.putBack(copy.disk)
         server.durable = copy.image
+        // A copy from before the first election looks like the disk of a new cluster.
+        if copy.image.hardState.term == .zero { server.shown = .zero }
         server.perhapsDurable = nil
         server.copy = nil
     }

@@ -84,6 +84,7 @@ extension SimulatedCluster {
         case .chunkStored(let sender, let index, let next, let metadata):
             process.replica.snapshotChunkStored(from: sender, index: index, nextOffset: next, complete: metadata)
         case .installed(let machine, let metadata):
+            if process.replica.lacksState { statistics.repairs += 1 }
             process.replica.installed(machine, metadata)
             statistics.snapshotsInstalled += 1
         case .takeSnapshot: process.replica.takeSnapshot()
@@ -115,6 +116,7 @@ extension SimulatedCluster {
         process.spareEffects = ReplicaEffects()
         perform(&performance, of: server, process)
         considerForgetting(server, process)
+        if performance.effects.givesUpLog, server.process === process { giveUpLog(server, process) }
     }
 
     private func steps(_ effects: ReplicaEffects, writesFirst: Bool) -> [Performance.Step] {

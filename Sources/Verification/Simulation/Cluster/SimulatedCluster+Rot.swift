@@ -1,12 +1,16 @@
 import Raft
 import Replica
+import TupleSpace
 import WriteAheadLog
 
 /// Inverts bits on disks. Servers notice this when they start.
 extension SimulatedCluster {
     /// Inverts some bits of a log segment, a snapshot or a tuple file. It chooses only places where this can be distinguished from a write that a crash has torn.
-    /// At most a minority of any set of voters may be damaged, because no system survives more.
+    /// At most a minority of any set of voters may have a damaged log, because no system survives more.
     func rot(_ server: SimulatedServer) {
+        if faults.contains(.tupleFiles), mayRelyOnState(of: server), faultRandom.chance(percent: 50) {
+            return rotTupleFiles(sparing: server)
+        }
         guard server.hasStarted, !server.isRotten, !server.isDamaged, mayLose(server), membersRest else { return }
         let isInLog = faultRandom.chance(percent: 70)
         var places = isInLog ? positionsInLog(server) : positionsInSnapshots(server)
@@ -25,6 +29,50 @@ extension SimulatedCluster {
         // Rot is found when a server starts, or when it sends the snapshot.
         guard faultRandom.chance(percent: 70), server.process != nil else { return }
         trace.fault(now, "\(name(server)) crashes, loses nothing else")
+        crash(server, .nothing)
+        planRestart(server)
+    }
+
+    /// Whether the logs of all others continue this server's log, so that its state is enough to repair them.
+    private func mayRelyOnState(of server: SimulatedServer) -> Bool {
+        guard checker.configuration[server.id] != nil, membersRest else { return false }
+        return members.allSatisfy { other in
+            let snapshot = (other.process?.issued ?? other.perhapsDurable ?? other.durable).snapshot
+            let level = other.durable.configurations.first?.configuration.featureLevel ?? 0
+            return !other.isRotten && !other.isDamaged && other.durable.last >= other.owed
+                && level >= FeatureLevels.stateRepair
+                && server.durable.holds(snapshot.index, snapshot.term)
+        }
+    }
+
+    /// Inverts a bit in the tuple files of all other members. They meet it at once, but one may meet it only when it is asked for its state.
+    private func rotTupleFiles(sparing sound: SimulatedServer) {
+        let unaware = faultRandom.pick(members)
+        for server in members where server !== sound {
+            let places = positionsInTupleFiles(server)
+            guard !places.isEmpty else { continue }
+            server.isRotten = true
+            if server !== unaware, server.process != nil {
+                crash(server, .nothing)
+                planRestart(server)
+            }
+            for (file, range) in places {
+                let offset = faultRandom.below(range.count)
+                guard server.files.rot(file, at: offset, bit: faultRandom.below(8)) else { continue }
+                server.rottenFiles.append(file)
+                trace.fault(now, "bits rot on the disk of \(name(server)): \(file) at \(offset)")
+                guard server !== unaware else { continue }
+                // A server that meets the damage leaves this mark.
+                try? server.files.open(file + ".damaged", .create).close()
+                try? server.files.syncDirectory(Self.dataDirectory)
+            }
+        }
+    }
+
+    /// Does the shell's part of `ReplicaEffects.givesUpLog`.
+    func giveUpLog(_ server: SimulatedServer, _ process: ServerProcess) {
+        trace.fault(now, "\(name(server)) gives up its log, so that an earlier release can repair it")
+        try? process.log.demandRepair("it has no state", term: process.replica.status.term)
         crash(server, .nothing)
         planRestart(server)
     }

@@ -27,6 +27,7 @@ extension SimulatedCluster {
         do {
             let process = try open(server)
             server.process = process
+            server.shownBeforeStart = server.shown
             if faults.contains(.clockJumps), !isHealing, server.random.chance(percent: 40) {
                 server.setClock(rate: server.random.within(clockRates), at: now)
             }
@@ -70,23 +71,24 @@ extension SimulatedCluster {
 
     private func open(
         _ directory: LogDirectory<SimulatedFileSystem>, _ states: StateStore<SimulatedFileSystem>
-    ) throws -> (WriteAheadLog<SimulatedFileSystem>, RecoveredLog, OpenReport, StateMachine) {
+    ) throws -> (WriteAheadLog<SimulatedFileSystem>, RecoveredLog, OpenReport, StateMachine?) {
         var loaded: StateMachine?
         var failure: TupleFileError?
         do {
             let (log, recovered, report) = try WriteAheadLog.open(
                 directory, snapshots: states.snapshots, options: logOptions,
                 visit: { _, chunk in if chunk == nil { loaded = nil } },
-                check: { (metadata, _) throws(LogError) in
+                check: { (metadata) throws(LogError) in
                     do throws(TupleFileError) {
                         loaded = try states.load(SnapshotPlace(index: metadata.index, term: metadata.term))
                         return nil
                     } catch {
-                        if error.concernsOneSnapshot { return error.description }
+                        if let problem = error.snapshotProblem { return problem }
                         failure = error
                         throw .notLoaded(error.description)
                     }
                 })
+            if report.lacksState { return (log, recovered, report, nil) }
             let empty = StateMachine(mutations: options.tupleMutations, rule: Self.diskRule(faults))
             return (log, recovered, report, recovered.snapshot.index > .zero ? loaded ?? empty : empty)
         } catch {
@@ -113,7 +115,7 @@ extension SimulatedCluster {
         }
         guard server.hasStarted else { return }
         if server.isRotten || server.isDamaged { return checkRotten(image, recovered, report, of: server) }
-        if !recovered.mayVote {
+        if !recovered.mayVote || report.lacksState {
             checker.report(
                 "a crash is no damage",
                 "\(name(server)) finds \(report.findings.map(\.description).joined(separator: "; "))")
@@ -128,7 +130,8 @@ extension SimulatedCluster {
         _ image: LogImage, _ recovered: RecoveredLog, _ report: OpenReport, of server: SimulatedServer
     ) {
         let wasRotten = server.isRotten
-        server.isRotten = recovered.mayVote && hasRottenTupleFile(server)
+        server.isRotten = report.lacksState || recovered.mayVote && hasRottenTupleFile(server)
+        if report.lacksState { trace.fault(now, "\(name(server)) has its log, but no state") }
         let versions = [server.durable, server.perhapsDurable].compactMap { $0 }
         if recovered.mayVote {
             let differences = versions.compactMap { $0.differenceAfterRot(from: image) }

@@ -70,7 +70,7 @@ extension SimulatedCluster {
             process.writing.removeAll()
             crash(server, server.random.chance(percent: 50) ? .nothing : .some)
             planRestart(server)
-        case .invalidWrite, .directory, .notLoaded:
+        case .invalidWrite, .directory, .notLoaded, .noState, .unreadable:
             checker.report("the log takes every write", "\(name(server)): \(error)")
         }
     }

@@ -47,6 +47,9 @@ final class SimulatedServer {
     var copy: (disk: SimulatedDisk, image: LogImage)?
     /// The last entry that the server had acknowledged when its disk was restored from a copy.
     var owed = LogIndex.zero
+    /// The latest index at which the server has answered a read, and the same for its earlier processes.
+    var shown = LogIndex.zero
+    var shownBeforeStart = LogIndex.zero
 
     /// Whether the disk certainly contains the information that the server is, or was, a member.
     var hasNotedMembership: Bool { durable.configurations.first?.configuration[id] != nil }
@@ -236,7 +239,7 @@ final class ServerProcess {
         self.directory = directory
         self.issued = issued
         seenCommit = issued.snapshot.index
-        seenApplied = issued.snapshot.index
+        seenApplied = replica.appliedIndex
     }
 }
 

@@ -53,6 +53,12 @@ extension KnownMutation {
         "Engine/ReplicaTests/PlanningTests.swift": [
             "deadlinesNotPlanned"
         ],
+        "Engine/ReplicaTests/ReadFloorTests.swift": [
+            "readsBelowFloor"
+        ],
+        "Verification/SimulationTests/SeedTests.swift": [
+            "lostStateCostsLog"
+        ],
         "Engine/ReplicaTests/TransferTests.swift": [
             "repairedStaysMute"
         ],

@@ -95,6 +95,8 @@ struct Hunt: Sendable {
     ).drawingAll()
     static let calmTupleFiles = Hunt(certain: [.tupleFiles, .snapshots], allowed: [], clients: 6, milliseconds: 3_000)
         .drawingAll()
+    static let rottenTupleFiles = Hunt(
+        certain: [.tupleFiles, .snapshots, .rot], allowed: [.crashes, .partitions], servers: 3, milliseconds: 3_000)
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)

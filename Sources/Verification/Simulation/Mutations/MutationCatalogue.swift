@@ -244,6 +244,8 @@ package struct KnownMutation: Sendable {
         .init(
             "evictedTuplesAreFree", .evictedTuplesAreFree, .tupleFiles.noting("No run reaches the limit of the disk.")),
         .init("movesBeforeSnapshot", 0, .movesBeforeSnapshot, .tupleFiles.from(20)),
+        .init("lostStateCostsLog", 0, .lostStateCostsLog, .rottenTupleFiles),
+        .init("readsBelowFloor", 0, .readsBelowFloor, .powerLoss),
         .init("movesIgnoreReaders", 0, .movesIgnoreReaders, .calmTupleFiles),
         .init(
             "anyTupleFileFits", 0, .anyTupleFileFits,

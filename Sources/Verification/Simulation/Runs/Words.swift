@@ -197,7 +197,8 @@ extension PeerMessage {
     var words: String? {
         switch self {
         case .raft(let message): "term \(message.term): \(message.body.words)"
-        case .status, .clock, .memory, .disk, .strain: nil
+        case .status, .clock, .memory, .disk, .strain, .obstacle: nil
+        case .stateRequest(let index): "asks for the state of \(index) or later"
         case .linkTest(let message): "link test: \(message.content)"
         case .forward(let commands): "\(commands.count) commands for the leader"
         case .refused(let keys): "\(keys.count) commands not taken"
