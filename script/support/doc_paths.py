@@ -13,7 +13,7 @@ SWIFT = re.compile(r"`([\w+]+\.swift)`")
 FUNCTION = re.compile(r"`(?:\w+\.)?(\w+)\(\)`")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
-RECORDED = tuple(f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "data"))
+RECORDED = tuple(f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "8c4b1786", "data"))
 
 
 def is_there(path: str) -> bool:

@@ -147,6 +147,7 @@ def record():
     parser.add_argument("--modules", type=existing, help="the folder with its built Swift modules: records the client library, too")
     parser.add_argument("--only", choices=parts, action="append", help="not everything, but this; as often as you like")
     arguments = parser.parse_args()
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     for name in arguments.only or parts:
         with tempfile.TemporaryDirectory(prefix="recording-", ignore_cleanup_errors=True) as folder:
             try:

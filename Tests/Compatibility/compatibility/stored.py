@@ -6,7 +6,7 @@ import signal
 import tarfile
 import time
 
-from . import recorded
+from . import old_posts, recorded
 from .cluster import Cluster, Failed
 from .comparison import differences, without
 from .filling import Filling
@@ -105,8 +105,10 @@ def check(name, program, folder):
     """Starts the program on a copy of a set, and yields what it answers otherwise than the set's own program did."""
     recorded.unpack(f"data/{name}.tar.xz", folder)
     with Cluster(folder, program) as cluster:
+        with_file = old_posts.servers_with_file(cluster)
         reopen(cluster)
         yield from check_answers(name, cluster)
+        yield from old_posts.check_use(cluster, with_file)
 
 
 def reopen(cluster, options=()):
@@ -144,6 +146,8 @@ def record(release, kind, program, folder):
             cluster.stop()
         else:
             cluster.kill()
+        if make is filled:
+            old_posts.require_files(cluster)
     recorded.write(f"data/{release}-{kind}.json", {"keys": keys, "questions": questions})
     pack(f"{release}-{kind}", folder)
 
@@ -154,11 +158,12 @@ def pack(name, folder):
 
 
 def filled(cluster):
-    """Some of everything; snapshots have the first half."""
+    """Some of everything, with the posts in tuple files."""
     cluster.start()
     cluster.wait()
     filling = Filling(cluster)
     filling.all(between=lambda: [server.send_signal(signal.SIGUSR1) for server in cluster.processes.values()])
+    old_posts.move_to_disk(filling)
     return answered(filling), filling.keys
 
 
