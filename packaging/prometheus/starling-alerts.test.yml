@@ -256,3 +256,33 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: starling}
             exp_annotations: {summary: "The listed servers belong to different clusters, and serve different sites", description: "Stop the servers of the unwanted cluster, and empty their data directories. docs/administration/compose-and-kubernetes.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_site_closed{job="starling", instance="a"}', values: '0x3 1x5'}
+      - {series: 'starling_memory_full{job="starling", instance="a"}', values: '0x3 1x5'}
+      - {series: 'starling_posts_full{job="starling", instance="a"}', values: '0x3 1x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: StarlingSiteClosed
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: StarlingSiteClosed
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling}
+            exp_annotations: {summary: "The site is closed because of a restore", description: "starling cluster status says what to do. docs/administration/troubleshooting.md"}
+      - eval_time: 3m
+        alertname: StarlingMemoryFull
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: StarlingMemoryFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling}
+            exp_annotations: {summary: "The memory for tuples is full", description: "Writes may be refused. docs/administration/troubleshooting.md"}
+      - eval_time: 3m
+        alertname: StarlingRoomForPostsFull
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: StarlingRoomForPostsFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling}
+            exp_annotations: {summary: "The room for posts is full", description: "Posts may be refused. docs/administration/troubleshooting.md"}

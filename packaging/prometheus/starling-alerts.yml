@@ -70,6 +70,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} takes no writes: its disk is full"
           description: "It goes on by itself when there is room. docs/administration/troubleshooting.md"
+      - alert: StarlingSiteClosed
+        expr: max by (job) (starling_site_closed{job=~"starling.*"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The site is closed because of a restore"
+          description: "starling cluster status says what to do. docs/administration/troubleshooting.md"
+      - alert: StarlingMemoryFull
+        expr: max by (job) (starling_memory_full{job=~"starling.*"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The memory for tuples is full"
+          description: "Writes may be refused. docs/administration/troubleshooting.md"
+      - alert: StarlingRoomForPostsFull
+        expr: max by (job) (starling_posts_full{job=~"starling.*"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The room for posts is full"
+          description: "Posts may be refused. docs/administration/troubleshooting.md"
       - alert: StarlingMemoryNearlyFull
         expr: starling_memory_bytes{job=~"starling.*"} > 0.8 * (starling_memory_limit_bytes{job=~"starling.*"} > 0)
         for: 5m

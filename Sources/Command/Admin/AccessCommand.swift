@@ -26,7 +26,6 @@ struct AccessCommand: AsyncParsableCommand {
             guard try await !microblog.accounts.confirmNoAccounts() else {
                 throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
             }
-            if choice != .open { try await microblog.database.confirmFeatureLevel9() }
             try await microblog.access.set(choice, by: .operator(operatorName))
             return choice
         }

@@ -26,7 +26,6 @@ struct AnnouncementCommand: ParsableCommand {
 
         func run() async throws {
             try await OperatorStore.use(connection) { microblog in
-                try await microblog.database.confirmFeatureLevel9()
                 try await microblog.announcements.publish(text, days: days, by: .operator(operatorName))
                 try await OperatorStore.warnOfFirstAccount(microblog)
             }

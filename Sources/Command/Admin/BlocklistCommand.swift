@@ -66,7 +66,6 @@ struct BlocklistSubscribeCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await OperatorStore.use(connection) { microblog in
-            try await microblog.database.confirmFeatureLevel9()
             let service = microblog.blocklists
             try await service.request(address, by: .operator(operatorName))
             let list = try await service.downloaded(address, within: .seconds(60))

@@ -64,14 +64,6 @@ struct FederationOnCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        if accountDomain != nil {
-            // A server of an earlier release would drop the domain from the setting.
-            let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
-            if let member = status.members.first(where: { $0.version?.hasPrefix("0.1.") ?? true }) {
-                throw ValidationError(
-                    "--account-domain needs release 0.2 or later on all servers. Start or upgrade \(member.name) first")
-            }
-        }
         let overview = try await OperatorStore.federation(connection) { federationAdmin in
             try await federationAdmin.turnOn(
                 byOperator: operatorName, at: address, isOnlyForAllowed: onlyAllowed.map { $0 == .on },

@@ -112,7 +112,6 @@ struct MailSetCommand: AsyncParsableCommand {
             guard try await !microblog.accounts.confirmNoAccounts() else {
                 throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
             }
-            try await microblog.database.confirmFeatureLevel9()
             try await microblog.mail.set(settings, by: .operator(operatorName))
         }
         Terminal.line("mail is on; try it: starling admin mail test ADDRESS")

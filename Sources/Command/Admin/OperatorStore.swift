@@ -10,6 +10,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
     private let own: StarlingClient
     private let server: StarlingClient
     let clock: ClusterClock
+    private let featureLevel: UInt32?
     var base: any TupleStore { own }
 
     private init(_ settings: Settings) async throws {
@@ -19,7 +20,9 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         speaking.user = BlogSpaces.server
         server = try speaking.client()
         do {
-            clock = try await own.clock()
+            let status = try await Self.settledStatus(own)
+            clock = status.clock
+            featureLevel = status.supportedFeatureLevel
         } catch {
             await own.close()
             await server.close()
@@ -27,12 +30,25 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         }
     }
 
+    /// The level rises a moment after a cluster's first start, and after its last server's upgrade. This waits for that.
+    private static func settledStatus(_ client: StarlingClient) async throws -> ClusterStatus {
+        var status = try await client.clusterStatus()
+        for _ in 0..<30 {
+            guard let level = status.featureLevel, level < FeatureLevels.highest,
+                level < FeatureLevels.released || status.members.allSatisfy({ $0.version == Version.number })
+            else { break }
+            try await Task.sleep(for: ClusterStatus.renewedEvery)
+            status = try await client.clusterStatus()
+        }
+        return status
+    }
+
     static func use<Result>(_ connection: ConnectionOptions, _ body: (Microblog) async throws -> Result) async throws
         -> Result
     {
         let store = try await OperatorStore(try connection.settings())
         do {
-            var settings = Microblog.Settings()
+            var settings = Microblog.Settings(featureLevel: { [level = store.featureLevel] in level })
             settings.onAbsentIndexRead = { location in
                 Terminal.complain(
                     "internal error: \(location) read an index that only servers have, so check the result on the site, and report this"

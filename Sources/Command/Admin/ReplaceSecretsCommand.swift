@@ -1,7 +1,5 @@
 import CommandArguments
-import ClusterStatus
 import Microblog
-import StarlingClient
 import TupleJSON
 
 struct ReplaceSecretsCommand: AsyncParsableCommand {
@@ -20,12 +18,6 @@ struct ReplaceSecretsCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
-        let isOld: (String) -> Bool = { version in ["0.0.", "0.1.", "0.2."].contains(where: version.hasPrefix) }
-        if let old = status.members.first(where: { $0.version.map(isOld) ?? false }) {
-            throw CLIError(
-                .failed, "\(old.name) runs an earlier release, which would use the old secrets: update it first")
-        }
         let result = try await OperatorStore.use(connection) { try await $0.secrets.replace(byOperator: operatorName) }
         guard !json else {
             return Terminal.json([

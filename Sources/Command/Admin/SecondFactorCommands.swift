@@ -50,7 +50,6 @@ struct SecondFactorStaffCommand: AsyncParsableCommand {
     func run() async throws {
         let isRequired = try await OperatorStore.use(connection) { microblog in
             let factors = microblog.sessions.secondFactors
-            if rule == .required { try await microblog.database.confirmFeatureLevel9() }
             if let rule {
                 try await factors.requireOfStaff(rule == .required, by: .operator(operatorName))
                 try await OperatorStore.warnOfFirstAccount(microblog)

@@ -85,7 +85,6 @@ struct SiteCommand: AsyncParsableCommand {
         guard try await !microblog.accounts.confirmNoAccounts() else {
             throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
         }
-        if privacy != nil || postLength != nil { try await microblog.database.confirmFeatureLevel9() }
         if hasTexts { try await microblog.site.setSite(site, privacy: privacy, byOperator: operatorName) }
         if let linkPreviews { try await microblog.previews.turn(on: linkPreviews == .on, byOperator: operatorName) }
         if accent != nil { try await microblog.site.setAccent(colour, by: .operator(operatorName)) }

@@ -63,7 +63,6 @@ struct SpamRulesCommand: AsyncParsableCommand {
         let isChange = !(word + link + remove).isEmpty || file != nil || mentions != nil || hold != nil
         let rules = try await OperatorStore.use(connection) { microblog in
             guard isChange else { return try await microblog.spam.rules() }
-            try await microblog.database.confirmFeatureLevel9()
             try await OperatorStore.warnOfFirstAccount(microblog)
             let old = try await microblog.spam.rules()
             let list = try WordList(file ?? "", and: word, known: old.words)

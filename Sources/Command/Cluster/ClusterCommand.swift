@@ -11,7 +11,10 @@ struct ClusterCommand: ParsableCommand {
             CommandGroup(name: "Begin", subcommands: [ClusterPlanCommand.self]),
             CommandGroup(
                 name: "Look",
-                subcommands: [ClusterStatusCommand.self, ClusterMembersCommand.self, ClusterWatchCommand.self]),
+                subcommands: [
+                    ClusterStatusCommand.self, ClusterMembersCommand.self, ClusterWatchCommand.self,
+                    ClusterMayStopCommand.self,
+                ]),
             CommandGroup(
                 name: "Change",
                 subcommands: [

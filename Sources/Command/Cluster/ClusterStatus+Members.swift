@@ -11,15 +11,17 @@ extension StarlingClient {
     func clusterStatus() async throws -> ClusterStatus { try ClusterStatus.read(try await status()) }
 
     /// The cluster's clock, which converts the ids of posts to times.
-    func clock() async throws -> ClusterClock {
-        let (clock, status) = (ClusterClock(), try await clusterStatus())
-        // Earlier releases do not send the time.
-        if let time = status.time { clock.set(now: time, status.clockCorrections) }
-        return clock
-    }
+    func clock() async throws -> ClusterClock { try await clusterStatus().clock }
 }
 
 extension ClusterStatus {
+    var clock: ClusterClock {
+        let clock = ClusterClock()
+        // Earlier releases do not send the time.
+        if let time { clock.set(now: time, clockCorrections) }
+        return clock
+    }
+
     /// - Parameter text: a server's answer to `GET /v1/cluster`, or to a native client.
     static func read(_ text: String) throws(CLIError) -> ClusterStatus {
         do throws(JSONText.Invalid) {

@@ -47,6 +47,7 @@ struct ClusterStatusCommand: AsyncParsableCommand {
             "\(Figures.grouped(status.tuples)) tuples, \(Figures.grouped(status.waiters)) waiting takes, "
                 + "\(Figures.grouped(status.sessions)) sessions"
         )
+        if let level = status.featureLevel { Terminal.line("feature level \(level)") }
         for (name, latency) in [("commit", status.commitLatency), ("durable", status.durableLatency)] {
             guard !latency.isEmpty else { continue }
             let figures = latency.map { "\($0.name) \(Figures.decimal($0.milliseconds, 2)) ms" }

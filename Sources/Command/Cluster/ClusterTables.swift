@@ -26,7 +26,7 @@ extension ClusterStatus {
                 Self.text(member.commitIndex?.rawValue), Self.text(member.appliedIndex?.rawValue),
                 Self.text(member.trailsBy), member.shownRoundTrip, member.page)
         }
-        return table.lines + foreignLines + pictureLines + diskLines + clockLines
+        return table.lines + conditions.map(\.text) + foreignLines + pictureLines + diskLines + clockLines
     }
 
     private var foreignLines: [String] {

@@ -3,12 +3,12 @@ import Foundation
 
 struct OperatorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "operator", abstract: "Inspect, back up and recover a server's data.",
+        commandName: "operator", abstract: "Inspect, back up and recover a server's data, and restart it.",
         discussion: """
             These commands work on the files of one server. You can inspect them while the server runs; then the newest \
             batch of its log may be shown as unfinished.
             """,
-        subcommands: [OperatorLogCommand.self, OperatorSnapshotCommand.self, RecoverCommand.self])
+        subcommands: [OperatorLogCommand.self, OperatorSnapshotCommand.self, RecoverCommand.self, RestartCommand.self])
 }
 
 /// The path of a data directory that the user named.

@@ -13,8 +13,11 @@ struct ClusterAdapter: ClusterView {
 
     /// Nil unless the server was started with a list of servers.
     private let list: ListWatch?
+    private let recentVerdict = RecentVerdict()
+    private let inquiry: StopInquiry
 
-    init(server: Server, list: ListWatch? = nil) {
+    init(server: Server, list: ListWatch?, isEncrypted: Bool) {
+        inquiry = StopInquiry(isEncrypted: isEncrypted) { server.status.cluster }
         self.server = server
         self.list = list
     }
@@ -41,6 +44,10 @@ struct ClusterAdapter: ClusterView {
         return HealthCheck(
             name: "replica-thread", isOK: true,
             detail: "answered in \(Figures.decimal(Double(nanoseconds) / 1e6, 2)) ms")
+    }
+
+    func stopVerdict() async -> StopVerdict {
+        await recentVerdict.value { await inquiry.verdict(stopping: server.name, in: server.status.cluster) }
     }
 
     func waiting(in space: String, limit: Int) async -> [WaitingCommand]? {

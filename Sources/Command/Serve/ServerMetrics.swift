@@ -168,6 +168,15 @@ enum ServerMetrics {
 
     private static func state(_ status: ServerStatus) -> [MetricFamily] {
         [
+            .gauge(
+                "starling_site_closed", "1 if the site is closed before, during or after a restore.",
+                status.cluster.conditions.contains(where: \.closesSite) ? 1 : 0),
+            .gauge(
+                "starling_memory_full", "1 if the memory for tuples is so full that writes may be refused.",
+                status.cluster.conditions.contains(.memoryFull) ? 1 : 0),
+            .gauge(
+                "starling_posts_full", "1 if the room for posts is so full that posts may be refused.",
+                status.cluster.conditions.contains(.postsFull) ? 1 : 0),
             .gauge("starling_tuples", "Tuples in all spaces.", Double(status.cluster.tuples)),
             .gauge(
                 "starling_memory_bytes", "Estimated memory of all tuples and of what is kept with them.",

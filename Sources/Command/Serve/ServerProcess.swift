@@ -249,7 +249,7 @@ struct ServerProcess {
             let keys = server.plan.keys
             configuration.microblog.serverKeys = .init(publicKey: keys.publicKey.bytes, secretKey: keys.secretKey)
         }
-        configuration.microblog.featureLevel = { server.status.featureLevel }
+        configuration.microblog.featureLevel = { server.featureLevel }
         configuration.microblog.restored = server.origin.map {
             RestoredData(cluster: "\($0.cluster)", time: $0.time, later: $0.later)
         }
@@ -270,7 +270,8 @@ struct ServerProcess {
         do {
             try open(&configuration, manager)
             gateway = try GatewayServer(
-                store: server.store, cluster: ClusterAdapter(server: server, list: list),
+                store: server.store,
+                cluster: ClusterAdapter(server: server, list: list, isEncrypted: plan.configuration.isEncrypted),
                 configuration: configuration, logger: log.logger)
         } catch {
             return .failed(error)
@@ -312,6 +313,10 @@ struct ServerProcess {
                 return .asked
             }
             group.addTask { await keepPlace(of: server) }
+            group.addTask {
+                await HealthWatch(server: server, gateway: gateway, log: log).run()
+                return .asked
+            }
             if let list {
                 group.addTask {
                     await list.run() ? .removed("server \(server.name) was replaced by a new one") : .asked

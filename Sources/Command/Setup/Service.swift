@@ -1,18 +1,33 @@
 import Foundation
 
 /// The systemd unit `starling@NAME`.
-struct Service {
+struct Service: ServerService {
     let name: String
     private let systemctl = SystemTool("/usr/bin/systemctl")
-    private var unit: String { "starling@\(name).service" }
+    var unit: SystemdUnit { SystemdUnit(name: "starling@\(name).service") }
 
     init(_ name: String) { self.name = name }
+
+    static func running() throws(CLIError) -> [Service] {
+        try SystemdUnit.running("starling@*.service").map {
+            Service(String($0.dropFirst("starling@".count).dropLast(".service".count)))
+        }
+    }
+
+    /// The service's server, if it has a process.
+    func servers() async throws -> [RunningServer] {
+        guard let pid = try unit.mainProcess() else { return [] }
+        let paths = SetupPlan.Paths()
+        var settings = (try? ConfigFile(path: paths.settings(of: name)).values) ?? [:]
+        settings[.data] = paths.data(of: name)
+        return [await RunningServer(name: name, pid: pid, settings: settings)]
+    }
 
     /// Whether systemd runs the service, or is about to start it again. Then it may also hold the ports of the pages open.
     var isUp: Bool { !["inactive", "failed", nil].contains((try? state())?["ActiveState"]) }
 
     private func state() throws(CLIError) -> [String: String] {
-        let shown = try systemctl.run(["show", unit, "-p", "ActiveState,SubState,StatusText,NRestarts,Result"])
+        let shown = try systemctl.run(["show", unit.name, "-p", "ActiveState,SubState,StatusText,NRestarts,Result"])
         var state: [String: String] = [:]
         for line in shown.output.split(separator: "\n") {
             let parts = line.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -23,15 +38,25 @@ struct Service {
 
     /// Starts the service now and at every start of the machine. Shows its progress until it serves.
     func start(restart: Bool) async throws {
-        let enabled = try systemctl.run(["enable", "--quiet", unit])
+        let enabled = try systemctl.run(["enable", "--quiet", unit.name])
         guard enabled.code == 0 else {
             throw CLIError(
                 .failed, "the service cannot be enabled: \(enabled.output.trimmingCharacters(in: .newlines))")
         }
+        if restart, let server = try await servers().first { return try await self.restart(server) }
+        try await run(restart ? "restart" : "start")
+    }
+
+    func restart(_ server: RunningServer) async throws {
+        try await server.killIfNeeded()
+        try await run("restart")
+    }
+
+    private func run(_ verb: String) async throws {
         let began = Int(Date().timeIntervalSince1970)
         // `NRestarts` may still count failures from before the settings were corrected.
-        _ = try systemctl.run(["reset-failed", unit])
-        _ = try systemctl.run([restart ? "restart" : "start", "--no-block", unit])
+        _ = try systemctl.run(["reset-failed", unit.name])
+        _ = try systemctl.run([verb, "--no-block", unit.name])
         var said = ""
         let deadline = ContinuousClock.now + .seconds(300)
         // `--no-block` returns before systemd has begun.
@@ -55,13 +80,14 @@ struct Service {
     }
 
     /// Stops the service, also for later starts of the machine.
-    func disable() throws(CLIError) {
-        let result = try systemctl.run(["disable", "--quiet", "--now", unit])
+    func disable() async throws {
+        try await servers().first?.killIfNeeded()
+        let result = try systemctl.run(["disable", "--quiet", "--now", unit.name])
         guard result.code == 0 else {
             throw CLIError(
                 .failed, "the service cannot be stopped: \(result.output.trimmingCharacters(in: .newlines))")
         }
-        _ = try systemctl.run(["reset-failed", unit])
+        _ = try systemctl.run(["reset-failed", unit.name])
     }
 
     /// The error with which the server ended.
@@ -72,7 +98,7 @@ struct Service {
         _ = try? journal.run(["--sync"])
         // `_SYSTEMD_UNIT` finds what the server wrote. `-u` would add what systemd says about it.
         let log = try? journal.run([
-            "_SYSTEMD_UNIT=\(unit)", "--since", "@\(began)", "-n", "100", "-o", "json",
+            "_SYSTEMD_UNIT=\(unit.name)", "--since", "@\(began)", "-n", "100", "-o", "json",
             "--output-fields=_PID,MESSAGE", "--quiet", "--no-pager",
         ])
         return Self.error(in: log?.output ?? "") ?? "see `journalctl -u starling@\(name)`"

@@ -77,7 +77,7 @@ struct SetupCommand: AsyncParsableCommand {
     var noFailover = false
     @Flag(help: "Stop the server of this machine, and move its settings and data out of the way.")
     var reset = false
-    @Flag(help: "With --reset: even if the cluster still counts on the server.")
+    @Flag(help: "Restart or reset the server even if the cluster still counts on it.")
     var force = false
     @Flag(help: "Ask nothing.")
     var yes = false
@@ -112,7 +112,6 @@ struct SetupCommand: AsyncParsableCommand {
         guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !hasFlags else {
             throw ValidationError("--reset can be combined only with --name, --force, --yes and --dry-run")
         }
-        guard reset || !force else { throw ValidationError("--force belongs to --reset") }
         guard join == nil || machines == nil && name == nil else {
             throw ValidationError("--join excludes --name and --machines: the invitation has this information")
         }
@@ -177,8 +176,11 @@ struct SetupCommand: AsyncParsableCommand {
         try questions.confirm()
         let certificate = plan.pages == .acme ? NewCertificate(plan: plan) : nil
         let move = SetupMove(plan, draft, isRequested: address != nil)
+        // A server with a new address may be cut off until its restart.
+        let formerAddress = SetupPlan(name: plan.name, settings: draft.former, paths: plan.paths)?.address
         try await SetupRun(
-            plan: plan, files: files, joining: joining, certificate: certificate, failover: failover, move: move
+            plan: plan, files: files, joining: joining, certificate: certificate, failover: failover, move: move,
+            asksToStop: !force && formerAddress == plan.address
         )
         .perform(machines: machines, flags: sharedFlags(plan))
     }

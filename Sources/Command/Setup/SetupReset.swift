@@ -35,7 +35,7 @@ struct SetupReset {
         if dryRun { return }
         if asks { try confirm(name) }
         try failover?.disable()
-        try Service(name).disable()
+        try await Service(name).disable()
         try perform(moves, of: name)
         try forgetContext()
         Terminal.line("`sudo starling setup` starts over. Delete the moved files when you no longer need them.")

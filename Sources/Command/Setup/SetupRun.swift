@@ -16,6 +16,8 @@ struct SetupRun {
     let certificate: NewCertificate?
     let failover: FailoverSetup
     let move: SetupMove?
+    /// Whether a restart waits until the cluster can do without the server.
+    let asksToStop: Bool
 
     /// - Parameter machines: the number of machines that the cluster will have.
     func perform(machines: Int, flags: String) async throws {
@@ -24,6 +26,7 @@ struct SetupRun {
         try failover.install()
         let hasChanged = !files.changes.isEmpty
         let ordersAgain = try certificate?.prepare() ?? false
+        if asksToStop, hasChanged || ordersAgain { try await waitUntilMayStop() }
         try files.write()
         try joining?.reuseWithdrawnKey(plan.paths)
         try givePlan()
@@ -49,6 +52,16 @@ struct SetupRun {
         try await sayWhatIsNext(machines, flags, connection, status)
         try current.sayWhatIsNext(isJoining: joining != nil)
         if let problem { throw problem }
+    }
+
+    private func waitUntilMayStop() async throws {
+        guard let objection = try await Service(plan.name).servers().first?.objectionToStop(waiting: .seconds(60))
+        else {
+            return
+        }
+        throw CLIError(
+            .failed,
+            "the settings were not changed, because \(objection). Repair that, or add --force to interrupt the site")
     }
 
     /// Moves the first server's plan to its data directory, where the other servers have theirs. If the data is lost, the server then does not start.
@@ -113,8 +126,9 @@ struct SetupRun {
             ["--client-file", clientFile] + (operatorFile.map { ["--operator-file", $0] } ?? []))
         let status = try await connection.withClient { client in
             var status = try await client.clusterStatus()
-            // A server that has just started hears of the leader a moment later.
-            for _ in 0..<100 where status.leader == nil {
+            // A server that has just started hears of the leader a moment later, and then learns whether the site is open.
+            for _ in 0..<100
+            where status.leader == nil || !status.problems.isEmpty || status.conditions.contains(.restoring) {
                 try await Task.sleep(for: .milliseconds(100))
                 status = try await client.clusterStatus()
             }
@@ -152,7 +166,7 @@ struct SetupRun {
     /// Undoes the setup of a server that has received nothing, so that this machine can use the same invitation again.
     private func withdraw(_ own: ServerPlan, from joining: JoinTarget) async throws -> Never {
         try await joining.remove(own)
-        try Service(plan.name).disable()
+        try await Service(plan.name).disable()
         let reset = SetupReset(name: plan.name, paths: plan.paths)
         try reset.perform(reset.moves(of: plan.name, SetupReset.newMark), of: plan.name)
         try own.write(to: plan.paths.withdrawnPlan(of: plan.name))
@@ -168,6 +182,7 @@ struct SetupRun {
         Terminal.line()
         Terminal.line("Server \(plan.name) runs: \(plan.page)")
         Terminal.line("Its log: journalctl -u starling@\(plan.name)")
+        for condition in status.conditions { Terminal.line("But \(condition.text).") }
         if hasOperatorFile, try await OperatorStore.use(connection, { try await $0.accounts.confirmNoAccounts() }) {
             let secret = try settings()[.setupSecret]
             let link =

@@ -46,6 +46,12 @@ package struct ClusterStatus: Sendable, Equatable {
     package var slowDisks: [String] = []
     /// The listed servers that belong to another cluster, by name.
     package var foreignServers: [String] = []
+    /// The feature level on which the cluster has agreed. Nil if the server does not report it, as before release 0.4.0.
+    package var featureLevel: UInt32?
+    /// The conditions under which the site refuses requests, although its servers are healthy.
+    package var conditions: [SiteCondition] = []
+    /// The reasons why this server is not ready, or cannot write. Releases before 0.4.0 report none.
+    package var problems: [String] = []
 
     package init(id: ClusterID, server: String) {
         self.id = id
@@ -55,6 +61,16 @@ package struct ClusterStatus: Sendable, Equatable {
     /// This server as a member; nil while it is not one.
     package var own: MemberStatus? { members.first { $0.name == server } }
     package var voters: [MemberStatus] { members.filter(\.isVoter) }
+
+    /// The level that all members support; nil if it is unknown. A server that reports no level must have heard the
+    /// version of every member.
+    package var supportedFeatureLevel: UInt32? {
+        if let featureLevel { return featureLevel }
+        // Three releases call themselves 0.1.0, so the first one's level counts. Later ones than these support more.
+        let levelByVersion: [String: UInt32] = ["0.1.0": 5, "0.2.0": 9]
+        let levels = members.compactMap(\.version).map { levelByVersion[$0] ?? 10 }
+        return levels.count == members.count ? levels.min() : nil
+    }
 
     /// The members that still have to get picture or video files.
     package var lackingPictures: [MemberStatus] { members.filter { $0.missingPictures ?? 0 > 0 } }

@@ -58,8 +58,8 @@ package final class Microblog: Sendable {
         package var backups: (any SiteBackups)?
         /// The data of another cluster, if this server began with it.
         package var restored: RestoredData?
-        /// The feature level that all servers of the cluster support.
-        package var featureLevel: @Sendable () -> UInt32 = { FeatureLevels.highest }
+        /// The feature level that all servers of the cluster support; nil while it is unknown.
+        package var featureLevel: @Sendable () -> UInt32?
         /// How long an image stays that nothing shows. Shorter only for tests.
         package var looseImageMilliseconds: UInt64 = 3_600_000
         /// How long somebody can undo the deletion of a post. Shorter only for tests.
@@ -86,10 +86,10 @@ package final class Microblog: Sendable {
         /// Marks a program that never calls `run`, so that its index stays empty. To read that index is a mistake, and this receives its place in the source.
         package var onAbsentIndexRead: (@Sendable (String) -> Void)?
 
-        package init() {}
+        package init(featureLevel: @escaping @Sendable () -> UInt32?) { self.featureLevel = featureLevel }
     }
 
-    package init(store: any SharedTupleStore, settings: Settings = Settings()) {
+    package init(store: any SharedTupleStore, settings: Settings) {
         let directory = settings.directory ?? NSTemporaryDirectory()
         let log = FailureLog(settings.log)
         let database = BlogDatabase(

@@ -35,7 +35,7 @@ package struct GatewayConfiguration: Sendable {
     package var setupSecret: String?
     /// Whether `starling demo` runs this server. Then visitors act as a guest until there are accounts, and hints name the demo's commands.
     package var isDemo = false
-    package var microblog = Microblog.Settings()
+    package var microblog = Microblog.Settings(featureLevel: { nil })
     /// Whether clients are limited in how often they may send requests. Off only for measuring.
     package var limitsRequests = true
     /// The address at which people reach the pages, whichever server answers. If nil, links use the name by which the client calls this server.
@@ -218,6 +218,19 @@ package struct GatewayServer: Sendable {
 
     /// Whether the site is empty, has found backups, and serves only the setup pages.
     package func awaitsRestore() async -> Bool { await microblog.restoreChoice.isPending() }
+
+    /// Why the site is closed; nil if it is open.
+    /// - Throws: if this server cannot tell now.
+    package func closure() async throws -> SiteCondition? {
+        if await awaitsRestore() { return .awaitsRestore }
+        guard let stage = try await microblog.restoring.stage(), try await microblog.accounts.hasAccounts() else {
+            return nil
+        }
+        return stage == .awaitsAdmin ? .closedAfterRestore : .restoring
+    }
+
+    /// The checks of `/readyz` and `/writez` that fail.
+    package func failedChecks() async -> [HealthCheck] { await operations.failedChecks() }
 
     /// Makes this server's setup secret valid at every server, because a proxy may lead people to any of them.
     /// - Parameter server: this server's name.

@@ -25,13 +25,23 @@ struct OperationsRoutes: Sendable {
         }
         routes.on(.get, "/readyz", by: .shared) { try await report(.ready, $0) }
         routes.on(.get, "/writez", by: .shared) { try await report(.writes, $0) }
+        routes.on(.get, "/stopz", by: .shared) { context in
+            _ = try Self.isVerbose(context)
+            let verdict = await cluster.stopVerdict()
+            let check = HealthCheck(name: "may-stop", isOK: verdict.mayStop, detail: verdict.text)
+            return Self.response([check], isVerbose: true)
+        }
         routes.on(.get, "/health", by: .shared) { _ in
             let failed = (await checks(for: .writes) + [stopping]).first { !$0.isOK }
-            let json = JSON.object([
+            var members: [JSON.Member] = [
                 .init("health", .string(failed == nil ? "true" : "false")),
                 .init("reason", .string(failed.map { "\($0.name): \($0.detail)" } ?? "")),
-            ])
-            return .json(json, status: failed == nil ? .ok : .serviceUnavailable)
+            ]
+            let conditions = await cluster.snapshot().conditions
+            if !conditions.isEmpty {
+                members.append(.init("conditions", .array(conditions.map { .string($0.rawValue) })))
+            }
+            return .json(JSON.object(members), status: failed == nil ? .ok : .serviceUnavailable)
         }
         routes.on(.get, "/metrics") { _ in
             let counts = openRequests.counts
@@ -103,11 +113,10 @@ struct OperationsRoutes: Sendable {
         if await cluster.snapshot().pictureStoreProblem != nil {
             notes.append("[!]object-store: the log and the page /cluster say what is wrong")
         }
-        if await microblog.restoreChoice.isPending() {
-            notes.append("[!]awaits-restore: this server is empty and has found backups, so it serves only /setup")
-        }
-        return notes
+        return await notes + cluster.snapshot().conditions.map { "[!]\($0.rawValue): \($0.text)" }
     }
+
+    func failedChecks() async -> [HealthCheck] { (await allChecks() + [stopping]).filter { !$0.isOK } }
 
     func checks(for question: HealthCheck.Question) async -> [HealthCheck] {
         await allChecks().filter { $0.only ?? question == question }

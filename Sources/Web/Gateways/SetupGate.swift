@@ -7,7 +7,7 @@ import MicroblogHTTP
 enum SetupGate {
     /// The first components of the paths that the setup pages and operators need.
     private static let trees: Set<Substring> = [
-        "setup", "assets", "site", "favicon.ico", "language", "livez", "readyz", "writez", "health", "metrics",
+        "setup", "assets", "site", "favicon.ico", "language", "livez", "readyz", "writez", "stopz", "health", "metrics",
     ]
 
     /// - Throws: 503 if the site waits, unless the request is for setting it up.

@@ -43,7 +43,7 @@ package final class StartingPort: Sendable {
     private func response(to request: Request) -> Response {
         switch request.uri.path {
         case "/livez": .text("ok\n")
-        case "/readyz", "/writez":
+        case "/readyz", "/writez", "/stopz":
             .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
         default: .text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
         }

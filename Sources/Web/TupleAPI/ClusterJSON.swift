@@ -25,6 +25,9 @@ enum ClusterJSON {
             "scarce_pictures": number(status.scarcePictures), "lost_pictures": number(status.lostPictures),
             "slow_disks": .array(status.slowDisks.map { .string($0) }),
             "foreign_servers": .array(status.foreignServers.map { .string($0) }),
+            "feature_level": number(status.featureLevel.map { UInt64($0) }),
+            "conditions": .array(status.conditions.map { .string($0.rawValue) }),
+            "problems": .array(status.problems.map { .string($0) }),
             "events": .array(
                 status.events.map {
                     ["time": .text(Timestamp.iso8601(milliseconds: $0.millisecondsSince1970)), "text": .text($0.text)]
@@ -95,6 +98,9 @@ extension ClusterJSON {
         status.lostPictures = json["lost_pictures"]?.count ?? 0
         status.slowDisks = (json["slow_disks"]?.elements ?? []).compactMap(\.word)
         status.foreignServers = (json["foreign_servers"]?.elements ?? []).compactMap(\.word)
+        status.featureLevel = json["feature_level"]?.count.map { UInt32(clamping: $0) }
+        status.conditions = (json["conditions"]?.elements ?? []).compactMap { $0.word.flatMap(SiteCondition.init) }
+        status.problems = (json["problems"]?.elements ?? []).compactMap(\.word)
         status.events = (json["events"]?.elements ?? []).compactMap { event in
             guard let time = event["time"]?.word.flatMap(Timestamp.milliseconds), let text = event["text"]?.word
             else { return nil }

@@ -1,3 +1,4 @@
+import Synchronization
 import Testing
 import TupleSpace
 
@@ -5,6 +6,16 @@ import TupleSpace
 
 @Suite("With servers of the first releases in the cluster")
 struct UpgradeTests {
+    @Test("Secrets are not replaced at a lower or unknown feature level", arguments: [9, nil] as [UInt32?])
+    func secrets(level: UInt32?) async throws {
+        try await TestMicroblog.use { test in
+            let command = Microblog(store: test.store, settings: .init(featureLevel: { level }))
+            await expectProblem(.notReady) { _ = try await command.secrets.replace(byOperator: "olga") }
+            let replaced = try await test.microblog.secrets.replace(byOperator: "olga")
+            #expect(replaced.version == 2)
+        }
+    }
+
     @Test("Preferences that older servers do not know survive a change there")
     func preferences() async throws {
         try await TestMicroblog.use { test in
@@ -48,16 +59,13 @@ struct UpgradeTests {
         try await TestMicroblog.use { test in
             let post = try await test.microblog.posts.post(
                 .init(message: "@carol hello"), as: try await test.signIn("bob"))
-            let (other, moment) = test.interrupted()
+            let level = Mutex<UInt32>(6)
+            let other = Microblog(store: test.store, settings: .init(featureLevel: { level.withLock { $0 } }))
             try await test.following(other) {
-                moment.refuse { operation in
-                    guard case .dropHeld = operation else { return nil }
-                    return Failure(.unsupported, "this needs a higher feature level")
-                }
                 let former = await other.notifications.numbers(of: "carol")
                 #expect(former.number(of: post.rawValue) == post.rawValue)
                 #expect(former.name(ofGroup: "ungrouped-\(post)") == "ungrouped-\(post)")
-                moment.refuse { _ in nil }
+                level.withLock { $0 = 7 }
                 let numbers = await other.notifications.numbers(of: "carol")
                 let number = numbers.number(of: post.rawValue)
                 #expect(number <= NotificationNumbers.highest)

@@ -243,9 +243,13 @@ public final class Server: Sendable {
     package var status: ServerStatus { board.current }
     package var clusterID: ClusterID { board.clusterID }
     package var hasLeader: Bool { board.hasLeader }
+    package var featureLevel: UInt32? { board.featureLevel }
 
     /// Adds the names of the listed servers that belong to another cluster to the status.
     package func note(foreignServers names: [String]) { board.note(foreignServers: names) }
+    /// Adds the findings of the layers above to the status.
+    package func note(problems: [String]) { board.note(problems: problems) }
+    package func note(conditions: [SiteCondition]) { board.note(conditions: conditions) }
 
     /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
     package func setAwaitsRestore(_ awaits: Bool) { inbox.post(.awaitsRestore(awaits)) }

@@ -58,7 +58,7 @@ package struct ServerStatus: Sendable {
     package var isLearner = false
     /// Whether this server is no longer a member, and is to be stopped.
     package var isRemoved = false
-    package var featureLevel: UInt32 = 0
+    package var featureLevel: UInt32 { cluster.featureLevel ?? 0 }
     /// The smallest election time-out in use.
     package var electionTimeoutMilliseconds: UInt64 = 0
     package var snapshotBytesSent: UInt64 = 0

@@ -17,6 +17,8 @@ final class StatusBoard: Sendable {
     private let startedAt = MonotonicTime.current
 
     init(_ status: ServerStatus, meters: Meters, clock: ClusterClock) {
+        var status = status
+        status.cluster.problems = ["started: this server is starting"]
         self.status = Mutex(status)
         self.meters = meters
         self.clock = clock
@@ -24,6 +26,7 @@ final class StatusBoard: Sendable {
 
     var clusterID: ClusterID { status.withLock { $0.cluster.id } }
     var hasLeader: Bool { status.withLock { $0.cluster.leader != nil } }
+    var featureLevel: UInt32? { status.withLock { $0.cluster.featureLevel } }
 
     var current: ServerStatus {
         var current = status.withLock { $0 }
@@ -102,7 +105,7 @@ final class StatusBoard: Sendable {
             status.mayVote = replica.mayVote
             status.isLearner = replica.isLearner
             status.isRemoved = replica.isRemoved
-            status.featureLevel = replica.featureLevel
+            status.cluster.featureLevel = replica.featureLevel
             status.electionTimeoutMilliseconds = node.electionTimeoutMilliseconds
             status.snapshotBytesSent = replica.counters.snapshotBytesSent
             status.transfers = replica.counters.transfersBegun
@@ -162,6 +165,8 @@ final class StatusBoard: Sendable {
     }
 
     func note(foreignServers names: [String]) { status.withLock { $0.cluster.foreignServers = names } }
+    func note(problems: [String]) { status.withLock { $0.cluster.problems = problems } }
+    func note(conditions: [SiteCondition]) { status.withLock { $0.cluster.conditions = conditions } }
 
     func note(_ text: String, meaning: ClusterStatus.Event.Meaning? = nil) {
         let event = ClusterStatus.Event(millisecondsSince1970: clock.now, text: text, meaning: meaning)

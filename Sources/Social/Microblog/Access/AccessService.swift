@@ -24,7 +24,7 @@ package struct AccessService: BlogService {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin, access.steps)
         transaction.add(.auditEntry("access", administrator.name, access.rawValue))
         transaction.federate(.nothing)
-        if access != .open { try database.requireFeatureLevel9() }
+        if access != .open { try database.require(.closedSites) }
         if access == .closed {
             transaction.add(try await stepWithoutFederation())
             try await guardPolicies()

@@ -16,7 +16,7 @@ extension AccountService {
     package func apply(
         _ applicant: Applicant, password: String, in app: (name: String, scopes: Scopes)? = nil
     ) async throws -> String? {
-        try database.requireFeatureLevel9()
+        try database.require(.signUpApprovals)
         guard try await signUpRule() == .approval else {
             throw BlogError(.notAllowed, "Nobody can sign up here by themselves.")
         }

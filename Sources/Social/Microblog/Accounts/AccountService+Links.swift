@@ -8,7 +8,7 @@ extension AccountService {
     /// Asks for a check in the background, unless the admins have turned off both link previews and federation.
     package func verifyLinks(of account: Account) {
         // Older servers could no longer change an account whose profile has a key that they do not know.
-        guard !account.profile.verifiableLinks.isEmpty, database.hasFeatureLevel9,
+        guard !account.profile.verifiableLinks.isEmpty, database.offers(.verifiedLinks),
             index.read({ $0.makesPreviews || $0.federation.isOn })
         else { return }
         savedProfiles.add(account.name)

@@ -89,7 +89,7 @@ package struct AnnouncementService: BlogService {
 
     /// - Parameter days: the time after which the announcement ends; nil if it stays.
     package func publish(_ text: String, days: Int? = nil, by admin: Administrator) async throws {
-        try database.requireFeatureLevel9()
+        try database.require(.announcements)
         let (text, others) = (try Self.checked(text), try await read())
         guard (1...BlogLimits.announcementDays).contains(days ?? 1) else {
             throw BlogError(.invalid, "An announcement ends after 1 to \(BlogLimits.announcementDays) days, or never.")

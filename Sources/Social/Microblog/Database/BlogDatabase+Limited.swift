@@ -19,16 +19,9 @@ extension BlogDatabase {
         // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
         // new mark, and delete all posts before it.
         guard try await isSetUp(.linearizable) else { return }
-        do throws(Failure) {
-            if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
-                _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
-            }
-        } catch {
-            guard error.code == .unsupported else { throw error }
-            throw BlogError(
-                .notReady,
-                "Until all servers of this cluster are upgraded, everybody can read every post, so posts cannot be limited to some people."
-            )
+        try require(.limitedPosts)
+        if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
+            _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
         }
         try await clearLimited()
         limitedIsOpen.set()

@@ -11,14 +11,13 @@ package final class BlogDatabase: Sendable {
     package let clock: ClusterClock
     package let index: BlogIndex
     let log: FailureLog
-    let featureLevel: @Sendable () -> UInt32
+    /// See `Feature`.
+    let featureLevel: @Sendable () -> UInt32?
     let limitedIsOpen = Latch()
-    /// See `isUpgraded()`.
-    let knowsUpgrade = Latch()
 
     init(
         store: any SharedTupleStore, index: BlogIndex, log: FailureLog,
-        featureLevel: @escaping @Sendable () -> UInt32 = { FeatureLevels.highest }
+        featureLevel: @escaping @Sendable () -> UInt32?
     ) {
         self.featureLevel = featureLevel
         self.store = store

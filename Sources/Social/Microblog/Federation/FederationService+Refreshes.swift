@@ -20,7 +20,7 @@ extension FederationService {
     }
 
     func sendRefreshes() async throws {
-        guard database.hasFeatureLevel9 else { return }
+        guard database.offers(.remotePolls) else { return }
         for (post, end) in memory.endedPolls.withLock({ $0 }) {
             let digest = SHA256.hash("final totals \(post) \(end)")
             if try await !isMarked(digest) {

@@ -49,7 +49,7 @@ package struct OldLinks: BlogService {
         for (old, new) in found where known.insert(old).inserted && known.insert(new).inserted {
             steps.append(.write(Self.layout.fields(.string(user.name.key), old, new), to: BlogSpaces.settings))
         }
-        let size = database.hasFeatureLevel9 ? Limits.steps / 2 : Limits.fewSteps
+        let size = database.offers(.longImportBatches) ? Limits.steps / 2 : Limits.fewSteps
         for start in stride(from: 0, to: steps.count, by: size) {
             try await database.commit(BlogTransaction(for: user, Array(steps[start...].prefix(size))))
         }

@@ -43,7 +43,7 @@ package struct MailService: BlogService {
     /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
     package func set(_ entered: MailSettings, by who: Administrator) async throws {
         // An older server would keep the address of a deleted account, and refuse mailed links.
-        try database.requireFeatureLevel9()
+        try database.require(.mail)
         var new = entered
         new.sender = new.sender.trimmed
         new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed

@@ -61,7 +61,7 @@ package struct PasswordResets: BlogService {
         else { return [] }
         let (code, name) = (Secret(prefix: ""), mailbox.name)
         // A server of an earlier release would send the placeholder itself.
-        let placeholder = database.hasFeatureLevel10 ? Secret(prefix: "").text : nil
+        let placeholder = database.offers(.mailPlaceholders) ? Secret(prefix: "").text : nil
         let letter = Letter(
             subject: Phrase("Choose a new password"),
             paragraphs: [

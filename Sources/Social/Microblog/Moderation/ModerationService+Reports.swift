@@ -25,7 +25,7 @@ extension ModerationService {
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
         var new = Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts)
-        if database.hasFeatureLevel9 {
+        if database.offers(.reportHistory) {
             new.rules = rules
         } else {
             // An older server could not resolve a report that has rules.
@@ -184,7 +184,7 @@ extension ModerationService {
         about name: AccountName, by user: SignedInUser, in transaction: inout BlogTransaction
     ) async throws -> [Report] {
         let first = try await reports(about: name).prefix((Limits.fewSteps - 4) / 4)
-        transaction.add(contentsOf: first.flatMap { steps(toResolve: $0, by: user) })
+        transaction.add(contentsOf: try first.flatMap { try steps(toResolve: $0, by: user) })
         return Array(first)
     }
 
@@ -194,9 +194,9 @@ extension ModerationService {
     }
 
     /// Keeps the resolved report, with its id as a sixth field. The copies of its posts stay only as long as an undo needs them.
-    private func steps(toResolve report: Report, by user: SignedInUser) -> [Transaction.Step] {
+    private func steps(toResolve report: Report, by user: SignedInUser) throws -> [Transaction.Step] {
         // An older server's Undo reopens all resolved reports about a person. Nothing is kept about deleted accounts.
-        let isKept = database.hasFeatureLevel9 && !accounts.isDeleted(report.name)
+        let isKept = try database.supports(.reportHistory) && !accounts.isDeleted(report.name)
         let lease = isKept ? UInt64(BlogLimits.resolvedReportDays) * BlogIndex.State.day : posts.undoMilliseconds
         return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),
@@ -231,7 +231,7 @@ extension ModerationService {
         for row in rows {
             var report = Report.resolved(StoredTuple(id: TupleID(0), tuple: Tuple(row.fields)))
             // Servers of 0.2.0 could not resolve a report that keeps its id.
-            if database.hasFeatureLevel10 { report?.isReopened = true }
+            if database.offers(.reopenedReports) { report?.isReopened = true }
             if let report {
                 try await copy(report.posts, about: report.name, by: report.reporter)
                 try await holdPosts(of: report, for: Limits.leaseMilliseconds)

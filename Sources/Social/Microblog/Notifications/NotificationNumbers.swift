@@ -208,7 +208,7 @@ extension NotificationService {
             index.read { $0.person(name)?.notificationNumbers } ?? (NotificationNumbers(entries: []), [])
         }
         var found = numbers()
-        guard await database.isUpgraded() else {
+        guard database.offers(.notificationNumbers) else {
             found.all.areIDs = true
             return found.all
         }

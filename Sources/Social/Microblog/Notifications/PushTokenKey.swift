@@ -25,7 +25,7 @@ package final class PushTokenKey: BlogService {
     }
 
     /// False without encryption between the servers, and while a server of release 0.2.0 must be able to read the tokens.
-    package var isUsed: Bool { own != nil && database.hasFeatureLevel10 }
+    package var isUsed: Bool { own != nil && database.offers(.sealedPushTokens) }
 
     /// The key; nil if there is none, or if this server has no copy yet.
     package func known(_ consistency: Consistency = .local) async throws -> [UInt8]? {

@@ -19,7 +19,7 @@ extension PostService {
             draft.details.isMembersOnly = true
         }
         guard draft.details.isMembersOnly else { return }
-        try database.requireFeatureLevel9()
+        try database.require(.membersOnlyPosts)
         // Imported posts are never sent to anybody.
         guard draft.written == nil else { return }
         try refuseRemote(among: [parent?.user].compactMap { $0 } + mentioned(in: draft.message, draft.details))

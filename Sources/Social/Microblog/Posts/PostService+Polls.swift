@@ -16,7 +16,7 @@ extension PostService {
         }
         let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
-        if status.original.account.name.isRemote { try database.requireFeatureLevel9() }
+        if status.original.account.name.isRemote { try database.require(.remotePolls) }
         do {
             try await database.commit(
                 BlogTransaction(

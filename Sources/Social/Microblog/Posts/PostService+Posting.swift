@@ -84,7 +84,7 @@ extension PostService {
         guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
         switch index.read({ $0.permission(toReplyTo: parent, for: user.name) }) {
         case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
-        case .needsApproval: try database.requireFeatureLevel9()
+        case .needsApproval: try database.require(.remoteConsent)
         case .given:
             _ = try await database.clusterSecret()
             draft.details.replySeal = index.read { $0.seal(ofReplyTo: parent, by: user.name) }
@@ -303,7 +303,7 @@ extension PostService {
     }
 
     func check(_ details: PostDetails) throws {
-        if details.isMarkdown || details.replyRule != nil { try database.requireFeatureLevel9() }
+        if details.isMarkdown || details.replyRule != nil { try database.require(.richPosts) }
         try details.checkLimits()
         guard details.poll == nil || details.images.isEmpty else {
             throw BlogError(.invalid, "A post can have pictures or a poll, but not both.")

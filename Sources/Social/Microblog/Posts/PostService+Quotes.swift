@@ -34,7 +34,7 @@ extension PostService {
         let (id, author, post) = try await quotable(address.post, by: user).original
         draft.quoted?.post = id
         draft.details.needsQuoteApproval = post.details.quoteRule != nil
-        if draft.details.needsQuoteApproval { try database.requireFeatureLevel9() }
+        if draft.details.needsQuoteApproval { try database.require(.remoteConsent) }
         // Everybody who can read the quote should be able to read the quoted post.
         if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
         if post.details.isMembersOnly { draft.details.isMembersOnly = true }
@@ -107,7 +107,8 @@ extension PostService {
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
-        guard database.hasFeatureLevel9, let site = index.read({ $0.federation.isOn ? $0.federation.site : nil }) else {
+        guard database.offers(.remoteConsent), let site = index.read({ $0.federation.isOn ? $0.federation.site : nil })
+        else {
             try await database.set(fact, isWithdrawn, as: user)
             return
         }

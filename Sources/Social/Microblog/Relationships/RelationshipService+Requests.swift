@@ -122,9 +122,9 @@ extension BlogDatabase {
         let (space, template) = (record.kind.space, Transaction.TemplateExpression(record.template))
         var transaction = try BlogTransaction(for: user, atLeast: .user, federating: .changeProfile(of: user.name, nil))
         if isSet {
+            try require(.followerApprovals)
             transaction.add(.absent(space: space, template))
             transaction.add(record.written)
-            transaction.add(contentsOf: FederationAdmin.padding)
         } else {
             let taken = transaction.add(.take(space: space, template))
             if index.read({ $0.federation.setting != nil }) {
@@ -140,8 +140,6 @@ extension BlogDatabase {
             if !isSet { try await takeAll(record.template, space) }
         } catch let failure as Failure where failure.code == .statementFailed {
             // It was so already.
-        } catch let failure as Failure where failure.code == .unsupported {
-            throw BlogError(.invalid, "A server runs an earlier version. Upgrade all servers first.")
         }
     }
 }

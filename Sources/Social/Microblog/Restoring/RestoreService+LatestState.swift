@@ -89,7 +89,7 @@ extension RestoreService {
         try await addBlocks(to: &latest)
         latest.safeguards = try await safeguards()
         // Release 0.2.0 could not read the state, and a server may still go back to it.
-        if database.hasFeatureLevel10 {
+        if database.offers(.rightsInLatestState) {
             latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.ids.count) > limit ?? .max)
             latest.follows = index.read(\.carriedFollows)
         }

@@ -151,6 +151,6 @@ package struct SecondFactorService: BlogService {
 
     func checkAvailable() throws(BlogError) {
         // An older server would accept the password alone.
-        try database.requireFeatureLevel9()
+        try database.require(.secondFactors)
     }
 }

@@ -18,7 +18,6 @@ extension SiteService {
     /// Changes the site's description at every server.
     /// - Parameter privacy: nil leaves the privacy text as it is; an empty text brings the standard one back.
     package func setSite(_ site: Site, privacy: String? = nil, by user: SignedInUser) async throws {
-        if site.postLength != current.postLength { try database.requireFeatureLevel9() }
         try await change(to: site, privacy, by: .user(user))
     }
 
@@ -31,6 +30,7 @@ extension SiteService {
         let privacy = privacy.map { PostRules.plain(message: $0) }
         try site.check(privacy: privacy ?? "")
         let former = try await readSite()
+        if site.postLength != former.postLength { try database.require(.longPosts) }
         site.isAboutMarkdown = former.isAboutMarkdown || site.about != former.about
         site.areRulesMarkdown = former.areRulesMarkdown || site.rules != former.rules
         var steps: [Transaction.Step] = [
@@ -39,7 +39,7 @@ extension SiteService {
         ]
         if site.fields == former.fields, try await readPrivacy() == privacy ?? "" { steps = [] }
         if let privacy, try await readPrivacy() != privacy {
-            try database.requireFeatureLevel9()
+            try database.require(.privacyText)
             steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Site.privacyLayout.template())))
             if !privacy.isEmpty {
                 steps.append(.write(Site.privacyLayout.fields(.string(privacy)), to: BlogSpaces.settings))

@@ -24,7 +24,7 @@ package struct SpamService: BlogService {
         from version: Int? = nil, by administrator: Administrator, _ body: (inout SpamRules) throws -> Void
     ) async throws -> SpamRules {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin)
-        try database.requireFeatureLevel9()
+        try database.require(.spamRules)
         let (space, stored) = (BlogSpaces.settings, try await storedRules())
         let old = stored.flatMap { SpamRules($0) } ?? SpamRules()
         var new = old

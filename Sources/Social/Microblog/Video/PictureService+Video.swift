@@ -13,7 +13,7 @@ extension PictureService {
     private static let pendingLease = Timeout.milliseconds(24 * 3_600_000)
 
     /// Whether this server has passed its trial conversion, and all servers can store video. Callers that can wait call `checkVideo` first.
-    package var takesVideo: Bool { videoCheck.allowsVideo && database.hasFeatureLevel9 }
+    package var takesVideo: Bool { videoCheck.allowsVideo && database.offers(.video) }
 
     /// Waits for the trial conversion.
     /// - Returns: nil if this server converts all kinds of video.

@@ -85,7 +85,7 @@ package struct HostNames: Sendable {
     }
 
     private static func isMonitoring(_ request: HTTPRequest) -> Bool {
-        ["/livez", "/readyz", "/writez", "/health", "/metrics"].contains(request.path.prefix { $0 != "?" })
+        ["/livez", "/readyz", "/writez", "/stopz", "/health", "/metrics"].contains(request.path.prefix { $0 != "?" })
     }
 
     private func isPlanned(_ name: Authority) async -> Bool {

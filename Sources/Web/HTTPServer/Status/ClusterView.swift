@@ -11,6 +11,8 @@ package protocol ClusterView: Sendable {
     func readiness() async -> [HealthCheck]
     /// Asks the replica thread. A server that cannot answer this must be restarted.
     func liveness() async -> HealthCheck
+    /// Asks the other servers whether this one may stop now. A verdict serves all callers for a moment.
+    func stopVerdict() async -> StopVerdict
     func metrics() async -> [MetricFamily]
     /// The takes and transactions that wait for tuples of a space, the longest waiting first. Nil if the replica does not answer.
     func waiting(in space: String, limit: Int) async -> [WaitingCommand]?
@@ -21,6 +23,12 @@ package protocol ClusterView: Sendable {
 extension ClusterView {
     package func clusterID() async -> String { "\(await snapshot().id)" }
     package func hasLeader() async -> Bool { await snapshot().leader != nil }
+
+    /// The verdict of a view that cannot ask other servers.
+    package func stopVerdict() async -> StopVerdict {
+        let status = await snapshot()
+        return StopVerdict(stopping: status.server, in: status, reports: [])
+    }
 }
 
 /// An action of admins on the cluster's page.

@@ -210,7 +210,7 @@ extension MastodonAPI {
             ],
             "statuses": [
                 "max_characters": .count(microblog.site.current.postLength),
-                "local_only": .bool(microblog.database.hasFeatureLevel9),
+                "local_only": .bool(microblog.database.offers(.membersOnlyPosts)),
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),

@@ -100,7 +100,7 @@ package struct WebSessions: Sendable {
     package func formToken(_ user: SignedInUser) async throws -> String {
         let secret = try await formSecret(user)
         // Servers of earlier releases take only the plain secret.
-        return microblog.database.hasFeatureLevel10 ? MaskedSecret.mask(secret) : secret
+        return microblog.database.offers(.maskedFormSecrets) ? MaskedSecret.mask(secret) : secret
     }
 
     private func formSecret(_ user: SignedInUser) async throws -> String {

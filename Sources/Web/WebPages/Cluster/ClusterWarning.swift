@@ -21,6 +21,11 @@ struct ClusterWarning: Encodable, Sendable {
             let text = say("Picture and video files that no server has: \(count). A backup may still have them.")
             warnings.append(ClusterWarning(heading: say("Files are lost"), text: text))
         }
+        for condition in status.conditions where !condition.closesSite {
+            let heading = condition == .memoryFull ? say("The memory is full") : say("The room for posts is full")
+            let text = say("New data may be refused. Delete data, or enlarge the smallest server.")
+            warnings.append(ClusterWarning(heading: heading, text: text))
+        }
         if status.scarcePictures > 0 {
             let count = say.number(Int(clamping: status.scarcePictures))
             let names = say.list(status.lackingPictures.map(\.name))

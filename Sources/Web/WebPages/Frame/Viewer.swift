@@ -74,7 +74,7 @@ extension WebPages {
             visibility: preferences.visibility, access: microblog.access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
-            isUpgrading: !microblog.database.hasFeatureLevel9,
+            isUpgrading: !microblog.database.offers(.richPosts),
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await notice(context, for: user)

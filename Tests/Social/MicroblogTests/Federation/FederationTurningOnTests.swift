@@ -44,7 +44,7 @@ struct FederationTurningOnTests {
     @Test("a server of an earlier version prevents it")
     func outdated() async throws {
         try await TestMicroblog.use { test in
-            let blog = Microblog(store: EarlierStore(test.store), settings: Microblog.Settings())
+            let blog = Microblog(store: test.store, settings: .init(featureLevel: { 7 }))
             let isRemembered = try await test.microblog.site.remember(address: "https://blog.example", of: "a")
             #expect(isRemembered)
             #expect(try await blog.federationAdmin.overview().problems == [.outdatedServer])
@@ -108,27 +108,5 @@ struct FederationTurningOnTests {
             #expect(site.outbox.hosts(for: entries[0]) == ["b.example"])
             #expect(site.blog.accounts.counts(of: "bob").followers == 0)
         }
-    }
-}
-
-/// A cluster with a server that does not know long transactions.
-private struct EarlierStore: SharedTupleStore, TupleStoreWrapper {
-    private let whole: InMemoryTupleStore
-    let base: any TupleStore
-    var clock: ClusterClock { whole.clock }
-
-    init(_ store: InMemoryTupleStore) { (whole, base) = (store, store) }
-
-    private init(_ whole: InMemoryTupleStore, _ base: any TupleStore) { (self.whole, self.base) = (whole, base) }
-
-    func acting(as credential: Credential) -> any TupleStore { Self(whole, whole.acting(as: credential)) }
-
-    func perform(
-        _ operation: TupleSpace.Operation, key: IdempotencyKey?
-    ) async throws(Failure) -> (reply: Reply, position: Position) {
-        if case .statement(let transaction) = operation, transaction.isExtended {
-            throw Failure(.unsupported, "this needs feature level 8")
-        }
-        return try await base.perform(operation, key: key)
     }
 }

@@ -16,9 +16,3 @@ enum TimeProbe {
     static let layout = RecordLayout<NoColumns>(
         "time", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }
-
-/// Is never stored: see `BlogDatabase.confirmFeatureLevel9`.
-enum LevelProbe {
-    static let layout = RecordLayout<NoColumns>(
-        "level probe", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
-}

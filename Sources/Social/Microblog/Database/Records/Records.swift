@@ -75,7 +75,6 @@ package enum Records {
         ClusterSecret.layout.shape,
         LimitedSpaceMark.layout.shape,
         TimeProbe.layout.shape,
-        LevelProbe.layout.shape,
         RebuildRequests.layout.shape,
         AuditRecord.layout.shape,
         AutoDeletionHorizon.layout.shape,

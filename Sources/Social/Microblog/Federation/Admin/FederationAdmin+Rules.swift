@@ -55,7 +55,7 @@ extension FederationAdmin {
         }
         // Servers of 0.2.0 could not change such a rule, and would publish its whole name.
         if change.isObfuscated == true || change.publicComment?.isEmpty == false {
-            try database.requireFeatureLevel10()
+            try database.require(.publicRuleDetails)
         }
         let rule = try await write(change, for: host, by: administrator)
         if rule.rule.kind == .block, case .user = administrator {

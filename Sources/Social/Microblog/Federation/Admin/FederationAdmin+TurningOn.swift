@@ -16,7 +16,7 @@ extension FederationAdmin {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed, accountDomain)
         if index.isCurrent { try await database.announceFollowersOnly() }
-        try await refusedByOldServers { try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps)) }
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps))
     }
 
     /// The same for an operator. The program need not have an index.
@@ -27,7 +27,7 @@ extension FederationAdmin {
         accountDomain: String? = nil
     ) async throws {
         let steps = try await stepsToTurnOn(by: name, at: address, among: nil, isOnlyForAllowed, accountDomain)
-        try await refusedByOldServers { try await database.commit(BlogTransaction(steps)) }
+        try await database.commit(BlogTransaction(steps))
     }
 
     package func turnOff(by user: SignedInUser) async throws {
@@ -94,6 +94,7 @@ extension FederationAdmin {
         let former = try await database.federationSetting(.linearizable)?.setting
         let (known, problems) = try await problems(former, at: address, among: servers)
         if let problem = problems.first { throw BlogError(.invalid, Self.sentence(for: problem)) }
+        if accountDomain != nil { try database.require(.accountDomains) }
         let whileOpen = try await AccessService(database: database).stepWhileNotClosed()
         let domain = try accountDomain.map { try Self.checked(accountDomain: $0, former) }
         for (space, policy) in FederationPolicies.all where try await admin.policy(of: space).policy != policy {
@@ -110,7 +111,7 @@ extension FederationAdmin {
         setting.cluster = nil
         setting.isOnlyForAllowed = isOnlyForAllowed ?? setting.isOnlyForAllowed
         if former == nil, domain != setting.site?.host { setting.accountDomain = domain }
-        return [whileOpen] + Self.steps(to: setting, by: name) + Self.padding
+        return [whileOpen] + Self.steps(to: setting, by: name)
     }
 
     private static func checked(accountDomain text: String, _ former: FederationSetting?) throws(BlogError) -> String {
@@ -150,7 +151,7 @@ extension FederationAdmin {
             problems.append(.noAddress)
         }
         // Once federation was on, no such server can become a member.
-        if former == nil, try await hasOldServers() { problems.append(.outdatedServer) }
+        if former == nil, !database.offers(.federation) { problems.append(.outdatedServer) }
         if former == nil, let space = try await spaceInUse() { problems.append(.spaceInUse(space)) }
         return (address ?? "", problems)
     }
@@ -186,32 +187,6 @@ extension FederationAdmin {
 
     /// The largest number of fields that tuples of these spaces have. Longer ones do no harm.
     private static let defaultFields = 6
-
-    /// Steps that change nothing. A transaction with so many steps fails while a server of an earlier version is a
-    /// member, and such a server would accept posts without federating them.
-    static let padding = Array(
-        repeating: Transaction.Step.absent(
-            space: BlogSpaces.settings, .init(Template(exactly: [.string("federation padding")]))),
-        count: Limits.fewSteps)
-
-    /// Remembers that there is none, because each question takes an entry in the cluster's log.
-    private func hasOldServers() async throws -> Bool {
-        if isUpgraded.value { return false }
-        do throws(Failure) {
-            try await database.submit(BlogTransaction(Self.padding + Self.padding.prefix(1)))
-            isUpgraded.set()
-            return false
-        } catch {
-            guard error.code == .unsupported else { throw error }
-            return true
-        }
-    }
-
-    private func refusedByOldServers(_ body: () async throws -> Void) async throws {
-        do { try await body() } catch let failure as Failure where failure.code == .unsupported {
-            throw BlogError(.invalid, Self.sentence(for: .outdatedServer))
-        }
-    }
 
     package static func sentence(for problem: FederationProblem) -> Phrase {
         switch problem {

@@ -8,8 +8,6 @@ package final class FederationAdmin: BlogService {
     let outbox: OutboxService
     /// The sorted rules, with the version from which they were made.
     let cachedRules = Mutex<(version: HostRules.Version, rules: [StoredRule])?>(nil)
-    /// Set when no server of an earlier version is left. None can join after that.
-    let isUpgraded = Latch()
 
     init(database: BlogDatabase, accounts: AccountService, federation: FederationService, outbox: OutboxService) {
         self.database = database

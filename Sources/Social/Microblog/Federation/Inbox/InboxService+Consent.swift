@@ -23,7 +23,7 @@ extension InboxService {
         _ interaction: Interaction, _ uri: String, about post: KnownPost, by name: AccountName, request: String?,
         _ transaction: inout BlogTransaction
     ) async throws -> Bool {
-        try database.requireFeatureLevel9()
+        try database.require(.remoteConsent)
         var isAllowed = isAllowed(interaction, uri, about: post.id, by: name)
         if isAllowed { isAllowed = try await hasRoom(toApprove: uri, by: post.author, &transaction) }
         let actions: [OutboxEntry.Action] =
@@ -97,7 +97,7 @@ extension InboxService {
         }
         if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
         // Older servers do not know the refusal, and would show the quoted post.
-        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.hasFeatureLevel9,
+        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.offers(.remoteConsent),
             index.read({ $0.isPublic(quoted.id) })
         else { return [] }
         return [Approval.step(toRefuse: post, of: quoted), link(quoted)]

@@ -3,8 +3,6 @@ import TupleSpace
 
 /// Removes the leases that earlier releases gave to remote posts, the facts about them, and remote actors.
 extension FederationMaintenance {
-    /// The feature level from which no server writes such leases.
-    private static let levelWithoutLeases: UInt32 = 9
     private static let leasesRemoved = LeasesRemoved.layout.fields()
 
     /// While a server of an earlier release could write new leases, this is repeated once a day. An interrupted pass
@@ -12,7 +10,7 @@ extension FederationMaintenance {
     func removeLeases() async throws {
         let (space, mark) = (FederationSpaces.hosts, Template(exactly: Self.leasesRemoved))
         let lease =
-            database.featureLevel() >= Self.levelWithoutLeases ? Timeout.forever : .milliseconds(FederationLimits.day)
+            database.offers(.hostsWithoutLeases) ? Timeout.forever : .milliseconds(FederationLimits.day)
         guard try await database.readAll(mark, from: space).isEmpty else {
             return
         }

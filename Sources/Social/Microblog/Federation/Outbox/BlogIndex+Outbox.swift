@@ -198,7 +198,7 @@ extension BlogDatabase {
     func outboxSteps(for transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
         guard let action = transaction.action, action != .nothing, try await isFederated() else { return [] }
         // Older servers cannot send pins. Other instances still find them in the user's collection.
-        if case .pin = action, !hasFeatureLevel9 { return [] }
+        if case .pin = action, !offers(.remotePins) { return [] }
         let isByServer = transaction.credential == .user(BlogSpaces.server)
         if isByServer, let step = action.serverEntryAboutAccount { return [step] }
         return index.read { $0.outboxSteps(for: action, by: transaction.user, isByServer: isByServer) }

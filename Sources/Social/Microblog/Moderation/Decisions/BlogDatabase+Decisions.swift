@@ -51,7 +51,7 @@ extension BlogDatabase {
             }
         }
         var refusal = BlogError(.notAllowed, withContact(parts))
-        refusal.canAppeal = hasFeatureLevel9 && decision?.appeal == nil
+        refusal.canAppeal = offers(.decisions) && decision?.appeal == nil
         return refusal
     }
 
@@ -68,7 +68,7 @@ extension BlogDatabase {
     func steps(
         toTellOfDeleting post: Post, rules: [Int], by moderator: AccountName
     ) async throws -> [Transaction.Step] {
-        guard hasFeatureLevel9, index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
+        guard offers(.decisions), index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
         var decision = Decision(.deletedPost, about: post.user, by: moderator)
         decision.rules = try await cite(rules: rules)
         decision.post = post.id
@@ -84,7 +84,7 @@ extension BlogDatabase {
 
     /// Gives a local author one notice for many deleted posts. The notice names no post.
     func tellOfDeletingPosts(of author: AccountName, by user: SignedInUser) async throws {
-        guard hasFeatureLevel9, !author.isRemote else { return }
+        guard offers(.decisions), !author.isRemote else { return }
         let notice = Decision(.deletedPost, about: author, by: user.name)
         try await commit(BlogTransaction(by: .user(user), atLeast: .moderator, [notice.written]))
     }

@@ -54,7 +54,7 @@ package struct DecisionService: BlogService {
         let account = try await subject(name, of: staff)
         let decision = try await decision(measure, about: account, by: staff)
         var result = (account: account, ended: Revocation())
-        if account.remote != nil, measure.kind == .suspension || !database.hasFeatureLevel9 {
+        if account.remote != nil, measure.kind == .suspension || !database.offers(.decisions) {
             let change = RuleChange(measure.kind == .suspension ? .block : .limit, comment: decision.text)
             try await federationAdmin.change(account.handle.text, change, by: staff)
         } else {
@@ -92,7 +92,7 @@ package struct DecisionService: BlogService {
         }
         let isKnownToOlderServers =
             (measure.kind == .suspension || isRemote) && measure.days == nil && measure.rules.isEmpty
-        if !isKnownToOlderServers { try await requireUpgrade(for: staff) }
+        if !isKnownToOlderServers { try database.require(.decisions) }
         var decision = Decision(measure.kind, about: account.name, by: staff.name)
         decision.rules = try await database.cite(rules: measure.rules)
         decision.reportedPosts = measure.reportedPosts
@@ -114,7 +114,7 @@ package struct DecisionService: BlogService {
         var (decision, account) = (decision, account)
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
         // An older server would lift a suspension without ending its decision.
-        if try await isUpgraded(for: staff) {
+        if try database.supports(.decisions) {
             let former = try await database.decisionsInForce(decision.kind, about: account.name)
             if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id.rawValue }.min() }
             transaction.add(decision.written)
@@ -191,18 +191,6 @@ package struct DecisionService: BlogService {
     }
 
     // MARK: - Checks
-
-    func requireUpgrade(for staff: Administrator) async throws {
-        try database.requireFeatureLevel9()
-        if case .operator = staff { try await database.confirmFeatureLevel9() }
-    }
-
-    private func isUpgraded(for staff: Administrator) async throws -> Bool {
-        do {
-            try await requireUpgrade(for: staff)
-            return true
-        } catch let problem as BlogError where problem.kind == .notReady { return false }
-    }
 
     /// The account with this name, if this member of the staff may act against it.
     func subject(_ name: AccountName, of staff: Administrator) async throws -> Account {

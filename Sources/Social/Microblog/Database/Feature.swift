@@ -1,0 +1,63 @@
+import Localization
+
+/// A feature of the microblog that servers of an earlier release would drop, ignore or misread. It is usable once the
+/// cluster has reached its feature level.
+package enum Feature: Sendable {
+    case limitedPosts
+    case notificationNumbers
+    case federation, followerApprovals
+    case accountDomains, announcements, autoDeletion, blocklists, closedSites, customEmoji, decisions,
+        hostsWithoutLeases, longImportBatches, longPosts, mail, membersOnlyPosts, privacyText, relays, remoteConsent,
+        remotePins, remotePolls, reportHistory, richPosts, safeguardsInLatestState, secondFactors, signUpApprovals,
+        siteLook, spamRules, verifiedLinks, video
+    case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
+        rightsInLatestState, sealedPushTokens, secretVersions
+
+    var level: UInt32 {
+        switch self {
+        case .limitedPosts: 6
+        case .notificationNumbers: 7
+        case .federation, .followerApprovals: 8
+        case .accountDomains, .announcements, .autoDeletion, .blocklists, .closedSites, .customEmoji, .decisions,
+            .hostsWithoutLeases, .longImportBatches, .longPosts, .mail, .membersOnlyPosts, .privacyText, .relays,
+            .remoteConsent, .remotePins, .remotePolls, .reportHistory, .richPosts, .safeguardsInLatestState,
+            .secondFactors, .signUpApprovals, .siteLook, .spamRules, .verifiedLinks, .video:
+            9
+        case .filesInThreads, .followersOnlyNotice, .mailPlaceholders, .maskedFormSecrets, .publicRuleDetails,
+            .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
+            10
+        }
+    }
+
+    fileprivate var refusal: BlogError {
+        switch self {
+        case .limitedPosts:
+            BlogError(
+                .notReady,
+                "Until all servers of this cluster are upgraded, everybody can read every post, so posts cannot be limited to some people."
+            )
+        case .followerApprovals: BlogError(.invalid, "A server runs an earlier version. Upgrade all servers first.")
+        default: BlogError(.notReady, "This works once all servers of this site have been updated.")
+        }
+    }
+}
+
+extension BlogDatabase {
+    /// Whether all servers support a feature. Nothing else in the microblog reads the feature level.
+    /// - Throws: `notReady` if the level is unknown.
+    package func supports(_ feature: Feature) throws(BlogError) -> Bool {
+        guard let level = featureLevel() else {
+            throw BlogError(
+                .notReady, "It is unknown whether all servers have been updated. Start all of them, and try again.")
+        }
+        return level >= feature.level
+    }
+
+    /// Refuses unless all servers are known to support a feature.
+    package func require(_ feature: Feature) throws(BlogError) {
+        guard try supports(feature) else { throw feature.refusal }
+    }
+
+    /// Whether `require` would pass, for callers that can do without the feature.
+    package func offers(_ feature: Feature) -> Bool { (try? supports(feature)) == true }
+}
