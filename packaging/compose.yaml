@@ -2,6 +2,7 @@
 #   echo "STARLING_CLUSTER_SECRET=$(openssl rand -hex 32)" > .env
 #   echo COMPOSE_PROFILES=three >> .env        for three servers, now or later
 #   docker compose up -d --wait
+# Do not run this over servers of 0.3.0: see "Leave 0.3.0 safely" in administration/upgrade.md.
 name: starling
 
 x-server: &server

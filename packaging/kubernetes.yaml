@@ -1,6 +1,7 @@
 # A site with three servers. See administration/compose-and-kubernetes.md in the manual.
 #   kubectl create secret generic starling --from-literal=cluster-secret="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.yaml
+# Do not apply this over servers of 0.3.0: see "Leave 0.3.0 safely" in administration/upgrade.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -54,7 +55,7 @@ spec:
       automountServiceAccountToken: false
       # Their variables would begin with STARLING_, as settings do.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 160
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -107,10 +108,11 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 3
           lifecycle:
-            # The service needs a moment to stop sending requests here.
+            # A hook cannot refuse the stop, but it can wait until the cluster can do without this server.
+            # The service also needs a moment to stop sending requests here.
             preStop:
               exec:
-                command: [sleep, "5"]
+                command: [sh, -c, "starling cluster may-stop --wait 120; sleep 5"]
           resources:
             requests: {cpu: 250m, memory: 1Gi}
             limits: {memory: 2Gi}
