@@ -5,6 +5,7 @@ import WriteAheadLog
 ///
 /// - Only one `DatabaseFile` may use a path at a time, and only one of its connections may write. The others may read meanwhile.
 /// - A crash keeps the transactions up to some point, which is no earlier than the last checkpoint. Closing writes nothing.
+/// - An older version of a page, or of one or two of the three files, counts as damage. The caller must notice an older copy of all three.
 /// - After a page was damaged or the file system has failed, all statements fail. The caller must open the file again, or remove it.
 package final class DatabaseFile: Sendable {
     /// Faults that tests plant, to show that they would be found.
@@ -13,10 +14,12 @@ package final class DatabaseFile: Sendable {
         case skipsLogSync
         case skipsDatabaseSync
         case ignoresSyncedLengths
+        case ignoresOlderCopies
+        case keepsLeftovers
     }
 
     static let logSuffix = "-wal"
-    static let lengthsSuffix = "-synced"
+    static let syncedSuffix = "-synced"
     private static let temporarySuffix = ".tmp"
 
     package let path: String
@@ -25,12 +28,11 @@ package final class DatabaseFile: Sendable {
     let logIndex = LogIndexMemory()
     /// Counts how often the log was replaced by an empty file. Connections must then open it again.
     let logGeneration = Atomic(0)
-    /// While SQLite reads the log at the start, the frame that it read last. Nil afterwards.
-    let recoveredFrame = Mutex<Int?>(1)
+    /// While SQLite reads the log at the start, the page of each frame so far. Nil afterwards.
+    let recoveredPages = Mutex<[Int]?>([])
+    let currentLog = Mutex(CurrentLog())
+    let synced: SyncedFile
 
-    private let lengthsFile: any OpenFile
-    /// The lengths in `lengthsFile`, and the number of pages at the last sync of the database.
-    private let lengths: Mutex<(stored: SyncedLengths, pages: UInt32)>
     private let firstFailure = Mutex<StorageError?>(nil)
     private let hasFailed = Atomic(false)
 
@@ -43,20 +45,19 @@ package final class DatabaseFile: Sendable {
         self.path = path
         self.files = files
         self.mutation = mutation
-        lengthsFile = try accessing { () throws(FileSystemError) in
-            try Self.createIfMissing(path, in: files)
-            return try files.open(path + Self.lengthsSuffix, .update)
+        if try !Self.exists(path, in: files) {
+            try accessing { () throws(FileSystemError) in try Self.create(path, in: files) }
         }
-        var stored = try SyncedLengths(readFrom: lengthsFile)
-        if mutation == .ignoresSyncedLengths { stored = SyncedLengths(pages: 0, frames: 0) }
-        lengths = Mutex((stored, stored.pages))
-        try recover(expecting: stored)
+        synced = try SyncedFile(path + Self.syncedSuffix, in: files)
+        let logged = try recover(
+            expecting: mutation == .ignoresSyncedLengths ? SyncedState(pages: 0, frames: 0) : synced.found)
+        if mutation != .ignoresOlderCopies { try refuseOlderCopies(pagesInLog: logged) }
     }
 
     /// Removes a database, also one that is damaged or incomplete. It must have no connections.
     package static func remove(path: String, in files: any FileSystem) throws(StorageError) {
         try accessing { () throws(FileSystemError) in
-            for suffix in ["", logSuffix, lengthsSuffix, temporarySuffix] {
+            for suffix in ["", logSuffix, syncedSuffix, temporarySuffix] {
                 do throws(FileSystemError) {
                     try files.remove(path + suffix)
                 } catch {
@@ -75,17 +76,21 @@ package final class DatabaseFile: Sendable {
         path.utf8.lastIndex(of: UInt8(ascii: "/")).map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
     }
 
-    /// The database gets its name last, so it never exists without the other two files.
-    private static func createIfMissing(_ path: String, in files: any FileSystem) throws(FileSystemError) {
-        do throws(FileSystemError) {
-            return try files.open(path, .read).close()
+    private static func exists(_ path: String, in files: any FileSystem) throws(StorageError) -> Bool {
+        do throws(StorageError) {
+            try reading { () throws(FileSystemError) in try files.open(path, .read).close() }
+            return true
         } catch {
-            guard error.code == .notFound else { throw error }
+            guard case .fileSystem(let cause) = error.cause, cause.code == .notFound else { throw error }
+            return false
         }
+    }
+
+    /// The database gets its name last, so it never exists without the other two files.
+    private static func create(_ path: String, in files: any FileSystem) throws(FileSystemError) {
         var page = PageFormat.firstPage
         page.withUnsafeMutableBytes { PageFormat.seal($0, at: 0) }
-        let lengths = SyncedLengths(pages: 1, frames: 0).encoded
-        for (suffix, bytes) in [(logSuffix, []), (lengthsSuffix, lengths), (temporarySuffix, page)] {
+        for (suffix, bytes) in [(logSuffix, []), (syncedSuffix, SyncedFile.first.encoded), (temporarySuffix, page)] {
             let file = try files.open(path + suffix, .create)
             defer { file.close() }
             try file.write(bytes, at: 0)
@@ -97,9 +102,10 @@ package final class DatabaseFile: Sendable {
     }
 
     /// Lets SQLite read the log, and checks that nothing is missing that was synced.
-    private func recover(expecting synced: SyncedLengths) throws(StorageError) {
+    /// - Returns: the pages of the committed frames.
+    private func recover(expecting synced: SyncedState) throws(StorageError) -> ArraySlice<Int> {
         let logPath = path + Self.logSuffix
-        let (bytes, logBytes) = try accessing { () throws(FileSystemError) in
+        let (bytes, logBytes) = try reading { () throws(FileSystemError) in
             (try files.open(path, .read).size(), try files.open(logPath, .read).size())
         }
         guard PageFormat.page(at: bytes) > synced.pages else {
@@ -114,30 +120,39 @@ package final class DatabaseFile: Sendable {
         } catch {
             problem = error
         }
-        let lastFrame = recoveredFrame.withLock { $0.take() }
+        let pages = recoveredPages.withLock { $0.take() } ?? []
         // A log that ends too early explains any other problem, unless the disk has failed.
         if case .fileSystem? = problem?.cause, let problem { throw problem }
         guard logIndex.committedFrames >= synced.frames else {
-            throw StorageError(logPath, page: lastFrame, .damage(PagedFile.wrongChecksum))
+            throw StorageError(logPath, page: max(1, pages.count), .damage(PagedFile.wrongChecksum))
         }
         if let problem { throw problem }
+        return pages.prefix(Int(logIndex.committedFrames))
     }
 
-    // MARK: - Synced lengths
-
-    /// The number is stored later, when the log gives up its copies of the pages.
-    func databaseWasSynced(pages: UInt32) { lengths.withLock { $0.pages = pages } }
-
-    /// Durably records how many frames of the log must survive a crash.
-    func promise(frames: UInt32) throws(StorageError) {
-        let (stored, pages) = lengths.withLock { $0 }
-        guard frames != stored.frames else { return }
-        let new = SyncedLengths(pages: pages, frames: frames)
-        try accessing(page: 1) { () throws(FileSystemError) in
-            try lengthsFile.write(new.encoded, at: 0)
-            try lengthsFile.syncData()
+    /// Checks that the three files are from the same time.
+    private func refuseOlderCopies(pagesInLog: ArraySlice<Int>) throws(StorageError) {
+        let number = currentLog.withLock { $0.number }
+        let fits =
+            synced.predatesLogNumbers
+            ? number == 0 : synced.found.accepts(log: number, frames: UInt32(pagesInLog.count))
+        guard fits || pagesInLog.isEmpty else {
+            let detail = "it does not belong to the database's other files: one of them is an older copy"
+            throw StorageError(path + Self.logSuffix, .damage(detail))
         }
-        lengths.withLock { $0.stored = new }
+        let file = try reading { () throws(FileSystemError) in try files.open(path, .read) }
+        for page in synced.found.witnesses.map({ Int($0) }) where !pagesInLog.contains(page) {
+            // An unreadable page may be a free one. Otherwise its readers report it.
+            guard let expected = synced.sum(of: page),
+                let found = try? file.wholePage(at: PageFormat.offset(ofPage: page))
+            else { continue }
+            guard found.sum == expected else { throw StorageError(path, page: page, .damage(PagedFile.outdated)) }
+        }
+    }
+
+    /// See `SyncedFile.promise`.
+    func promise(frames: UInt32) throws(StorageError) {
+        try synced.promise(frames: frames, ofLog: currentLog.withLock { $0.number })
     }
 
     // MARK: - Failures

@@ -16,8 +16,8 @@ final class LogIndexMemory: Sendable {
         var exclusive: UInt8 = 0
     }
 
-    /// The offset of the number of committed frames in the first region.
-    private static let framesOffset = 16
+    /// The offsets of the numbers of committed frames and pages in the first region.
+    private static let (framesOffset, pagesOffset) = (16, 20)
 
     /// The addresses of the regions. SQLite guards their contents with the locks.
     private let regions = Mutex<[UInt]>([])
@@ -43,6 +43,11 @@ final class LogIndexMemory: Sendable {
     /// The number of committed frames in the log. Only the connection that writes may ask.
     var committedFrames: UInt32 {
         region(0, bytes: 0, extending: false)?.load(fromByteOffset: Self.framesOffset, as: UInt32.self) ?? 0
+    }
+
+    /// The size of the database after the log's last commit. Only a checkpoint may ask.
+    var committedPages: Int {
+        Int(region(0, bytes: 0, extending: false)?.load(fromByteOffset: Self.pagesOffset, as: UInt32.self) ?? .max)
     }
 
     /// Takes all of the wanted locks, or none.

@@ -1,4 +1,5 @@
 import ByteCoding
+import WriteAheadLog
 
 /// The layout of a database and its log: SQLite's (https://sqlite.org/fileformat2.html), with a checksum at the end of each page.
 ///
@@ -12,7 +13,7 @@ enum PageFormat {
     static let frameHeaderBytes = 24
     static let frameBytes = frameHeaderBytes + pageBytes
 
-    private static let contentBytes = pageBytes - checksumBytes
+    static let contentBytes = pageBytes - checksumBytes
 
     /// The only page of a database without tables, as SQLite sees it.
     ///
@@ -37,10 +38,15 @@ enum PageFormat {
         page.storeBytes(of: checksum(page, at: offset).littleEndian, toByteOffset: contentBytes, as: UInt32.self)
     }
 
+    /// The checksum in a sealed page.
+    static func storedSum(of page: UnsafeMutableRawBufferPointer) -> UInt32 {
+        UInt32(littleEndian: page.loadUnaligned(fromByteOffset: contentBytes, as: UInt32.self))
+    }
+
     /// Removes the checksum from a page that was read at this offset.
     /// - Returns: false if the checksum was wrong.
     static func unseal(_ page: UnsafeMutableRawBufferPointer, at offset: UInt64) -> Bool {
-        let stored = UInt32(littleEndian: page.loadUnaligned(fromByteOffset: contentBytes, as: UInt32.self))
+        let stored = storedSum(of: page)
         page.storeBytes(of: 0, toByteOffset: contentBytes, as: UInt32.self)
         return stored == checksum(page, at: offset)
     }
@@ -54,6 +60,20 @@ enum PageFormat {
     /// The number of the database's page with the byte at this offset.
     static func page(at offset: UInt64) -> Int { Int(offset) / pageBytes + 1 }
 
+    static func offset(ofPage number: Int) -> UInt64 { UInt64((number - 1) * pageBytes) }
+
     /// The number of the log's frame with the byte at this offset. The log's header counts as a part of the first frame.
     static func frame(at offset: UInt64) -> Int { max(0, Int(offset) - logHeaderBytes) / frameBytes + 1 }
+}
+
+extension OpenFile {
+    /// Reads a page and its checksum without SQLite; nil if it is cut short or damaged.
+    func wholePage(at offset: UInt64) throws(StorageError) -> (bytes: [UInt8], sum: UInt32)? {
+        var bytes = try reading { () throws(FileSystemError) in try readRange(offset, count: PageFormat.pageBytes) }
+        guard bytes.count == PageFormat.pageBytes else { return nil }
+        let (sum, isWhole) = bytes.withUnsafeMutableBytes {
+            (PageFormat.storedSum(of: $0), PageFormat.unseal($0, at: offset))
+        }
+        return isWhole ? (bytes, sum) : nil
+    }
 }

@@ -5,6 +5,8 @@ import WriteAheadLog
 final class PagedFile {
     static let wrongChecksum = "its checksum is wrong"
     static let cutShort = "the file is cut short"
+    static let outdated =
+        "it is not what was written last, as after a write that the disk has lost, or if a file is an older copy"
 
     let database: DatabaseFile
     /// The connection's locks in `DatabaseFile.logIndex`.
@@ -19,7 +21,7 @@ final class PagedFile {
         self.database = database
         self.isLog = isLog
         logGeneration = database.logGeneration.load(ordering: .acquiring)
-        file = try accessing { () throws(FileSystemError) in
+        file = try reading { () throws(FileSystemError) in
             try database.files.open(database.path + (isLog ? DatabaseFile.logSuffix : ""), .update)
         }
     }
@@ -31,7 +33,8 @@ final class PagedFile {
     }
 
     func size() throws(StorageError) -> UInt64 {
-        try using { (file) throws(FileSystemError) in try file.size() }
+        let file = try usableFile()
+        return try reading { () throws(FileSystemError) in try file.size() }
     }
 
     // MARK: - Reading
@@ -41,7 +44,12 @@ final class PagedFile {
         if isLog {
             if buffer.count == PageFormat.frameBytes { return try readFrame(into: buffer, at: offset) }
             // Headers have SQLite's own checksums.
-            return try readBytes(into: buffer, at: offset)
+            try readBytes(into: buffer, at: offset)
+            if offset == 0, buffer.count == PageFormat.logHeaderBytes {
+                let log = CurrentLog(header: UnsafeRawBufferPointer(buffer))
+                database.currentLog.withLock { $0 = log }
+            }
+            return
         }
         let start = Int(offset) % PageFormat.pageBytes
         guard start + buffer.count <= PageFormat.pageBytes else { throw unsupported("read across pages") }
@@ -55,14 +63,21 @@ final class PagedFile {
 
     private func readPage(into buffer: UnsafeMutableRawBufferPointer, at offset: UInt64) throws(StorageError) {
         try readBytes(into: buffer, at: offset)
+        let (number, sum) = (number(at: offset), PageFormat.storedSum(of: buffer))
         guard isWhole(buffer, at: offset) else { throw damage(Self.wrongChecksum, at: offset) }
+        let expected = isLog ? database.currentLog.withLock { $0.sums[number] } : database.synced.sum(of: number)
+        guard sum == expected ?? sum || database.mutation == .ignoresOlderCopies else {
+            throw damage(Self.outdated, at: offset)
+        }
     }
 
     private func readFrame(into buffer: UnsafeMutableRawBufferPointer, at offset: UInt64) throws(StorageError) {
         try readBytes(into: buffer, at: offset)
-        let isRecovering = database.recoveredFrame.withLock { frame in
-            if frame != nil { frame = PageFormat.frame(at: offset) }
-            return frame != nil
+        let number = UnsafeRawBufferPointer(buffer).bigEndian(at: 0, count: 4)
+        let isRecovering = database.recoveredPages.withLock { pages in
+            // Only consecutive frames from the first can be committed.
+            if pages?.count == PageFormat.frame(at: offset) - 1 { pages?.append(number) }
+            return pages != nil
         }
         let header = PageFormat.frameHeaderBytes
         guard !isWhole(.init(rebasing: buffer[header...]), at: offset + UInt64(header)) else { return }
@@ -72,7 +87,10 @@ final class PagedFile {
     }
 
     private func readBytes(into buffer: UnsafeMutableRawBufferPointer, at offset: UInt64) throws(StorageError) {
-        let count = try using(at: offset) { (file) throws(FileSystemError) in try file.read(into: buffer, at: offset) }
+        let file = try usableFile()
+        let count = try reading(page: number(at: offset)) { () throws(FileSystemError) in
+            try file.read(into: buffer, at: offset)
+        }
         // SQLite would take the missing bytes for zeros.
         guard count == buffer.count else { throw damage(Self.cutShort, at: offset) }
     }
@@ -84,28 +102,52 @@ final class PagedFile {
     // MARK: - Writing
 
     func write(_ bytes: UnsafeRawBufferPointer, at offset: UInt64) throws(StorageError) {
-        var bytes = bytes
+        let file = try usableFile()
+        let copy = UnsafeMutableRawBufferPointer(rebasing: page.prefix(bytes.count))
+        guard copy.count == bytes.count else { throw unsupported("write across pages") }
+        copy.copyMemory(from: bytes)
         if bytes.count == PageFormat.pageBytes {
-            page.copyMemory(from: bytes)
-            PageFormat.seal(page, at: offset)
-            bytes = UnsafeRawBufferPointer(page)
+            sealPage(at: offset)
         } else if isLog, offset == 0, bytes.count == PageFormat.logHeaderBytes {
             // A new header makes all frames invalid. SQLite has copied them to the database, and synced that.
             try database.promise(frames: 0)
-        } else if !isLog || bytes.count != PageFormat.frameHeaderBytes {
+            let log = CurrentLog(numbering: copy, database.synced.state.nextLog)
+            database.currentLog.withLock { $0 = log }
+        } else if isLog, bytes.count == PageFormat.frameHeaderBytes {
+            database.currentLog.withLock { $0 }.correctSalts(inFrameHeader: copy)
+        } else {
             throw unsupported("write a part of a page")
         }
-        try using(at: offset) { (file) throws(FileSystemError) in try file.write(bytes, at: offset) }
+        try accessing(page: number(at: offset)) { () throws(FileSystemError) in
+            try file.write(UnsafeRawBufferPointer(copy), at: offset)
+        }
+    }
+
+    private func sealPage(at offset: UInt64) {
+        // In the log, SQLite's own checksums cover the unused bytes. A checkpoint empties that file.
+        if !isLog, database.mutation != .keepsLeftovers,
+            let tree = TreePage(UnsafeRawBufferPointer(page), among: database.logIndex.committedPages)
+        {
+            for range in tree.unused { page[range].initializeMemory(as: UInt8.self, repeating: 0) }
+        }
+        PageFormat.seal(page, at: offset)
+        let (number, sum) = (number(at: offset), PageFormat.storedSum(of: page))
+        if isLog {
+            database.currentLog.withLock { $0.sums.set(sum, of: number) }
+        } else {
+            database.synced.pageWasWritten(number, sum: sum)
+        }
     }
 
     func sync() throws(StorageError) {
         if database.mutation != (isLog ? .skipsLogSync : .skipsDatabaseSync) {
-            try using { (file) throws(FileSystemError) in try file.syncData() }
+            let file = try usableFile()
+            try accessing { () throws(FileSystemError) in try file.syncData() }
         }
         if isLog {
             try database.promise(frames: database.logIndex.committedFrames)
         } else {
-            database.databaseWasSynced(pages: UInt32(PageFormat.page(at: try size()) - 1))
+            database.synced.databaseWasSynced(pages: UInt32(PageFormat.page(at: try size()) - 1))
         }
     }
 
@@ -125,18 +167,14 @@ final class PagedFile {
 
     // MARK: - The open file
 
-    private func using<Result>(
-        at offset: UInt64? = nil, _ body: (any OpenFile) throws(FileSystemError) -> Result
-    ) throws(StorageError) -> Result {
+    private func usableFile() throws(StorageError) -> any OpenFile {
         // After a failed write or sync, further writes could damage what the files still have.
         if let failure = database.failure { throw failure }
-        return try accessing(page: offset.map(number(at:))) { () throws(FileSystemError) in
-            if isLog, case let current = database.logGeneration.load(ordering: .acquiring), current != logGeneration {
-                file = try database.files.open(file.path, .update)
-                logGeneration = current
-            }
-            return try body(file)
+        if isLog, case let current = database.logGeneration.load(ordering: .acquiring), current != logGeneration {
+            file = try reading { () throws(FileSystemError) in try database.files.open(file.path, .update) }
+            logGeneration = current
         }
+        return file
     }
 
     private func number(at offset: UInt64) -> Int { isLog ? PageFormat.frame(at: offset) : PageFormat.page(at: offset) }

@@ -29,17 +29,19 @@ package final class SQLiteDatabase {
     /// How long `checkpoint()` waits for readers.
     private static let busyMilliseconds: Int32 = 5_000
 
-    private let file: DatabaseFile
+    let file: DatabaseFile
     private let system: VirtualFileSystem
     private var handle: OpaquePointer?
     /// Prepared statements by their text. To prepare one costs more than to run it.
     private var prepared: [String: OpaquePointer] = [:]
 
-    package init(_ file: DatabaseFile) throws(StorageError) {
+    /// - Parameter isReadOnly: true for all but one connection. Before 3.51.3, SQLite can corrupt a file if two write or checkpoint at once.
+    package init(_ file: DatabaseFile, isReadOnly: Bool = false) throws(StorageError) {
         self.file = file
         system = VirtualFileSystem(file)
+        let access = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE
         // The file system knows the path, so SQLite needs only some name.
-        try check(sqlite3_open_v2("database", &handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, system.name))
+        try check(sqlite3_open_v2("database", &handle, access | SQLITE_OPEN_NOMUTEX, system.name))
         sqlite3_busy_timeout(handle, Self.busyMilliseconds)
         // Temporary files would have no checksums. So a statement within a transaction must change few pages: their old contents stay in memory.
         try execute(
@@ -78,8 +80,13 @@ package final class SQLiteDatabase {
     /// Makes all commits durable, and empties the log. Deleted rows are then in neither file.
     /// - Returns: false if a long read kept the log in use.
     package func checkpoint() throws(StorageError) -> Bool {
-        try run("PRAGMA wal_checkpoint(TRUNCATE)") == [0]
+        // Cached pages still have their unused bytes, and would carry deleted rows into the next log.
+        defer { sqlite3_db_release_memory(handle) }
+        return try run("PRAGMA wal_checkpoint(TRUNCATE)") == [0]
     }
+
+    /// Whether release 0.3.0 has written the file, and no `LeftoverSweep` has finished since.
+    package var hasLeftovers: Bool { !file.synced.state.isCleared }
 
     /// - Returns: the first column of each row as an integer; 0 if it is not a number.
     @discardableResult

@@ -1,3 +1,4 @@
+import Glibc
 import WriteAheadLog
 
 /// Why a database could not be read or written.
@@ -39,5 +40,21 @@ func accessing<Result>(
         return try body()
     } catch {
         throw StorageError(error.path, page: page, .fileSystem(error))
+    }
+}
+
+/// Like `accessing`, for operations that change nothing. They are repeated for a fifth of a second after an error that may pass.
+func reading<Result>(page: Int? = nil, _ body: () throws(FileSystemError) -> Result) throws(StorageError) -> Result {
+    var pauseMicroseconds: UInt32 = 2_500
+    while true {
+        do {
+            return try body()
+        } catch {
+            guard [.inputOutput, .notPermitted].contains(error.code), pauseMicroseconds < 200_000 else {
+                throw StorageError(error.path, page: page, .fileSystem(error))
+            }
+            usleep(pauseMicroseconds)
+            pauseMicroseconds *= 4
+        }
     }
 }

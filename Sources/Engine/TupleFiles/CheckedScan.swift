@@ -15,7 +15,7 @@ final class CheckedScan: TupleSource {
     init(_ file: TupleFile) throws(TupleFileError) {
         self.file = file
         expected = try storing { () throws(StorageError) in
-            try FileProgress(of: file.database, SQLiteDatabase(file.database)).tupleSum
+            try FileProgress(of: file.database, SQLiteDatabase(file.database, isReadOnly: true)).tupleSum
         }
     }
 

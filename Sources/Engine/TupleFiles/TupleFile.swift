@@ -10,7 +10,7 @@ final class TupleFile: TupleSource {
     private final class Connection: Sendable {
         let database: Mutex<SQLiteDatabase>
 
-        init(_ file: DatabaseFile) throws(StorageError) { database = Mutex(try SQLiteDatabase(file)) }
+        init(_ file: DatabaseFile) throws(StorageError) { database = Mutex(try SQLiteDatabase(file, isReadOnly: true)) }
     }
 
     /// So many threads can read at once. The connections are opened at the start, so that no read needs a free descriptor.

@@ -180,6 +180,19 @@ struct TupleFileWriter {
 
     private func damage(_ detail: String) -> StorageError { StorageError(file.database.path, .damage(detail)) }
 
+    /// See `LeftoverSweep`. This reads the whole file, once after an upgrade.
+    func clearLeftovers(goesOn: () -> Bool) throws(TupleFileError) {
+        var sweep = LeftoverSweep()
+        while database.hasLeftovers {
+            guard goesOn() else { throw .stopped }
+            // A step needs less than the room that is always kept free.
+            try folder.requireRoom(for: 0)
+            guard try storing({ () throws(StorageError) in try sweep.step(in: database, tables: ["tuples"]) }) else {
+                throw .inUse(path: file.database.path)
+            }
+        }
+    }
+
     // MARK: - Checking
 
     /// Reads the whole file, and compares it with its sums.

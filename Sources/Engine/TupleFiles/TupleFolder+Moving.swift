@@ -28,6 +28,7 @@ extension TupleFolder {
         _ move: TupleMove, _ extent: (lastID: UInt64, bytes: Int), to file: TupleFile, _ goesOn: (Int, Int) -> Bool
     ) throws(TupleFileError) -> MovedTuples {
         var writer = try TupleFileWriter(file, in: self)
+        try writer.clearLeftovers { goesOn(0, extent.bytes) }
         let former = move.file?.reference ?? TupleFileReference(name: file.name, index: 0, lastID: 0)
         let outdated = move.outdated
         guard outdated.isEmpty || move.isUnobserved || settings.mutations.contains(.movesIgnoreReaders) else {

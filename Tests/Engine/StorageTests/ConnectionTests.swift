@@ -11,7 +11,7 @@ struct ConnectionTests {
     func views() throws {
         let ledger = try Ledger(seed: 1)
         let file = try ledger.open()
-        let (writer, reader) = (try SQLiteDatabase(file), try SQLiteDatabase(file))
+        let (writer, reader) = (try SQLiteDatabase(file), try SQLiteDatabase(file, isReadOnly: true))
         try writer.execute("PRAGMA busy_timeout = 0")
         try ledger.commit(1, to: writer)
         try reader.transaction {
@@ -24,6 +24,7 @@ struct ConnectionTests {
         // The reader has opened the log that was just replaced.
         try ledger.commit(6, to: writer)
         #expect(try ledger.transactions(in: reader) == 6)
+        #expect(throws: StorageError.self) { try ledger.commit(7, to: reader) }
     }
 
     @Test("a refused statement undoes its transaction, and does no harm to the file")

@@ -8,7 +8,7 @@ import WriteAheadLog
 struct Ledger {
     static let path = "data/ledger"
     static let logPath = path + DatabaseFile.logSuffix
-    static let lengthsPath = path + DatabaseFile.lengthsSuffix
+    static let syncedPath = path + DatabaseFile.syncedSuffix
 
     let seed: UInt64
     let disk: SimulatedFileSystem
@@ -59,6 +59,15 @@ struct Ledger {
     func transactions() throws(StorageError) -> Int? { try transactions(in: SQLiteDatabase(open())) }
 
     func bytes(of path: String) throws -> [UInt8] { try disk.open(path, .read).readAll() }
+
+    /// Writes the bytes with which release 0.3.0 ends a checkpoint.
+    func syncLikeEarlierRelease() throws {
+        let lengths =
+            Array("STARSYNC".utf8) + [UInt8](words: [UInt32(try bytes(of: Self.path).count / PageFormat.pageBytes), 0])
+        let file = try disk.open(Self.syncedPath, .update)
+        try file.write(lengths + [UInt8](words: [crc32c(lengths)]), at: 0)
+        try file.syncData()
+    }
 
     func replace(_ path: String, by bytes: [UInt8]) throws { try disk.open(path, .create).write(bytes, at: 0) }
 }

@@ -87,7 +87,7 @@ struct PowerCutTests {
     @Test("goes on after each of many power cuts, and equal seeds give equal files", arguments: UInt64(1)...4)
     func repeated(seed: UInt64) throws {
         let (one, other) = (try crashOften(seed: seed), try crashOften(seed: seed))
-        for path in [Ledger.path, Ledger.lengthsPath] { #expect(try one.bytes(of: path) == other.bytes(of: path)) }
+        for path in [Ledger.path, Ledger.syncedPath] { #expect(try one.bytes(of: path) == other.bytes(of: path)) }
         #expect(
             try Self.withoutSalts(one.bytes(of: Ledger.logPath)) == Self.withoutSalts(other.bytes(of: Ledger.logPath)))
     }

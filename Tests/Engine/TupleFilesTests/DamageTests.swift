@@ -154,6 +154,8 @@ struct DamageTests {
             let (site, _) = try changed()
             let file = try site.files.open(site.tupleFile, .update)
             try file.write(Array(before[page]), at: UInt64(page.lowerBound))
+            // Pages that release 0.3.0 has written have no sums, which would reveal the loss earlier.
+            try site.files.open(site.tupleFile + "-synced", .update).write([UInt8](repeating: 0, count: 512), at: 512)
             try site.restart(losing: .nothing)
             if (try? site.snapshot(needsFull: true)) == nil, site.failure != nil {
                 bySnapshot += 1

@@ -161,6 +161,50 @@ struct SearchFileTests {
         #expect(try stale() == [0, 0, 0])
     }
 
+    @Test("drops deleted words after an import, and survives a thousand compactions")
+    func manyCompactions() throws {
+        let machine = try Machine()
+        let database = try machine.database()
+        try database.execute(SQLiteDatabase.searchTables)
+        func write(_ ids: ClosedRange<Int64>, _ message: String?) throws {
+            let rows = ids.map { id in
+                (
+                    id: id,
+                    row: message.map {
+                        SearchRow(Post(id: TupleID(UInt64(id)), user: "a", topic: "t", message: "\($0)\(id)"), .init())
+                    }
+                )
+            }
+            try database.transaction { try database.update(rows, at: 1) }
+        }
+        try write(1...3, "hay")
+        for round in 1...1_010 {
+            if round == 1_010 { try write(10...900, "hay") }
+            for message in ["xylophone", nil] { try write(1_000...1_000, message) }
+            try database.transaction { try database.removeStaleWords(of: database.searchParts()[0]) }
+        }
+        #expect(try database.checkpoint() && !machine.hasOnDisk("ylophone"))
+        #expect(try database.search("hay2", above: 0, below: .max, limit: 9) == [2])
+    }
+
+    @Test("drops the deleted words that a compaction of release 0.3.0 has missed")
+    func leftovers() async throws {
+        let machine = try Machine()
+        let post = try await machine.post("needle")
+        try await machine.run { try await waitUntil($0, finds: "needle", in: [post]) }
+        try machine.database().execute(
+            "INSERT INTO posts_0 (rowid, message) VALUES (7, 'xylophone'); DELETE FROM posts_0 WHERE rowid = 7")
+        #expect(try machine.database().checkpoint() && machine.hasOnDisk("ylophone"))
+        let shared = try machine.disk.open(Self.path + "-synced", .read).readRange(0, count: 20)
+        try machine.disk.open(Self.path + "-synced", .create).write(shared, at: 0)
+        try await machine.run { words in
+            try await waitUntil(words, finds: "needle", in: [post])
+            try await eventually("all steps are done") { try await words.compact(at: 1) > SearchIndex.earlyCompaction }
+            try await waitUntil(words, finds: "needle", in: [post])
+        }
+        #expect(try !machine.hasOnDisk("ylophone") && machine.log == [])
+    }
+
     @Test("is rebuilt with a message if a page is damaged, also one that only searches read", arguments: [false, true])
     func damage(isReadAtStart: Bool) async throws {
         let machine = try Machine()

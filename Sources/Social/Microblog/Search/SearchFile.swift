@@ -9,24 +9,27 @@ final class SearchFile: Sendable {
     /// A connection that opens on first use. One caller uses it at a time.
     private final class Connection: Sendable {
         private let open = Mutex<SQLiteDatabase?>(nil)
+        private let isReadOnly: Bool
+
+        init(isReadOnly: Bool) { self.isReadOnly = isReadOnly }
 
         func use<Result: Sendable>(
             _ file: SearchFile, _ body: @Sendable (SQLiteDatabase) throws -> Result
         ) throws -> Result {
-            try open.withLock { try Self.use(&$0, file, body) }
+            try open.withLock { try use(&$0, file, body) }
         }
 
         /// - Returns: nil if somebody else uses the connection.
         func useIfFree<Result: Sendable>(
             _ file: SearchFile, _ body: @Sendable (SQLiteDatabase) throws -> Result
         ) throws -> Result? {
-            try open.withLockIfAvailable { try Self.use(&$0, file, body) }
+            try open.withLockIfAvailable { try use(&$0, file, body) }
         }
 
-        private static func use<Result: Sendable>(
+        private func use<Result: Sendable>(
             _ open: inout SQLiteDatabase?, _ file: SearchFile, _ body: @Sendable (SQLiteDatabase) throws -> Result
         ) throws -> Result {
-            let database = try open ?? file.connect()
+            let database = try open ?? file.connect(isReadOnly: isReadOnly)
             open = database
             return try body(database)
         }
@@ -42,9 +45,9 @@ final class SearchFile: Sendable {
     private let files: any FileSystem
     private let origin: String
     private let file = Mutex<DatabaseFile?>(nil)
-    private let writing = Connection()
+    private let writing = Connection(isReadOnly: false)
     /// A search for a rare word between common ones takes long, and others need not wait for it.
-    private let reading = (0..<3).map { _ in Connection() }
+    private let reading = (0..<3).map { _ in Connection(isReadOnly: true) }
     private let nextReader = Atomic<Int>(0)
 
     /// - Parameters:
@@ -111,9 +114,9 @@ final class SearchFile: Sendable {
         }
     }
 
-    private func connect() throws -> SQLiteDatabase {
+    private func connect(isReadOnly: Bool) throws -> SQLiteDatabase {
         guard let file = file.withLock({ $0 }) else { throw Self.notReady }
-        return try SQLiteDatabase(file)
+        return try SQLiteDatabase(file, isReadOnly: isReadOnly)
     }
 
     // MARK: - Using
@@ -129,6 +132,16 @@ final class SearchFile: Sendable {
     /// Makes all transactions durable, and removes the former contents of pages from the log.
     /// - Returns: false if a long search was in the way.
     func checkpoint() throws -> Bool { try writing.use(self) { try $0.checkpoint() } }
+
+    /// Does one step of a sweep through the posts' texts.
+    /// - Returns: the sweep after that step.
+    func clearLeftovers(_ sweep: LeftoverSweep) throws -> LeftoverSweep {
+        try writing.use(self) { database in
+            var sweep = sweep
+            try sweep.step(in: database, tables: database.searchParts().map { $0.table + "_content" })
+            return sweep
+        }
+    }
 
     func read<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
         // The first connections are preferred, because their caches have what was read last.

@@ -7,10 +7,17 @@ import WriteAheadLog
 /// The full-text index of all posts, in a file that each server keeps for itself (SQLite's FTS5). It follows the index in the background,
 /// with a lower priority than requests. Each result is looked up before it is shown, so it does no harm if the index is behind.
 package final class SearchIndex: Sendable {
+    /// The file is rebuilt after this many read errors, each within this time after the one before.
+    private static let (readAttempts, readFailureMemory) = (20, Duration.seconds(3_600))
+
     let file: SearchFile
     /// Opens, writes and closes `file`.
     let thread = BackgroundThread(named: "search", limit: 16)
     let nextCompaction = Mutex(ContinuousClock.now + SearchIndex.firstCompaction)
+    /// How far `clearLeftovers` has come.
+    let clearing = Mutex((rebuiltParts: 0, sweep: LeftoverSweep()))
+    /// When the file was last unreadable, and how often in a row.
+    private let readFailures = Mutex((last: ContinuousClock.now, count: 0))
     private let log: FailureLog
     /// Whether searches may use the file.
     let ready = Mutex(false)
@@ -56,10 +63,20 @@ package final class SearchIndex: Sendable {
         }
         ready.withLock { $0 = false }
         // The index can always be rebuilt from the tuplespace, and on a full disk the log needs its space.
-        let isKept = cause?.isTooManyOpen == true
+        let isKept = cause.map(mayPass) ?? false
         log.record(error, failingTo: isKept ? "open the search index" : "use the search index, which is now rebuilt")
         await log.attempt(to: "delete the search index") {
             try await thread.run { [file] in if isKept { file.close() } else { try file.discard() } }
+        }
+    }
+
+    /// A read error is no damage. But if it keeps returning, only a new file helps.
+    private func mayPass(_ error: FileSystemError) -> Bool {
+        guard error.code == .notPermitted || error.code == .inputOutput && !["write", "sync"].contains(error.operation)
+        else { return error.isTooManyOpen }
+        return readFailures.withLock { failures in
+            failures = (.now, .now - failures.last < Self.readFailureMemory ? failures.count + 1 : 1)
+            return !failures.count.isMultiple(of: Self.readAttempts)
         }
     }
 

@@ -85,7 +85,29 @@ extension SQLiteDatabase {
     /// Rewrites a part, because FTS5 keeps the words of deleted posts until it merges its lists.
     func removeStaleWords(of part: SearchPart) throws(StorageError) {
         try execute("INSERT INTO \(part.table) (\(part.table)) VALUES ('optimize')")
+        if try !isMergedCleanly(part) { try rebuildWords(of: part) }
         try run("UPDATE parts SET stale_since = 0 WHERE first = ?", .int(part.first))
+    }
+
+    /// Makes the lists of a part anew from its texts. This takes three times as long as a merge.
+    func rebuildWords(of part: SearchPart) throws(StorageError) {
+        try execute("INSERT INTO \(part.table) (\(part.table)) VALUES ('rebuild')")
+    }
+
+    /// Whether a merge has dropped all deleted words, and has left room for further merges.
+    ///
+    /// A deletion writes markers with the post's words, and only a merge into the highest level drops them. And with SQLite 3.40, each merge adds
+    /// levels, until 2,000 count as damage. Both show in the structure record (https://sqlite.org/fts5.html#structure_record_format).
+    private func isMergedCleanly(_ part: SearchPart) throws(StorageError) -> Bool {
+        var record: [UInt8] = []
+        try forEachRow("SELECT block FROM \(part.table)_data WHERE id = 10") { row in
+            record = Array(row.blob(0).dropFirst(4))
+            return false
+        }
+        // Varints follow: the numbers of levels, segments and writes, and then two zeros for each empty level. One byte holds up to 127.
+        guard record.count > 2, (2...127).contains(record[0]), record[1] == 1 else { return false }
+        let levels = record.dropFirst(2).drop { $0 >= 0x80 }.dropFirst()
+        return levels.starts(with: repeatElement(0, count: 2 * (Int(record[0]) - 1)))
     }
 
     // MARK: - Posts

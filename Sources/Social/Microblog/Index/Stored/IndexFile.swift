@@ -35,6 +35,7 @@ final class IndexFile: Sendable {
     /// Both connections are open, or neither is. A caller that needs both locks `writer` first.
     private let writer = Mutex<SQLiteDatabase?>(nil)
     private let reader = Mutex<SQLiteDatabase?>(nil)
+    private let sweep = Mutex(LeftoverSweep())
     /// Whether the file stays when this object ends.
     let isKept = Atomic(false)
 
@@ -67,7 +68,7 @@ final class IndexFile: Sendable {
                 let file = try DatabaseFile(path: path, in: files)
                 let database = try SQLiteDatabase(file)
                 try database.execute("CREATE TABLE IF NOT EXISTS blobs (id INTEGER PRIMARY KEY, save, bytes)")
-                try reader.withLock { $0 = try SQLiteDatabase(file) }
+                try reader.withLock { $0 = try SQLiteDatabase(file, isReadOnly: true) }
                 writer = database
                 return try body(database)
             } catch {
@@ -151,6 +152,15 @@ final class IndexFile: Sendable {
 
     /// See `SQLiteDatabase.checkpoint`.
     func checkpoint() throws -> Bool { try saving { try $0.checkpoint() } }
+
+    /// Does one step of the `LeftoverSweep`, if the file needs it.
+    func clearLeftovers() throws {
+        try saving { database in
+            var next = sweep.withLock { $0 }
+            try next.step(in: database, tables: ["blobs"])
+            sweep.withLock { [next] in $0 = next }
+        }
+    }
 
     private func saving<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
         do {

@@ -72,8 +72,16 @@ final class IndexSaver: Sendable {
     private func run() async {
         let timer = Task { while isComplete, await Task.pause(for: Self.interval) { alarm.yield() } }
         defer { timer.cancel() }
-        for await _ in wakeups where await !save(isDurable: isAwaited) {
-            await Task.pause(for: Self.pauseAfterFailure)
+        var nextSweep = ContinuousClock.now
+        for await _ in wakeups {
+            if await !save(isDurable: isAwaited) {
+                await Task.pause(for: Self.pauseAfterFailure)
+            } else if isComplete, nextSweep <= .now, let file = index.read({ $0.store?.cache.file }) {
+                await index.log.attempt(to: "clear deleted text from the index") {
+                    try await thread.run { try file.clearLeftovers() }
+                }
+                nextSweep = .now + Self.interval / 2
+            }
         }
         if isComplete { _ = await save(isDurable: true) }
     }
