@@ -8,7 +8,10 @@ struct OperatorCommand: ParsableCommand {
             These commands work on the files of one server. You can inspect them while the server runs; then the newest \
             batch of its log may be shown as unfinished.
             """,
-        subcommands: [OperatorLogCommand.self, OperatorSnapshotCommand.self, RecoverCommand.self, RestartCommand.self])
+        subcommands: [
+            OperatorLogCommand.self, OperatorSnapshotCommand.self, RecoverCommand.self, SalvageCommand.self,
+            RestartCommand.self,
+        ])
 }
 
 /// The path of a data directory that the user named.

@@ -22,9 +22,11 @@ struct FileProgress: Equatable {
     /// Why the file does not serve a state at a log index; nil if it does.
     func mismatch(with reference: TupleFileReference, at index: UInt64) -> String? {
         if deleting > index { return "has changed since, for log index \(deleting)" }
-        guard finished < reference.index || lastID < reference.lastID else { return nil }
+        guard isOlder(than: reference) else { return nil }
         return "is an older copy: it has the tuples of log index \(finished), and not those of \(reference.index)"
     }
+
+    func isOlder(than reference: TupleFileReference) -> Bool { finished < reference.index || lastID < reference.lastID }
 
     static func checksum(of tuple: FileTuple) -> UInt64 {
         var hash = StableHash()

@@ -112,7 +112,7 @@ package final class StateStore<Files: FileSystem>: Sendable {
         try TupleFileWriter(file, in: tuples).check { true }
     }
 
-    private func isThin(_ place: SnapshotPlace) throws(SnapshotError) -> Bool {
+    func isThin(_ place: SnapshotPlace) throws(SnapshotError) -> Bool {
         var reader = try snapshots.reader(place)
         return try reader.nextChunk().map(StateImage.isThin) ?? false
     }

@@ -115,6 +115,43 @@ import Waiting
         }
     }
 
+    @Test("A salvage saves the other tuples, the log and the accounts, and changes no damaged file")
+    func salvage() async throws {
+        try await withCluster(servers: 1, Self.small) { cluster in
+            try await fill(cluster)
+            let salvage = ["operator", "salvage", "--data", "data-a", "--to", "saved", "--out", "new"]
+            let early = try await Program.run(salvage, in: cluster.directory)
+            #expect(early.code == 1 && early.errors.contains("stop its server first"), "\(early)")
+            let create = ["admin", "user", "create", "ann", "--role", "admin"]
+            try #require(try await cluster.run(create, input: "wet paper boats 77\n").code == 0)
+            cluster.kill("a")
+            try damage("a", cluster)
+            func contents() throws -> [Data?] {
+                let folder = "\(cluster.directory.path)/data-a"
+                return try FileManager.default.contentsOfDirectory(atPath: folder).sorted().map {
+                    FileManager.default.contents(atPath: "\(folder)/\($0)")
+                }
+            }
+            let before = try contents()
+            let result = try await Program.run(salvage, in: cluster.directory)
+            try #require(result.code == 0 && result.output.contains("has 1 unreadable page"), "\(result)")
+            #expect(try contents() == before)
+            let report = try String(
+                contentsOfFile: "\(cluster.directory.path)/saved/salvage-report.txt", encoding: .utf8)
+            let lost = report.ranges(of: " in relations, written ").count
+            #expect((1...8).contains(lost), "\(report)")
+
+            try cluster.start("a", Self.small + ["--data", "saved", "--plan", "new/a.plan.json"])
+            try await cluster.waitUntilReady("a")
+            #expect(cluster.log("a").contains("\(Self.count - lost) of the tuples are in the tuple file"))
+            // A restore would keep the site closed.
+            try await eventually("the site is open") {
+                Ports.ask("/api/v1/accounts/lookup?acct=ann", port: try cluster.httpPort("a")).contains(
+                    #""username":"ann""#)
+            }
+        }
+    }
+
     @Test("Backups have the tuples of the file, and a single server with a damaged file asks for one")
     func backups() async throws {
         try await withCluster(servers: 1, Self.small) { cluster in
