@@ -244,6 +244,7 @@ struct ServerProcess {
         var configuration = plan.gateway
         configuration.microblog.blobs = server.blobs
         configuration.microblog.screen = screen
+        configuration.microblog.foundPosition = { server.store.foundPosition }
         configuration.microblog.indexKeeper = indexKeeper
         if plan.configuration.isEncrypted {
             let keys = server.plan.keys
@@ -276,6 +277,9 @@ struct ServerProcess {
         } catch {
             return .failed(error)
         }
+        server.watchGateways { [gateway] in gateway.view != .loading }
+        // Old volumes may have a leader of their own, so a listed server first asks the others.
+        if list != nil { gateway.withhold(as: .starting) }
         let publicAddress = plan.gateway.publicAddress?.description
         let (openings, opening) = AsyncStream<Void>.makeStream()
         defer { manager?.tell("STOPPING=1") }
@@ -319,7 +323,8 @@ struct ServerProcess {
             }
             if let list {
                 group.addTask {
-                    await list.run() ? .removed("server \(server.name) was replaced by a new one") : .asked
+                    let isReplaced = await list.run { gateway.withhold(as: $0.map(ViewState.superseded)) }
+                    return isReplaced ? .removed("server \(server.name) was replaced by a new one") : .asked
                 }
             }
             group.addTask {

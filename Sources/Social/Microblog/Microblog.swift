@@ -54,6 +54,11 @@ package final class Microblog: Sendable {
         package var directory: String?
         /// Keeps the index in a file; nil for commands, and in most tests.
         package var indexKeeper: IndexKeeper?
+        /// How long after a start or a gap in its feed readers wait for the index, before they are refused. They wait twice as long for an index
+        /// that only lags. Another time only for tests.
+        package var viewPatience = Duration.seconds(5)
+        /// The newest position at which the store's `find` has read. Without it, each read of posts costs a further query.
+        package var foundPosition: (@Sendable () -> Position)?
         /// The server's place for backups; nil for commands, and in most tests.
         package var backups: (any SiteBackups)?
         /// The data of another cluster, if this server began with it.
@@ -96,8 +101,8 @@ package final class Microblog: Sendable {
             store: store,
             index: BlogIndex(
                 blobs: settings.blobs, clock: store.clock, keeper: settings.indexKeeper, log: log,
-                onAbsentRead: settings.onAbsentIndexRead),
-            log: log, featureLevel: settings.featureLevel)
+                patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead),
+            log: log, foundPosition: settings.foundPosition, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),

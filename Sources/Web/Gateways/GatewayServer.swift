@@ -164,13 +164,18 @@ package struct GatewayServer: Sendable {
         }
         self.routes = routes
         self.configuration = configuration
+        // Until this server has caught up, the question would wait for a leader.
+        let hasAccounts = { @Sendable [microblog] () async -> Bool in
+            guard microblog.index.view != .starting else { return false }
+            return await accounts.hasAny()
+        }
         let names = HostNames(
             publicAddress: configuration.publicAddress, hasCertificate: certificate != nil, host: configuration.host,
             servers: { await cluster.snapshot().members.flatMap { [$0.httpAddress, $0.peerAddress] } },
-            hasAccounts: { await accounts.hasAny() },
-            knownAddresses: { await accounts.hasAny() ? knownAddresses() : [] },
+            hasAccounts: hasAccounts,
+            knownAddresses: { await hasAccounts() ? knownAddresses() : [] },
             formerAddresses: { [microblog, own = configuration.publicAddress] in
-                guard await accounts.hasAny() else { return [] }
+                guard await hasAccounts() else { return [] }
                 let status = await cluster.snapshot()
                 let others = status.members.map(\.name).filter { $0 != status.server }
                 return microblog.site.formerAddresses(of: others).compactMap { PublicAddress($0) }.filter { $0 != own }
@@ -181,11 +186,7 @@ package struct GatewayServer: Sendable {
                 microblog: microblog, sessions: sessions, limits: limits, accounts: accounts
             ).admit, limits: limits,
             readThreads: ReadThreads(),
-            entrance: { [routes, choice = microblog.restoreChoice] request in
-                try await names.check(request)
-                try await SetupGate.check(request, choice)
-                if let redirection = await names.redirection(of: request, routes) { throw ResponseInstead(redirection) }
-            },
+            entrance: Entrance(microblog: microblog, names: names, routes: routes).check,
             errorPage: { await pages.errorPage($0, $1) })
         let connections = OpenConnections(limit: configuration.connections, proxies: configuration.trustedProxies)
         let challenge = { @Sendable [microblog] (token: String) in
@@ -194,7 +195,9 @@ package struct GatewayServer: Sendable {
         listener = HTTPListener(
             host: configuration.host, port: configuration.port, socket: configuration.socket,
             connections: connections, stopTimeout: configuration.stopTimeout,
-            responder: responder.respond, certificate: certificate,
+            responder: { request, connection in
+                try await RequestScope.run { try await responder.respond(to: request, on: connection) }
+            }, certificate: certificate,
             plainResponder: PlainPort(leadingTo: nil, routes, challenge: challenge).respond,
             openRequests: openRequests, logger: logger)
         plainListener = configuration.plainPort.flatMap { [routes] place in
@@ -206,6 +209,12 @@ package struct GatewayServer: Sendable {
                 logger: logger)
         }
     }
+
+    /// See `BlogIndex.view`.
+    package var view: ViewState { microblog.index.view }
+
+    /// See `BlogIndex.withhold(as:)`.
+    package func withhold(as state: ViewState?) { microblog.index.withhold(as: state) }
 
     /// Whether somebody has made the first account. Waits until the cluster can answer.
     package func hasAccounts() async -> Bool {
@@ -303,7 +312,7 @@ package struct GatewayServer: Sendable {
     /// Checks at each heartbeat whether this server is cut off from the leader.
     private func lookWhetherCutOff() async {
         while (try? await Task.sleep(for: configuration.heartbeat)) != nil {
-            openRequests.note(isCutOff: await cluster.snapshot().isCutOff)
+            openRequests.note(isCutOff: await cluster.snapshot().isCutOff || view.isSuperseded)
         }
     }
 

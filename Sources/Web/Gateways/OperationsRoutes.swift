@@ -45,17 +45,23 @@ struct OperationsRoutes: Sendable {
         }
         routes.on(.get, "/metrics") { _ in
             let counts = openRequests.counts
-            let store = microblog.database.store
-            let queues = await QueueMetrics.families(
-                admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)),
-                clock: store.clock)
             let families =
                 await cluster.metrics() + metrics.families(openStreams: counts.streams, waitingRequests: counts.waits)
                 + [push.metrics] + certificateExpiry() + pictures() + [Self.searchMemory]
-                + (await lastBackup())
-            return .text(PrometheusText.render(families + queues), type: PrometheusText.contentType)
+            let stored = await storedMetrics()
+            return .text(PrometheusText.render(families + stored), type: PrometheusText.contentType)
         }
         return routes
+    }
+
+    /// Missing while this server starts, because each read of tuples would wait for a leader.
+    private func storedMetrics() async -> [MetricFamily] {
+        guard microblog.index.view != .starting else { return [] }
+        let store = microblog.database.store
+        let queues = await QueueMetrics.families(
+            admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)),
+            clock: store.clock)
+        return await lastBackup() + queues
     }
 
     /// Missing if this server cannot read it now.
@@ -122,15 +128,18 @@ struct OperationsRoutes: Sendable {
         await allChecks().filter { $0.only ?? question == question }
     }
 
-    /// Includes whether the index has everything that was written before this server started. Until then, acknowledged posts may be missing here.
+    /// Includes whether this server may serve its view of the site.
     private func allChecks() async -> [HealthCheck] {
         // Read this first: the server knows which files it needs only once the index is complete.
-        let isComplete = microblog.index.isComplete
-        return await cluster.readiness() + [
-            HealthCheck(
-                name: "index-built", isOK: isComplete,
-                detail: isComplete ? "" : "this server still reads what was written before it started")
-        ]
+        let problem: String? =
+            switch microblog.index.view {
+            case .serving, .forbidden: nil
+            case .starting: "this server still reads what was written before it started, which needs a leader"
+            case .loading: "this server is loading its index of posts"
+            case .superseded(let server): "server \(server) has a newer history of this site"
+            case .stopped: "this server is stopping"
+            }
+        return await cluster.readiness() + [HealthCheck("index-built", problem: problem)]
     }
 
     private static func isVerbose(_ context: RequestContext) throws(APIError) -> Bool {

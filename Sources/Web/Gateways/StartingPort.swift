@@ -45,7 +45,13 @@ package final class StartingPort: Sendable {
         case "/livez": .text("ok\n")
         case "/readyz", "/writez", "/stopz":
             .text("[-]started failed: \(reason.withLock { $0 })\nnot ok\n", status: .serviceUnavailable)
-        default: .text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
+        default: Self.unavailable
         }
+    }
+
+    static var unavailable: Response {
+        var response = Response.text("This server is starting. Try again in a moment.\n", status: .serviceUnavailable)
+        response.headers[.retryAfter] = "1"
+        return response
     }
 }

@@ -55,7 +55,7 @@ package final class PreviewFetcher: Sendable {
             }
             while !Task.isCancelled {
                 // Until the index is complete, previews may seem to be missing. No event tells when it is, and a check costs little.
-                while !microblog.index.isComplete, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+                while !microblog.index.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
                 let feed = microblog.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could make these.
                 for post in microblog.previews.latestPosts { look(at: post) }

@@ -163,7 +163,6 @@ package struct MastodonAPI: Sendable {
         for method in Self.methods(like: method) {
             routes.on(method, pattern, by: threads) { context in
                 guard withAnyToken || !context.showsUnknownToken else { throw APIError.invalidToken }
-                try await waitForIndex()
                 return try await Self.inLanguage(of: context) {
                     let parameters = try await Parameters.read(context, upTo: limit)
                     guard !withAnyToken, method != .get, let token = parameters["access_token"], !token.isEmpty,
@@ -215,15 +214,6 @@ package struct MastodonAPI: Sendable {
             problem.message = say(phrase.sentence)
             throw problem
         }
-    }
-
-    /// Waits for the index. A server that has just started knows no lists, filters and markers yet, and apps would believe that there are none.
-    private func waitForIndex() async throws {
-        // Most servers have read everything after these pauses. The pauses grow, because thousands of clients may come back at once.
-        for pause in [10, 20, 40, 80, 160, 320, 640, 730] where !microblog.index.isReady {
-            try await Task.sleep(for: .milliseconds(pause))
-        }
-        guard microblog.index.isReady else { throw BlogError.reading }
     }
 
     /// Adds a route whose response is the same for everybody who is not signed in. The response is cached until

@@ -22,6 +22,9 @@ package struct RequestAdmission: Sendable {
     /// - Throws: 403 for a form of another site; 429 if the caller has sent too many requests; 401 if a page of another site uses the tuplespace with an
     ///   unknown token.
     package func admit(_ context: RequestContext) async throws -> Caller {
+        if !microblog.index.isServing, RouteNeed(context.request.method, context.path) == .nothing {
+            return try await stranger(context)
+        }
         let stage = try await restoreStage(context)
         var caller = try await counted(context)
         if stage == .awaitsAdmin { try await checkIsAdmin(context) }
@@ -32,6 +35,13 @@ package struct RequestAdmission: Sendable {
             throw Self.refusal(ofVisitor: context)
         }
         return caller
+    }
+
+    /// Admits a request without a look at the site's data, so that operators can examine a server that does not serve.
+    private func stranger(_ context: RequestContext) async throws -> Caller {
+        if context.request.method == .post { try OriginCheck.check(context) }
+        if context.options.counting == .byToken { try await checkOtherSite(context) }
+        return Caller(name: context.origin.network)
     }
 
     /// Waits some seconds for a restore to finish. This comes before the caller is identified, because the restore may end their session.

@@ -10,7 +10,6 @@ extension WebPages {
     func addSitePictures(to routes: inout Routes) {
         for (path, isSmall) in [("/site/:picture", false), ("/site/:picture/small", true)] {
             routes.on(.get, path) { context in
-                guard microblog.index.isReady else { throw BlogError.reading }
                 guard let kind = SitePicture.Kind(rawValue: context.parameter("picture")),
                     let picture = microblog.site.look.pictures[kind]
                 else { throw APIError(.notFound, "not-found", "there is no such image") }

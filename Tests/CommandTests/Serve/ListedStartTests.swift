@@ -240,13 +240,60 @@ import Waiting
     @Test("Of two clusters, only one with most listed servers may serve, and an empty server joins neither")
     func choosing() throws {
         let (one, other) = (ClusterStatus(id: ClusterID(1), server: "b"), ClusterStatus(id: ClusterID(2), server: "c"))
-        var clusters = ListedClusters(own: one.id, count: 3)
+        var clusters = ListedClusters(own: one, count: 3)
         clusters.note(["b": .silent, "c": .running(other)])
-        #expect(!clusters.mayServe)
+        #expect(!clusters.isReady)
         clusters.note(["b": .running(one), "c": .silent])
-        #expect(clusters.mayServe && clusters.foreign.map(\.name) == ["c"])
+        #expect(clusters.isReady && clusters.foreign.map(\.name) == ["c"])
         let call = RollCall(names: try names(), answers: ["b": .running(one), "c": .running(other)])
         #expect("\(call.decision)".contains("they serve different sites"))
+    }
+
+    @Test("A recovered server overrules a majority of its former cluster, and a stray one does not")
+    func histories() throws {
+        let server = try names().own.server
+        func status(_ id: UInt64, members: [UInt64], end: UInt64) -> ClusterStatus {
+            var status = ClusterStatus(id: ClusterID(id), server: "a")
+            status.members = members.map { MemberStatus(server.member(id: NodeID($0))) }
+            status.members[0].lastIndex = LogIndex(end)
+            return status
+        }
+        let recovered = status(2, members: [3], end: 1 << 49)
+        // The former cluster may itself come from a recovery.
+        for end: UInt64 in [900, 1 << 48] {
+            let old = status(1, members: [1, 2, 3], end: end)
+            var clusters = ListedClusters(own: old, count: 3, byName: ["b": old, "c": recovered])
+            #expect(clusters.successor == "c" && !clusters.isReady)
+            clusters.note(["c": .silent])
+            #expect(clusters.successor == "c")
+            clusters.note(["c": .running(status(3, members: [9], end: 1 << 49))])
+            #expect(clusters.isReady)
+            #expect(ListedClusters(own: recovered, count: 3, byName: ["a": old, "b": old]).isReady)
+        }
+    }
+
+    @Test("Old volumes that return after a recovery serve nothing, although they are a majority")
+    func oldVolumes() async throws {
+        let base = Ports.base(for: 3)
+        var servers = try (0...2).map { try serve($0, of: 0...2, base) }
+        defer { for server in servers { server.kill() } }
+        for number in 0...2 { try await waitUntilOK("/readyz", at: base + 40 + number) }
+        for server in servers { server.kill() }
+        let recovery = try await Program.run(
+            ["operator", "recover", "--yes", "--data", "s2", "--plan", "s2/plan.json", "--out", "new"], in: directory)
+        try #require(recovery.code == 0, "\(recovery.errors)")
+        servers[2] = try serve(2, of: 0...2, base)
+        try await waitUntilOK("/readyz", at: base + 42)
+        for number in 0...1 { servers[number] = try serve(number, of: 0...2, base) }
+        for number in 0...1 {
+            try await servers[number].waitUntil(says: "Server s2 has the newer history", within: 30)
+            for path in ["/", "/api/v1/timelines/public", "/v1/spaces", "/readyz"] {
+                let reply = Ports.ask(path, port: base + 40 + number)
+                #expect(reply.hasPrefix("HTTP/1.1 503") && reply.contains("server s2"), "\(path)")
+            }
+        }
+        try await servers[2].waitUntil(says: "stop the servers of the former cluster", within: 30)
+        #expect(Ports.ask("/readyz", port: base + 42).hasPrefix("HTTP/1.1 200"))
     }
 
     @Test("The key of a listed server cannot be rotated")

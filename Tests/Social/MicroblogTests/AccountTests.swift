@@ -229,7 +229,7 @@ struct AccountTests {
             let (blog, moment) = test.interrupted()
             let following = Task { await blog.run() }
             defer { following.cancel() }
-            try await eventually("the index is there") { blog.index.isReady }
+            try await eventually("the index is there") { blog.index.isServing }
             moment.set(afterReading: BlogSpaces.credentials) {
                 try await test.microblog.accounts.deleteAccount(of: alice, password: TestMicroblog.password)
             }

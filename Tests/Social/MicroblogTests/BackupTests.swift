@@ -139,7 +139,7 @@ struct BackupTests {
         let test = TestMicroblog { $0.backups = store }
         let running = Task { await test.microblog.run() }
         defer { running.cancel() }
-        try await eventually("the index is there") { test.microblog.index.isReady }
+        try await eventually("the index is there") { test.microblog.index.isServing }
         await test.microblog.backups.look(test.microblog.clock.now)
         #expect(store.made == 0)
         _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)

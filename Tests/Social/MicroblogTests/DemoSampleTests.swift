@@ -10,7 +10,7 @@ struct DemoSampleTests {
     private func running(_ body: () async throws -> Void) async throws {
         let following = Task { await blog.run() }
         defer { following.cancel() }
-        try await eventually("the index is ready") { blog.index.isReady }
+        try await eventually("the index is ready") { blog.index.isServing }
         try await body()
     }
 

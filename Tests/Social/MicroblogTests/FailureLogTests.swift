@@ -70,7 +70,7 @@ struct FailureLogTests {
         settings.log = lines.write
         let other = Microblog(store: store, settings: settings)
         try await test.following(other) {
-            try await eventually("the index is current") { other.index.isCurrent }
+            try await eventually("the index is current") { other.index.isServing }
             store.interruption.refuse { _ in Self.full }
             try await body(other)
         }

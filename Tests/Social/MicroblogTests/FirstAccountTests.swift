@@ -99,7 +99,7 @@ struct FirstAccountTests {
         let test = TestMicroblog()
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
-        try await eventually("the index is there") { test.microblog.index.isReady }
+        try await eventually("the index is there") { test.microblog.index.isServing }
         _ = try await test.store.write(Tuple(right.map { .string($0) }), to: BlogSpaces.topics, key: nil)
         let held = try await test.store.reserve(Template.strings(nil, nil), from: BlogSpaces.topics, for: Self.minute)
         #expect(held.reserved != nil)

@@ -104,7 +104,7 @@ struct FollowingTests {
         let blog = Microblog(store: store)
         let following = Task { await blog.index.follow(store) }
         defer { following.cancel() }
-        try await eventually("the index is there") { blog.index.isReady }
+        try await eventually("the index is there") { blog.index.isServing }
         try await blog.database.catchUp(.local)
         #expect(blog.accounts.counts(of: "a").posts == 2 && store.loads == 1)
     }
@@ -118,23 +118,18 @@ struct FollowingTests {
         }
     }
 
-    @Test("ends the streams of changes after a rebuild, because they lack what happened meanwhile")
+    @Test("stops serving and ends the streams of changes when it loses its feed")
     func gapInChanges() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         let blog = Microblog(store: store)
         let following = Task { await blog.index.follow(store) }
         defer { following.cancel() }
-        try await eventually("the index is there") { blog.index.isCurrent }
+        try await eventually("the index is there") { blog.index.isServing }
         let changes = blog.changes()
-        let postsAtEnd = Mutex<Int?>(nil)
-        let listening = Task {
-            for await _ in changes { Issue.record("the feed lost this change") }
-            postsAtEnd.withLock { $0 = blog.accounts.counts(of: "a").posts }
-        }
-        defer { listening.cancel() }
-        store.counter.overflows.withLock { $0 = true }
+        store.counter.isGone.withLock { $0 = true }
         _ = try await Self.post("missed", store)
-        #expect(try await eventually("the stream ends") { postsAtEnd.withLock { $0 } } == 1)
+        for await _ in changes { Issue.record("the feed lost this change") }
+        #expect(blog.index.view == .loading)
     }
 
     @Test("is rebuilt after its feed overflows, with pauses, and reports the cause")
@@ -144,7 +139,7 @@ struct FollowingTests {
         let (failures, failure) = AsyncStream.makeStream(of: Failure.Code.self)
         let following = Task { await blog.index.follow(store) { failure.yield($0.code) } }
         defer { following.cancel() }
-        try await eventually("the index is there") { blog.index.isReady }
+        try await eventually("the index is there") { blog.index.isServing }
         store.counter.overflows.withLock { $0 = true }
         let began = ContinuousClock.now
         var posts = 0
@@ -160,76 +155,54 @@ struct FollowingTests {
         try await eventually("no post is missing") { blog.accounts.counts(of: "a").posts == posts }
     }
 
-    @Test("keeps callers waiting during a rebuild, but only until a timeout", arguments: [true, false])
-    func waitingForRebuild(isRebuilt: Bool) async throws {
-        let (store, progress) = (InMemoryTupleStore(), IndexProgress())
-        let (state, feed) = try await store.follow(["blog"])
-        progress.begin(at: state.lastPosition, following: feed, isComplete: true)
-        let position = try await Self.post("one", store).position
-        progress.interrupt(timeout: isRebuilt ? .seconds(600) : .milliseconds(10))
-        let waiting = Task {
-            await progress.wait(for: position)
-            return progress.hasReached(position)
-        }
-        if isRebuilt {
-            for _ in 0..<100 { await Task.yield() }
-            progress.begin(at: position, following: feed, isComplete: true)
-        }
-        #expect(await waiting.value == isRebuilt)
-    }
-
-    @Test("keeps serving its old content while it cannot be rebuilt")
-    func unreachable() async throws {
-        let store = InterruptingStore(InMemoryTupleStore())
-        _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
+    @Test("hides a post that it lacks, even if a damaged tuple file still has it")
+    func unknownPost() async throws {
+        let (store, sound) = (InMemoryTupleStore(), InMemoryTupleStore())
+        let id = try await Self.post("deleted", store).id
+        _ = try await sound.take(try await Self.post("deleted", sound).id, from: "blog")
         let blog = Microblog(store: store)
-        let following = Task { await blog.run() }
+        let following = Task { await blog.index.follow(sound) }
         defer { following.cancel() }
-        try await eventually("the index is there") { blog.index.isReady }
-        store.counter.isGone.withLock { $0 = true }
-        // Ends the streams, and none begins.
-        _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "two"), to: "blog", key: nil)
-        for _ in 0..<50 {
-            // In all longer than it waits before it begins anew.
-            try await Task.sleep(for: .milliseconds(5))
-            #expect(blog.index.isReady && blog.accounts.counts(of: "a").posts >= 1)
-        }
+        try await eventually("the index is there") { blog.index.isServing }
+        #expect(try await blog.timelines.statuses([id], for: nil).isEmpty)
     }
 
-    @Test("is built once the server has caught up, or from incomplete data if there is no leader")
-    func behind() async throws {
+    @Test("is built only once the server has caught up with a leader", arguments: [Failure.Code.busy, .noLeader])
+    func behind(trouble: Failure.Code) async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
         let blog = Microblog(store: store)
-        store.counter.trouble.withLock { $0.code = .busy }
+        store.counter.trouble.withLock { $0.code = trouble }
         let following = Task { await blog.run() }
         defer { following.cancel() }
         try await eventually("it has asked again") { store.counter.trouble.withLock { $0.count } > 3 }
-        #expect(!blog.index.isReady && store.loads == 0)
-        store.counter.trouble.withLock { $0.code = .noLeader }
-        try await eventually("it is made of what is there") { blog.index.isReady }
-        #expect(!blog.index.isComplete && blog.accounts.counts(of: "a").posts == 1)
+        #expect(blog.index.view == .starting && store.loads == 0)
+        await expectProblem(.notReady) { _ = try await blog.database.confirmView() }
         store.counter.trouble.withLock { $0.code = nil }
-        try await eventually("it is made of everything") { blog.index.isComplete }
+        try await eventually("it is made of everything") { blog.index.isServing }
         #expect(blog.accounts.counts(of: "a").posts == 1)
     }
 
-    @Test("is rebuilt from complete data after it had to be rebuilt without a leader")
+    @Test("is rebuilt without a leader in a running server, and serves, but is not confirmed")
     func anewWithoutLeader() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
         let blog = Microblog(store: store)
         let following = Task { await blog.run() }
         defer { following.cancel() }
-        try await eventually("it is made of everything") { blog.index.isComplete }
+        try await eventually("it is made of everything") { blog.index.isServing }
         store.counter.trouble.withLock { $0.code = .noLeader }
         store.counter.isGone.withLock { $0 = true }
         // Ends the stream, and none begins.
         _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
-        try await eventually("it hears nothing") { !blog.index.progress.isFollowing }
+        try await eventually("it hears nothing") { !blog.index.isServing }
         store.counter.isGone.withLock { $0 = false }
-        try await eventually("it is made of what is there") { store.loads == 2 }
+        try await eventually("it serves again") { blog.index.isServing }
+        #expect(blog.accounts.counts(of: "a").posts == 1)
+        await #expect(throws: Failure.self) { try await blog.database.confirmView() }
         store.counter.trouble.withLock { $0.code = nil }
-        try await eventually("it is made of everything again") { store.loads == 3 }
+        let written = try await Self.post("two", store).position
+        #expect(try await blog.database.confirmView() >= written)
+        #expect(blog.index.hasReached(written))
     }
 
     @Test("keeps nobody waiting if a policy does not let the server read")
@@ -239,8 +212,8 @@ struct FollowingTests {
         let blog = Microblog(store: store)
         let following = Task { await blog.run() }
         defer { following.cancel() }
-        try await eventually("there is nothing to wait for") { blog.index.isComplete }
-        #expect(!blog.index.isReady)
+        try await eventually("there is nothing to wait for") { blog.index.view.isSettled }
+        #expect(!blog.index.isServing)
     }
 
     @Test("has every committed post after a linearizable catch-up, however late the events arrive")

@@ -236,7 +236,7 @@ struct NotificationTests {
             // A server that hears of it only after it tried once.
             let behind = Microblog(store: test.store)
             try await test.following(behind) {}
-            try await eventually("it hears nothing more") { !behind.index.progress.isFollowing }
+            try await eventually("it hears nothing more") { !behind.index.isServing }
             let first = try await blog.notifications.setMarker(.home, to: 9, as: carol)
             await expectProblem(.conflict) {
                 _ = try await behind.notifications.setMarker(.home, to: 8, as: carol) {

@@ -86,7 +86,7 @@ struct PictureTests {
             let next = Microblog(store: test.store)
             let following = Task { await next.run() }
             defer { following.cancel() }
-            try await eventually("the next one is ready") { next.index.isReady }
+            try await eventually("the next one is ready") { next.index.isServing }
             for blog in [blog, next] { #expect(try await blog.pictures.picture(image.id, key: nil, for: nil) == nil) }
             #expect(try await blog.timelines.history(of: id, for: nil).allSatisfy { $0.details.images.isEmpty })
         }

@@ -221,7 +221,7 @@ struct RaceTests {
         let test = TestMicroblog()
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
-        try await eventually("the index is there") { test.microblog.index.isReady }
+        try await eventually("the index is there") { test.microblog.index.isServing }
         let old = try await test.microblog.database.clusterSecret()
         let other = test.interrupted().microblog
         _ = try await other.accounts.setUp(name: "alice", password: TestMicroblog.password)

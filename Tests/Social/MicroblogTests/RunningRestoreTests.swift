@@ -30,7 +30,7 @@ struct RunningRestoreTests {
             try await eventually("the site is closed") { try await blog.access.confirmClosed() }
             let seen = try? await test.raw(nil).count(.strings(nil, nil, nil, nil, nil), in: BlogSpaces.accounts).count
             #expect(seen ?? 0 == 0)
-            #expect(!blog.index.isReady)
+            #expect(!blog.index.isServing)
         }
     }
 

@@ -67,6 +67,26 @@ struct SpellingTests {
         }
     }
 
+    @Test("A hashtag is spelled as in its oldest remaining post, also in a new index")
+    func oldestSpelling() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let spellings = ["Apple", "apple", "APPLE", "Apple", "aPPle", "apple"]
+            var posts: [TupleID] = []
+            for (place, name) in spellings.enumerated() {
+                let draft = place % 2 == 0 ? Draft(message: "#\(name) #applE") : Draft(message: "hi", topic: name)
+                posts.append(try await blog.posts.post(draft, as: bob))
+            }
+            for (post, name) in zip(posts, spellings) {
+                let rebuilt = Microblog(store: test.store)
+                try await test.following(rebuilt) {
+                    for server in [blog, rebuilt] { #expect(server.index.read { $0.topics["apple"]?.name } == name) }
+                }
+                _ = try await blog.posts.delete(post, as: bob)
+            }
+        }
+    }
+
     @Test("People are found by any spelling of their name, and an invisible display name counts as empty")
     func people() async throws {
         #expect(

@@ -45,7 +45,7 @@ struct TestMicroblog {
         let test = TestMicroblog(clock: clock, memoryLimit: memoryLimit, level: level, configure)
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
-        try await eventually("the index is there") { test.microblog.index.isReady }
+        try await eventually("the index is there") { test.microblog.index.isServing }
         _ = try await test.microblog.accounts.setUp(name: "alice", password: password)
         for name in ["bob", "carol", "mallory"] as [AccountName] {
             _ = try await test.microblog.accounts.create(name: name, password: password, role: .user, by: "a test")
@@ -60,8 +60,7 @@ struct TestMicroblog {
     ) async throws {
         let following = Task { await blog.index.follow(late ?? store) }
         defer { following.cancel() }
-        // An index that followed before is ready at once, but out of date.
-        try await eventually("the other index follows the log") { blog.index.progress.isFollowing }
+        try await eventually("the other index follows the log") { blog.index.isServing }
         try await body()
         following.cancel()
         await following.value

@@ -135,7 +135,7 @@ private func isWhole(_ store: any SharedTupleStore) -> Bool {
 /// A store whose server can lose the majority: then its users can do nothing, but the server keeps its local data.
 final class BreakableStore: SharedTupleStore, TupleStoreWrapper {
     private let inner = InMemoryTupleStore()
-    var base: any TupleStore { inner }
+    var base: any TupleStore { acting(as: .anonymous) }
     let isBroken = Mutex(false)
 
     func acting(as credential: Credential) -> any TupleStore {

@@ -191,7 +191,7 @@ struct FederationDocumentTests {
     func startingServer() async throws {
         let store = BreakableStore()
         store.isBroken.withLock { $0 = true }
-        try await withServer(store: store) { client in
+        try await withServer(store: store, configured: { $0.microblog.viewPatience = .zero }) { client in
             let name = "/.well-known/webfinger?resource=acct:ada@127.0.0.1"
             let answer = try await client.get(name)
             #expect(answer.status == 503)

@@ -122,7 +122,7 @@ final class RestorableSite {
         let observer = Microblog(store: store, settings: Microblog.Settings())
         let following = Task { [store] in await observer.index.follow(store) }
         defer { following.cancel() }
-        try await eventually("the index is complete") { observer.index.isComplete }
+        try await eventually("the index is complete") { observer.index.isServing }
         let later = try await observer.restoring.latestState().encoded(try await observer.database.clusterSecret())
         pass(milliseconds: Self.downtime)
         restores += 1

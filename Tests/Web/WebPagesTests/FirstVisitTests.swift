@@ -34,7 +34,7 @@ struct FirstVisitTests {
         let blog = Microblog(store: store)
         let running = Task { await blog.run() }
         defer { running.cancel() }
-        try await eventually("the index is ready") { blog.index.isReady }
+        try await eventually("the index is ready") { blog.index.isServing }
         for post in try DemoSample().threads.suffix(12) { try await writeText(of: post, replyingTo: nil, to: blog) }
         try await withServer(store: store) { client in
             var sum = 0

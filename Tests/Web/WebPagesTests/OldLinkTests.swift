@@ -11,7 +11,7 @@ struct OldLinkTests {
             let blog = Microblog(store: site.queue.database.store)
             let following = Task { await blog.index.follow(blog.database.store) }
             defer { following.cancel() }
-            try await eventually("the index is complete") { blog.index.isComplete }
+            try await eventually("the index is complete") { blog.index.isServing }
             try await body(site, blog)
         }
     }

@@ -115,7 +115,7 @@ struct RenderedPostTests {
         let blog = Microblog(store: InMemoryTupleStore())
         let running = Task { await blog.run() }
         defer { running.cancel() }
-        try await eventually("the index is ready") { blog.index.isReady }
+        try await eventually("the index is ready") { blog.index.isServing }
         var users: [SignedInUser] = []
         for name in ["ann", "bob", "cy"] {
             let user = try await blog.demoAccounts.signIn(AccountName(name))

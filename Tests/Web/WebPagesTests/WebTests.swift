@@ -211,9 +211,9 @@ struct WebTests {
 
     @Test("still shows posts without a majority, with a warning, and keeps the text that could not be posted")
     func noLeader() async throws {
-        let store = FailingStore(code: .noLeader, known: InMemoryTupleStore())
+        let store = BreakableStore()
         try await withServer(store: store, cluster: FakeCluster(leader: nil)) { client in
-            try await eventually("the posts are read") { try await client.get("/").status == 200 }
+            store.isBroken.withLock { $0 = true }
             let page = try await client.get("/")
             #expect(page.status == 200 && page.body.contains("This server cannot reach a majority of the cluster."))
             let reply = try await client.form("/posts", fields("kept text"))
@@ -224,8 +224,9 @@ struct WebTests {
             #expect(try await client.get("/cluster").body.contains("Choosing a leader"))
         }
         // The leader is lost between the look at the cluster and the read.
+        store.isBroken.withLock { $0 = false }
         try await withServer(store: store) { client in
-            try await eventually("the posts are read") { try await client.get("/").status == 200 }
+            store.isBroken.withLock { $0 = true }
             let page = try await client.get("/")
             #expect(page.body.contains("This server cannot reach a majority of the cluster."))
         }

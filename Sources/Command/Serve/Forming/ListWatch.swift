@@ -6,8 +6,8 @@ import Synchronization
 
 /// Keeps checking that all listed servers belong to one cluster. After a restore or a recovery, servers that kept their data go on as the former one.
 ///
-/// If there are two clusters, only one that has most of the listed servers stays ready. So a load balancer never serves two sites, and one stray server
-/// does not take the site down.
+/// A cluster that a recovery has superseded serves nothing. Of two unrelated clusters, only one that has most of the listed servers stays ready. So a
+/// load balancer never serves two sites, and one stray server does not take the site down.
 final class ListWatch: Sendable {
     private static let interval = Duration.seconds(2)
     private static let warningInterval = Duration.seconds(60)
@@ -27,9 +27,10 @@ final class ListWatch: Sendable {
     var problem: String? { latestProblem.withLock { $0 } }
 
     /// Runs until the task is cancelled, or this server turns out to be replaced.
+    /// - Parameter found: is called after each round with the listed server that has a newer history, if any.
     /// - Returns: whether the cluster has another member under this server's name. Its leader no longer tells such a server that it was removed.
-    func run() async -> Bool {
-        var clusters = ListedClusters(own: server.cluster, count: names.all.count)
+    func run(found: (_ successor: String?) -> Void) async -> Bool {
+        var clusters = ListedClusters(own: server.status.cluster, count: names.all.count)
         var warned: (text: String, at: ContinuousClock.Instant)?
         repeat {
             // Messages of other clusters are dropped, so a member that was heard just now needs no question.
@@ -40,12 +41,15 @@ final class ListWatch: Sendable {
                 names.others.filter { heard.contains($0.server.name) },
                 names.others.filter { !heard.contains($0.server.name) }
             )
-            for entry in known { clusters.byName[entry.server.name] = server.cluster }
+            for entry in known { clusters.byName[entry.server.name] = status.cluster }
             let call = await RollCall.take(names, asking: unknown)
             if let theirs = call.cluster, Self.isReplaced(status, in: theirs) { return true }
+            clusters.own = status.cluster
             clusters.note(call.answers)
+            server.setSuccessor(clusters.successor)
+            found(clusters.successor)
             let warning = clusters.warning(list: names.listSetting)
-            latestProblem.withLock { $0 = clusters.mayServe ? nil : warning }
+            latestProblem.withLock { $0 = clusters.isReady ? nil : warning }
             server.note(foreignServers: clusters.foreign.map(\.name))
             if let warning, warned.map({ $0.text != warning || .now - $0.at >= Self.warningInterval }) ?? true {
                 log.logger.error("\(warning)")
@@ -63,36 +67,5 @@ final class ListWatch: Sendable {
         own.isMember && theirs.id == own.cluster.id && theirs.leader == theirs.server
             && theirs.own?.commitIndex ?? .zero > own.last
             && theirs.members.contains { $0.name == own.cluster.server && $0.id != own.node }
-    }
-}
-
-/// The cluster of each other listed server, by its last answer. A silent server keeps its data, so its last answer still holds.
-struct ListedClusters {
-    let own: ClusterID
-    /// The number of listed servers, including this one.
-    let count: Int
-    var byName: [String: ClusterID] = [:]
-
-    mutating func note(_ answers: [String: RollCall.Answer]) {
-        for (name, answer) in answers {
-            switch answer {
-            case .running(let status): byName[name] = status.id
-            case .empty: byName[name] = nil
-            case .silent, .otherKey: break
-            }
-        }
-    }
-
-    var foreign: [(name: String, cluster: ClusterID)] {
-        byName.filter { $0.value != own }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
-
-    var mayServe: Bool { foreign.isEmpty || 1 + byName.values.count { $0 == own } > count / 2 }
-
-    func warning(list: String) -> String? {
-        guard !foreign.isEmpty else { return nil }
-        let others = foreign.map { "server \($0.name) of \(list) belongs to cluster \($0.cluster)" }
-        return
-            "\(others.joined(separator: ", ")), and this one to \(own), so they serve different sites: stop the servers of the unwanted cluster, and empty their data directories"
     }
 }

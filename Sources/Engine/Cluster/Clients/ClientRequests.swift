@@ -34,6 +34,8 @@ final class ClientRequests {
     var awaitsRestore = false
     /// Whether this server began with restored data. It then serves clients without a token meanwhile, so that operators can inspect the tuples.
     var isRestored = false
+    /// The server that has continued this cluster's history after a recovery. Reads here would be outdated, and writes would be lost.
+    var successor: String?
     private(set) var count: UInt64 = 0
     private(set) var malformed: UInt64 = 0
 
@@ -58,6 +60,11 @@ final class ClientRequests {
                         "\(FrameLimits.requestsPerConnection) requests wait on this connection, which is the limit"
                     )),
                 at: replica.position)
+        }
+        if let successor, !connection.isOperator, [.command, .query, .subscribe].contains(request.kind) {
+            let failure = Failure(
+                .noLeader, "this server has outdated data: the cluster was recovered at server \(successor)")
+            return replies.answer(connection, request.id, .failed(failure), at: replica.position)
         }
         if awaitsRestore, !connection.isOperator, needsData(request, from: connection) {
             return replies.answer(connection, request.id, .failed(.awaitsRestore), at: replica.position)

@@ -106,6 +106,8 @@ final class LocalClient: Sendable {
     let state = Mutex(State())
     let inbox: ReplicaInbox
     let feeds = ChangeQueues()
+    /// The replica's position at the last call of `onReplica`.
+    let lastRead = Mutex(Position(index: 0, ordinal: 0))
 
     init(inbox: ReplicaInbox) {
         self.inbox = inbox
@@ -274,7 +276,9 @@ final class LocalClient: Sendable {
                 } catch {
                     reply = .failed(error)
                 }
-                deliver(token.rawValue, Answer(reply: reply, position: replica.position))
+                let position = replica.position
+                lastRead.withLock { $0 = position }
+                deliver(token.rawValue, Answer(reply: reply, position: position))
             }
         }
         _ = try answer.get()

@@ -1,3 +1,4 @@
+import Synchronization
 import TupleSpace
 
 /// The replicated tuplespace for the gateways of this process.
@@ -7,6 +8,9 @@ public struct LocalTupleStore: SharedTupleStore {
     var rightsLog = RightsLog()
 
     public var clock: ClusterClock { client.clock }
+
+    /// No tuple that `find` has returned is newer than this position.
+    package var foundPosition: Position { client.lastRead.withLock { $0 } }
 
     public func acting(as credential: Credential) -> any TupleStore {
         LocalTupleStore(client: client, credential: credential, rightsLog: rightsLog)

@@ -254,6 +254,9 @@ public final class Server: Sendable {
     /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
     package func setAwaitsRestore(_ awaits: Bool) { inbox.post(.awaitsRestore(awaits)) }
 
+    /// Does the same because the named server has a newer history; nil serves them again.
+    package func setSuccessor(_ name: String?) { inbox.post(.successor(name)) }
+
     /// Makes this server hand over its leadership while its gateways refuse their clients.
     /// - Parameter serve: called on the replica thread, several times a second.
     package func watchGateways(_ serve: @escaping @Sendable () -> Bool) { inbox.post(.watchGateways(serve)) }

@@ -11,7 +11,7 @@ package struct AccessService: BlogService {
 
     /// Like `isClosed`, but also right while the index is being built.
     package func confirmClosed() async throws -> Bool {
-        if index.isCurrent { return isClosed }
+        if index.isServing { return isClosed }
         return try await read(.local) == .closed
     }
 

@@ -44,7 +44,7 @@ package struct AutoDeletionService: BlogService {
     package func forecast(_ rule: AutoDeletionRule, for name: AccountName) async throws -> Forecast {
         try check(rule)
         try await database.catchUp(.linearizable)
-        guard index.isComplete else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         return count(rule, of: name, confirmed: .max)
     }
 

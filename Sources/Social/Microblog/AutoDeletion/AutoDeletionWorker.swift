@@ -29,7 +29,7 @@ struct AutoDeletionWorker: BlogService {
 
     /// Does a round if one is due. A site without rules writes nothing.
     func round() async throws {
-        guard index.isCurrent, let now = clock.certainNow, !rules(at: now).isEmpty else { return }
+        guard index.isServing, let now = clock.certainNow, !rules(at: now).isEmpty else { return }
         let claim = Claim(.autoDeletion, of: database)
         guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }
         try await database.catchUp(.local)

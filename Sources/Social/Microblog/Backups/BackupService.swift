@@ -188,7 +188,7 @@ package final class BackupService: BlogService {
     private func watchLastBackup(every pause: Duration) async {
         repeat {
             await watch?.check(within: timeout)
-            if index.isComplete, let now = clock.certainNow { await replaceLostBackup(now) }
+            if index.view.isSettled, let now = clock.certainNow { await replaceLostBackup(now) }
         } while await Task.pause(for: pause)
     }
 
@@ -198,7 +198,7 @@ package final class BackupService: BlogService {
         while await Task.pause(for: pause) {
             pause = .seconds(60)
             // Without the clocks of a majority, the time may be wrong.
-            if index.isComplete, let now = clock.certainNow { await body(now) }
+            if index.view.isSettled, let now = clock.certainNow { await body(now) }
         }
     }
 

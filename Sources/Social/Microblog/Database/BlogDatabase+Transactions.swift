@@ -41,6 +41,7 @@ extension BlogDatabase {
             () async -> Result<BlogTransaction.Receipt?, Failure> in
             do throws(Failure) {
                 let (done, position) = try await store.run(whole, key: key)
+                if done != nil { RequestScope.noteWrite() }
                 return .success(done.map { BlogTransaction.Receipt(results: $0.results, position: position) })
             } catch {
                 return .failure(error)

@@ -10,6 +10,8 @@ package final class BlogDatabase: Sendable {
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package let clock: ClusterClock
     package let index: BlogIndex
+    /// See `Microblog.Settings.foundPosition`.
+    let foundPosition: (@Sendable () -> Position)?
     let log: FailureLog
     /// See `Feature`.
     let featureLevel: @Sendable () -> UInt32?
@@ -17,11 +19,13 @@ package final class BlogDatabase: Sendable {
 
     init(
         store: any SharedTupleStore, index: BlogIndex, log: FailureLog,
+        foundPosition: (@Sendable () -> Position)? = nil,
         featureLevel: @escaping @Sendable () -> UInt32?
     ) {
         self.featureLevel = featureLevel
         self.store = store
         self.index = index
+        self.foundPosition = foundPosition
         self.log = log
         clock = store.clock
     }

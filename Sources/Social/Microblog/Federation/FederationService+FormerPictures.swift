@@ -14,7 +14,7 @@ extension FederationService {
 
     /// The picture with this URL; nil if no account or post showed it when they were listed.
     package func picture(formerlyAt url: String) async throws -> ProxiedPicture? {
-        guard index.isComplete else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         let listing = memory.pictureSubjects.withLock { known in
             if let known, known.end > .now { return known.listing }
             let listing = Task { try await pictureSubjects() }

@@ -49,7 +49,7 @@ extension FederationService: KnownState {
 
     package func hasAsked(_ name: String, toFollow other: String) -> Bool {
         // A server that has just started does not know all follows. `accept` asks the cluster.
-        guard index.isCurrent else { return isLocalUser(name) }
+        guard index.isServing else { return isLocalUser(name) }
         let (name, other) = (AccountName(name), AccountName(other))
         return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
     }

@@ -5,7 +5,7 @@ import TupleSpace
 extension FederationService {
     /// The readers of a remote picture; nil if this site no longer shows it.
     package func visibility(of picture: ProxiedPicture) async throws -> Visibility? {
-        guard index.isComplete else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         if let account = index.read({ $0.federation.account(id: picture.subject) }) {
             if !account.remoteEmoji.isEmpty, account.remote?.emoji.contains(where: { $0.url == picture.url }) == true {
                 return .public

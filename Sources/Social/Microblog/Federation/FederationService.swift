@@ -21,7 +21,7 @@ package struct FederationService: BlogService {
     func state(in endpoint: FederationEndpoint) -> FederationState {
         guard let (id, setting) = index.read({ $0.federation.setting }), let site = setting.site else {
             // Other instances would take a wrong "off" as permanent.
-            return index.isComplete ? .off : .paused(.starting)
+            return index.isServing ? .off : .paused(.starting)
         }
         let isCopy = setting.isCopy(in: endpoint.cluster)
         if setting.state == .off {

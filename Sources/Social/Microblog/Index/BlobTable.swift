@@ -65,7 +65,7 @@ struct IndexedBlobs: ReferredBlobs {
 
     weak var index: BlogIndex?
 
-    var isCurrent: Bool { index?.isCurrent ?? false }
+    var isCurrent: Bool { index?.isServing ?? false }
 
     func contains(_ id: BlobID) -> Bool { index?.read { $0.media.blobs.contains(id) } ?? false }
 

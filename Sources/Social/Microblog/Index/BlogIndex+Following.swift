@@ -19,17 +19,8 @@ extension BlogIndex {
 
     /// After an index has followed the log for this time, a failure has nothing to do with earlier ones.
     private static let steadyTime = Duration.seconds(10)
-    /// How long after the end of a feed callers wait for the rebuilt index. Later they get the old one.
-    private static let rebuildTimeout = Duration.seconds(2)
 
-    /// Waits until the index has applied the log up to a position that this server's store has returned.
-    ///
-    /// Returns early before the first build, and if a rebuild takes long. Callers that must not use an older index check `hasReached`.
-    func wait(for position: Position) async { await progress.wait(for: position) }
-
-    func hasReached(_ position: Position) -> Bool { progress.hasReached(position) }
-
-    /// Builds the index, and keeps it up to date until the task is cancelled. After a failure it starts again, and the old index stays in use.
+    /// Builds the index, and keeps it up to date until the task is cancelled. After a failure it starts again, and does not serve meanwhile.
     /// - Parameter failed: is called with the cause of each failure.
     package func follow(_ store: any SharedTupleStore, failed: (Failure) -> Void = { _ in }) async {
         let store = store.acting(as: .user(BlogSpaces.server))
@@ -37,24 +28,20 @@ extension BlogIndex {
         while !Task.isCancelled {
             var loading: (start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
             do throws(Failure) {
-                if let current = try await positionOfCluster(store) {
+                let floor = try await awaitFloor(of: store)
+                if view != .forbidden { interrupt(.loading) }
+                var next: IndexBuild?
+                do {
                     let began = ContinuousClock.now
-                    var next = try await load(from: store, upTo: current)
-                    loading = (began, .now)
-                    while let build = next.take() {
-                        next = try await follow(begin(build, isComplete: true), rebuildingFrom: store)
-                    }
-                } else {
-                    // An index that was built without a leader is meant to be replaced soon.
-                    pauses.reset()
-                    try await follow(untilLeaderOf: store)
+                    defer { loading = (began, .now) }
+                    next = try await load(from: store, upTo: floor)
                 }
+                while let build = next.take() { next = try await follow(begin(build), rebuildingFrom: store) }
+                interrupt(.stopped)
             } catch {
-                // A policy keeps the servers from reading the microblog's tuples, so nobody must wait for them.
-                if error.code == .notAllowed { progress.complete() }
+                interrupt(error.code == .notAllowed ? .forbidden : progress.hasBegun ? .loading : .starting)
                 if !Task.isCancelled { failed(error) }
             }
-            progress.interrupt(timeout: Self.rebuildTimeout)
             if let loading, ContinuousClock.now - loading.end > Self.steadyTime { pauses.reset() }
             // Without a cluster, each attempt fails at once. And under load, a server must not spend more than half of its time on loading.
             let next = ContinuousClock.now + pauses.next()
@@ -62,18 +49,35 @@ extension BlogIndex {
             try? await Task.sleep(until: loading.map { max(next, $0.end + ($0.end - $0.start)) } ?? next)
         }
         keeper?.enter(.stopped)
-        progress.end()
+        interrupt(.stopped)
+    }
+
+    /// Stops serving, and ends the streams, so that their clients go to another server.
+    private func interrupt(_ state: ViewState) {
+        let wasServing = isServing
+        progress.interrupt(state)
+        if wasServing, state != .stopped { changeFeed.interrupt() }
     }
 
     /// Waits until this server has applied everything that the cluster has, which may be a lot after a restart. The index is then built from the
     /// state, and not event by event.
-    /// - Returns: nil if there is no leader. The index is then built from what this server has now.
-    private func positionOfCluster(_ store: any TupleStore) async throws(Failure) -> Position? {
-        do throws(Failure) {
-            return try await position(of: store, .linearizable)
-        } catch {
-            guard error.code == .noLeader else { throw error }
-            return nil
+    ///
+    /// Only a leader knows how much an earlier process may have shown. Later, this server's own tuples are enough, because they never go back.
+    /// - Returns: the position that the index must reach before it serves.
+    private func awaitFloor(of store: any TupleStore) async throws(Failure) -> Position {
+        var warning: ContinuousClock.Instant? = .now + .seconds(2)
+        while true {
+            do throws(Failure) {
+                return try await position(of: store, .linearizable)
+            } catch {
+                guard error.code == .noLeader else { throw error }
+                if progress.hasBegun { return try await position(of: store, .local) }
+                // The request itself waits for a leader. The pause is for requests that are refused at once.
+                guard await Task.pause(for: .milliseconds(50)) else { throw error }
+            }
+            guard let due = warning, due < .now else { continue }
+            warning = nil
+            keeper?.tell("pages and apps get 503 until this server has caught up with a leader")
         }
     }
 
@@ -99,25 +103,31 @@ extension BlogIndex {
             }
         }
         keeper?.enter(.building)
-        return try await IndexBuild.building(self, from: store, isComplete: true)
+        return try await buildAnew(from: store)
+    }
+
+    /// Builds an index from all tuples, and adds the changes that were made meanwhile.
+    private func buildAnew(from store: any TupleStore) async throws(Failure) -> IndexBuild? {
+        let build = try await IndexBuild.building(self, from: store)
+        return try await build?.catchUp(to: try await position(of: store, .local)) == true ? build : nil
     }
 
     /// Replaces the index.
     /// - Returns: the changes after the new one.
-    private func begin(_ build: IndexBuild, isComplete: Bool) -> any ChangeFeed {
-        adopt(build.takeState(), isComplete: isComplete)
+    private func begin(_ build: IndexBuild) -> any ChangeFeed {
+        adopt(build.takeState())
         // The new index has the changes since the last feed ended, but no stream has them.
-        if progress.isComplete { changeFeed.interrupt() }
-        progress.begin(at: build.position, following: build.feed, isComplete: isComplete)
+        if progress.hasBegun { changeFeed.interrupt() }
+        progress.begin(at: build.position, following: build.feed)
         return build.feed
     }
 
     /// Applies each batch under one lock, so that no reader sees a part of a transaction.
     /// - Parameter rebuild: is called while an operator wants a new index.
-    private func apply(_ feed: any ChangeFeed, rebuild: () -> Void = {}) async throws(Failure) {
+    private func apply(_ feed: any ChangeFeed, rebuild: () -> Void) async throws(Failure) {
         if read(\.rebuildRequests.isPending) { rebuild() }
         try await IndexSaver.saving(self, following: feed) { saver throws(Failure) in
-            while let batch = try await feed.next() {
+            while let batch = try await nextBatch(of: feed) {
                 var backlog = IndexStore.Backlog.small
                 if !batch.events.isEmpty {
                     if saver != nil { readAhead(for: batch.events) }
@@ -130,6 +140,16 @@ extension BlogIndex {
                 progress.reached(batch.position)
                 await saver?.applied(upTo: batch.position.index, backlog: backlog)
             }
+        }
+    }
+
+    /// Stops serving as soon as the feed fails, because the last save may take long.
+    private func nextBatch(of feed: any ChangeFeed) async throws(Failure) -> EventBatch? {
+        do throws(Failure) {
+            return try await feed.next()
+        } catch {
+            interrupt(.loading)
+            throw error
         }
     }
 
@@ -165,28 +185,12 @@ extension BlogIndex {
     private func buildSuccessor(from store: any TupleStore) async -> IndexBuild? {
         repeat {
             do throws(Failure) {
-                let build = try await IndexBuild.building(self, from: store, isComplete: true)
-                return try await build?.catchUp(to: try await position(of: store, .local)) == true ? build : nil
+                return try await buildAnew(from: store)
             } catch {
                 log.record(error, failingTo: "rebuild the index")
             }
         } while await Task.pause(for: Self.steadyTime)
         return nil
-    }
-
-    /// Builds an index from what this server has, and follows it until there is a leader. The index is loaded again then, even if an earlier one
-    /// was complete: only then does the blob store hear which pictures are needed.
-    private func follow(untilLeaderOf store: any TupleStore) async throws(Failure) {
-        try await Self.first { [self] () throws(Failure) in
-            guard let build = try await IndexBuild.building(self, from: store, isComplete: false) else { return }
-            try await apply(begin(build, isComplete: false))
-        } or: { [self] () throws(Failure) in
-            // The request itself waits for a leader. The pause is for requests that are refused at once. Each failure means "not yet".
-            var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
-            while !Task.isCancelled, (try? await position(of: store, .linearizable)) == nil {
-                try? await Task.sleep(for: pauses.next())
-            }
-        }
     }
 
     /// Runs two jobs until one ends. Then it cancels the other one, and waits for it.
@@ -205,17 +209,5 @@ extension BlogIndex {
         }
         guard let result else { preconditionFailure("the group has two tasks") }
         return try result.get()
-    }
-}
-
-extension BlogDatabase {
-    /// Waits until the index has everything that the cluster (`linearizable`) or this server (`local`) had applied before the call. Returns early
-    /// in the same cases as `BlogIndex.wait(for:)`.
-    /// - Returns: the position that it waited for.
-    @discardableResult
-    package func catchUp(_ consistency: Consistency) async throws(Failure) -> Position {
-        let position = try await index.position(of: server, consistency)
-        await index.wait(for: position)
-        return position
     }
 }

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// Decides who may read which post, and who wants to. All lists, threads, searches, feeds, streams, notifications and counts use these functions.
 extension BlogIndex.State {
-    /// Returns a test whether a reader may know of a post or boost. Lists skip the others without a gap.
+    /// Returns a test whether a reader may know of a post or boost. Lists skip the others without a gap. Nobody may read a post that the index lacks.
     /// - Parameters:
     ///   - reader: nil for a visitor who is not signed in.
     ///   - despiteBlocks: whether to ignore blocks between the reader and the author.
@@ -42,7 +42,7 @@ extension BlogIndex.State {
         if members.access == .closed, !readerContext.isMember { return false }
         let boost = facts.boosts[id]
         let post = boost?.post ?? id
-        guard let place = posts[post] else { return true }
+        guard let place = posts[post] else { return false }
         let (author, booster) = (Int(place.author), boost.map { Int($0.by) })
         if let reader = readerContext.reader, !despiteBlocks {
             if isBlocked(author, reader, readerContext.person) { return false }

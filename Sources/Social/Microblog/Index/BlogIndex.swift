@@ -139,7 +139,7 @@ package final class BlogIndex: Sendable {
     private let referring = Mutex(())
     /// See `Microblog.Settings.onAbsentIndexRead`.
     private let onAbsentRead: (@Sendable (String) -> Void)?
-    let progress = IndexProgress()
+    let progress: IndexProgress
     let changeFeed = BlogChanges()
     /// Nil for an index that is only in memory.
     let keeper: IndexKeeper?
@@ -148,8 +148,9 @@ package final class BlogIndex: Sendable {
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     init(
         blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(), keeper: IndexKeeper? = nil,
-        log: FailureLog = FailureLog(), onAbsentRead: (@Sendable (String) -> Void)? = nil
+        log: FailureLog = FailureLog(), patience: Duration = .zero, onAbsentRead: (@Sendable (String) -> Void)? = nil
     ) {
+        progress = IndexProgress(patience: patience)
         self.keeper = keeper
         self.log = log
         self.onAbsentRead = onAbsentRead
@@ -202,26 +203,21 @@ package final class BlogIndex: Sendable {
 
     /// Like `read`, for code that commands run, too. Returns nil in a program without an index.
     func readIfPresent<Result: Sendable>(_ body: (State) -> Result?) -> Result? {
-        onAbsentRead == nil ? read(body) : nil
+        isAbsent ? nil : read(body)
     }
 
-    /// False until the index has been built for the first time. Until then, it is incomplete.
-    package var isReady: Bool { progress.hasBegun }
-
-    /// False until the index has been built from everything that the cluster had when this server started. Then it stays true.
-    package var isComplete: Bool { progress.isComplete }
-
-    /// Whether the index is complete and learns of changes at once. False while it is being built anew.
-    package var isCurrent: Bool { progress.isComplete && progress.isFollowing }
+    /// Whether this is a program without an index.
+    var isAbsent: Bool { onAbsentRead != nil }
 
     /// The user whose session has a token with this digest. Nil also while this server does not hear of sessions that end.
     package func user(by digest: TokenDigest) -> SignedInUser? {
-        guard progress.isFollowing else { return nil }
+        guard isServing else { return nil }
         return read { state in
             // The sessions of a suspended user end only a moment after the suspension.
             guard let session = state.accounts.sessions[digest], let account = state.accounts[session.name.key],
                 account.standing == .active
             else { return nil }
+            RequestScope.note(session: digest)
             var user = SignedInUser(account: account, session: session)
             user.lacksSecondFactor = session.kind == .browser && state.settings.factors.isUnmet(by: account)
             return user
@@ -229,22 +225,20 @@ package final class BlogIndex: Sendable {
     }
 
     /// Replaces the index by one that was built separately.
-    /// - Parameter isComplete: whether the new index was built from everything that the cluster had.
-    func adopt(_ new: State, isComplete: Bool) {
+    func adopt(_ new: State) {
         var new = new
         _ = new.media.takeChanges()
         // The old index is returned, so that its memory is freed only after the lock is released. That takes a while.
         _ = lock.writing {
             let former = state.pointee
             former.store?.cache.file.isKept.store(false, ordering: .releasing)
-            new.store?.cache.file.isKept.store(new.store?.origin != nil, ordering: .releasing)
+            new.store?.cache.file.isKept.store(true, ordering: .releasing)
             new.store?.cache.lock = lock
             state.pointee = new
             changes.add(1, ordering: .releasing)
             return former
         }
-        // An incomplete index must not report its references, because the store deletes all other blobs.
-        if isComplete { blobs.refer(.all(IndexedBlobs(index: self))) }
+        blobs.refer(.all(IndexedBlobs(index: self)))
     }
 
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.

@@ -18,7 +18,7 @@ final class IndexBuild: @unchecked Sendable {
     private let isCancelled = Atomic(false)
 
     private init(
-        _ index: BlogIndex, at position: Position, _ feed: any ChangeFeed, in file: IndexFile?, isComplete: Bool
+        _ index: BlogIndex, at position: Position, _ feed: any ChangeFeed, in file: IndexFile?
     ) {
         self.index = index
         self.position = position
@@ -26,19 +26,18 @@ final class IndexBuild: @unchecked Sendable {
         state = BlogIndex.State(clock: index.clock)
         guard let file, let keeper = index.keeper else { return }
         state.store = IndexStore(
-            for: state, in: file, origin: isComplete ? keeper.origin : nil, cacheBytes: keeper.cacheBytes)
+            for: state, in: file, origin: keeper.origin, cacheBytes: keeper.cacheBytes)
         state.store?.position = position.index
     }
 
     /// Builds an index from all tuples that this server has now.
-    /// - Parameter isComplete: whether the server has everything that the cluster has.
     /// - Returns: nil if the task is cancelled.
     static func building(
-        _ index: BlogIndex, from store: any TupleStore, isComplete: Bool
+        _ index: BlogIndex, from store: any TupleStore
     ) async throws(Failure) -> IndexBuild? {
         let (tuples, feed) = try await store.changeSource().follow(IndexKeeper.spaces)
         let build = IndexBuild(
-            index, at: tuples.lastPosition, feed, in: index.keeper?.newFile(), isComplete: isComplete)
+            index, at: tuples.lastPosition, feed, in: index.keeper?.newFile())
         let isDone = try await build.onThread { () throws(Failure) in
             let began = ContinuousClock.now
             let count = try build.load(tuples)
@@ -57,7 +56,7 @@ final class IndexBuild: @unchecked Sendable {
     static func reopening(
         _ index: BlogIndex, _ file: IndexFile, _ head: IndexHead, _ tuples: StateMachine, _ feed: any ChangeFeed
     ) async throws(Failure) -> IndexBuild? {
-        let build = IndexBuild(index, at: tuples.lastPosition, feed, in: file, isComplete: true)
+        let build = IndexBuild(index, at: tuples.lastPosition, feed, in: file)
         let isDone = try await build.onThread { () throws(Failure) in
             let began = ContinuousClock.now
             build.hasHead = true
@@ -134,8 +133,8 @@ final class IndexBuild: @unchecked Sendable {
             state.saveNotifications(of: person)
             if !hasHead, store.backlog != .small { save(store, isWhole: false) }
         }
-        guard !isCancelled.load(ordering: .relaxed), store.origin != nil || store.backlog != .small else { return }
-        hasHead = store.origin != nil
+        guard !isCancelled.load(ordering: .relaxed) else { return }
+        hasHead = true
         save(store, isWhole: true)
     }
 

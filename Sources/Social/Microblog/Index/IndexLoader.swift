@@ -102,9 +102,12 @@ struct IndexLoader {
             number = known
             state.topics.insert(id, at: number)
         } else {
-            number = state.topics.insert(id, under: String(decoding: topic, as: UTF8.self))
-            if topicCount < Self.remembered { topics.add(topic, number) }
-            topicCount += 1
+            let name = String(decoding: topic, as: UTF8.self)
+            number = state.topics.insert(id, under: name)
+            if topicCount < Self.remembered, state.topics.isUsual(name, of: number) {
+                topics.add(topic, number)
+                topicCount += 1
+            }
         }
         state.add(plainPost: id, by: person(author), at: number)
         return true

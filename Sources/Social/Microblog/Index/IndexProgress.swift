@@ -1,7 +1,8 @@
 import Synchronization
+import Timeouts
 import TupleSpace
 
-/// The position in the log up to which the index has applied everything, and the callers that wait for a later one.
+/// The state of this server's view, the position up to which the index has applied everything, and the callers that wait for either.
 final class IndexProgress: Sendable {
     private struct Waiter {
         var position: Position
@@ -9,46 +10,50 @@ final class IndexProgress: Sendable {
     }
 
     private struct State {
+        var phase = ViewState.starting
+        /// A reason from outside the index not to serve.
+        var objection: ViewState?
+        /// When `view` last changed.
+        var since = ContinuousClock.now
         /// Nil until the index has been built.
         var position: Position?
         /// Nil while the index does not follow the log.
         var feed: (any ChangeFeed)?
-        /// Ends the time in which callers wait for a rebuild; nil outside of that time.
-        var rebuildTimer: Task<Void, Never>?
-        var isComplete = false
         var waiters: [Waiter] = []
+        var hasTimer = false
+
+        var view: ViewState { objection ?? phase }
 
         func hasReached(_ wanted: Position) -> Bool { position.map { $0 >= wanted } ?? false }
-
-        mutating func stopTimer() { rebuildTimer.take()?.cancel() }
     }
 
+    /// Waiting callers check their deadlines and their cancellation at this interval. So no wait needs a timer of its own.
+    private static let tick = Duration.milliseconds(100)
+
     private let state = Mutex(State())
+    /// See `Microblog.Settings.viewPatience`.
+    private let patience: Duration
 
-    var isFollowing: Bool { state.withLock { $0.feed != nil } }
+    init(patience: Duration) { self.patience = patience }
 
-    /// Whether the index has ever been built. It may be rebuilding now.
+    var view: ViewState { state.withLock { $0.view } }
+
+    /// Whether this process has ever had an index.
     var hasBegun: Bool { state.withLock { $0.position != nil } }
-
-    /// Whether the index has ever been built from everything that the cluster had, as far as this server may read it.
-    var isComplete: Bool { state.withLock { $0.isComplete } }
 
     func hasReached(_ position: Position) -> Bool { state.withLock { $0.hasReached(position) } }
 
+    // MARK: - Changes
+
     /// Notes that the index was built from the state at this position, and follows the feed from there.
-    func begin(at position: Position, following feed: any ChangeFeed, isComplete: Bool) {
-        let awaited = state.withLock { state in
-            state.position = position
-            state.feed = feed
-            state.stopTimer()
-            if isComplete { state.isComplete = true }
-            return state.waiters.map(\.position).max()
-        }
-        if let awaited { feed.requestProgress(to: awaited) }
-        reached(position)
+    func begin(at position: Position, following feed: any ChangeFeed) {
+        change { ($0.phase, $0.position, $0.feed) = (.serving, position, feed) }
     }
 
-    func complete() { state.withLock { $0.isComplete = true } }
+    /// Notes that the index does not follow the log.
+    func interrupt(_ phase: ViewState) { change { ($0.phase, $0.feed) = (phase, nil) } }
+
+    func set(objection: ViewState?) { change { $0.objection = objection } }
 
     func reached(_ position: Position) {
         let ready = state.withLock { state -> [Waiter] in
@@ -61,47 +66,66 @@ final class IndexProgress: Sendable {
         for waiter in ready { waiter.continuation.resume() }
     }
 
-    /// Notes that the feed has ended. Callers keep waiting for the rebuilt index, but only until the timeout.
-    func interrupt(timeout: Duration) {
-        state.withLock { state in
-            guard state.feed.take() != nil else { return }
-            state.rebuildTimer = Task {
-                // The sleep throws only if the timer was stopped.
-                guard (try? await Task.sleep(for: timeout)) != nil else { return }
-                self.releaseWaiters()
-            }
-        }
-    }
-
-    /// Notes that the index no longer follows the log, and that nobody rebuilds it.
-    func end() {
-        state.withLock { $0.feed = nil }
-        releaseWaiters()
-    }
-
-    /// Releases all waiting callers unless the index follows the log again, because their positions may never be reached.
-    private func releaseWaiters() {
+    /// Changes the state, and lets all waiting callers look at it again.
+    private func change(_ body: (inout State) -> Void) {
         let waiters = state.withLock { state -> [Waiter] in
-            guard state.feed == nil else { return [] }
-            state.stopTimer()
-            defer { state.waiters.removeAll() }
-            return state.waiters
+            let former = state.view
+            body(&state)
+            if state.view != former { state.since = .now }
+            return exchange(&state.waiters, with: [])
         }
         for waiter in waiters { waiter.continuation.resume() }
     }
 
+    // MARK: - Waiting
+
     /// See `BlogIndex.wait(for:)`.
-    func wait(for position: Position) async {
-        await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-            let (waits, feed) = state.withLock { state -> (Bool, (any ChangeFeed)?) in
-                guard !state.hasReached(position), state.feed != nil || state.rebuildTimer != nil else {
-                    return (false, nil)
+    func wait(forWriteAt position: Position) async {
+        await wait(for: position) { state in
+            if state.hasReached(position) { return true }
+            let isRebuilt = state.position != nil && state.phase.isPassing && !Task.isCancelled
+            return state.feed != nil || isRebuilt ? nil : false
+        }
+    }
+
+    /// See `BlogIndex.reach(_:)`.
+    /// - Returns: false if the caller must be refused.
+    func wait(toServe position: Position, _ request: RequestScope.Facts?) async -> Bool {
+        var began: ContinuousClock.Instant?
+        return await wait(for: position) { state in
+            let isServing = state.view == .serving
+            if isServing, state.hasReached(position) { return true }
+            guard isServing || state.view.isPassing && !Task.isCancelled else { return false }
+            if request?.hasWritten == true { return nil }
+            let now = ContinuousClock.now
+            guard isServing else { return now - state.since < patience ? nil : false }
+            began = began ?? now
+            return request == nil || now - (began ?? now) < patience * 2 ? nil : false
+        }
+    }
+
+    /// - Parameter outcome: returns nil to go on waiting.
+    @discardableResult
+    private func wait(for position: Position, outcome: (State) -> Bool?) async -> Bool {
+        while true {
+            if let known = state.withLock({ outcome($0) }) { return known }
+            await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+                let (waits, feed, needsTimer) = state.withLock { state -> (Bool, (any ChangeFeed)?, Bool) in
+                    guard outcome(state) == nil else { return (false, nil, false) }
+                    state.waiters.append(Waiter(position: position, continuation: continuation))
+                    return (true, state.feed, !exchange(&state.hasTimer, with: true))
                 }
-                state.waiters.append(Waiter(position: position, continuation: continuation))
-                return (true, state.feed)
+                feed?.requestProgress(to: position)
+                if needsTimer { startTimer() }
+                if !waits { continuation.resume() }
             }
-            feed?.requestProgress(to: position)
-            if !waits { continuation.resume() }
+        }
+    }
+
+    private func startTimer() {
+        Task.detached { [self] in
+            await Task.pause(for: Self.tick)
+            change { $0.hasTimer = false }
         }
     }
 }

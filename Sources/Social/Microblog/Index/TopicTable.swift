@@ -3,24 +3,10 @@ import TupleSpace
 /// Posts by topic: those that were posted there, and those whose message contains the topic as a `#word`.
 struct TopicTable {
     struct Topic {
-        /// The topic's name as it was first written.
+        /// The topic's name as its oldest post spells it.
         var name: String
         var key: String
         var posts: StoredList
-    }
-
-    private struct Names: StorableValue {
-        var name: String
-        var key: String
-
-        init(name: String, key: String) { (self.name, self.key) = (name, key) }
-
-        var stored: Value { [name, key].stored }
-
-        init?(stored: Value) {
-            guard let texts = [String](stored: stored), texts.count == 2 else { return nil }
-            (name, key) = (texts[0], texts[1])
-        }
     }
 
     /// Leads from a text to the number of a topic. Different texts may have the same `start` and `hash`.
@@ -55,7 +41,7 @@ struct TopicTable {
     }
 
     /// By number. A topic is removed with its last post.
-    private let names = StoredValues<Names>()
+    private let names = TopicNames()
     private let lists = StoredLists()
     private let lastNumber = StoredTotal<Int32>(.max)
     private let byKey = StoredTable<Entry>()
@@ -85,13 +71,15 @@ struct TopicTable {
     }
 
     func topic(numbered number: Int32) -> Topic {
-        let names = names[Self.id(number)]
-        return Topic(name: names?.name ?? "", key: names?.key ?? "", posts: lists.list(Self.id(number)))
+        let (name, key) = names[number]
+        return Topic(name: name, key: key, posts: lists.list(Self.id(number)))
     }
 
-    func name(of number: Int32) -> String { names[Self.id(number)]?.name ?? "" }
+    func name(of number: Int32) -> String { names[number].name }
 
-    func key(of number: Int32) -> String { names[Self.id(number)]?.key ?? "" }
+    func key(of number: Int32) -> String { names[number].key }
+
+    func isUsual(_ spelling: String, of number: Int32) -> Bool { names.isUsual(spelling, of: number) }
 
     func accentedKeys(of bare: String) -> Set<String> {
         var keys: Set<String> = []
@@ -163,9 +151,9 @@ struct TopicTable {
         let key = Self.key(name)
         if let number = number(ofKey: key) { return number }
         var number = lastNumber.value
-        repeat { number = number == .max ? 0 : number + 1 } while names.contains(Self.id(number))
+        repeat { number = number == .max ? 0 : number + 1 } while names.contains(number)
         lastNumber.value = number
-        names[Self.id(number)] = Names(name: name, key: key)
+        names.add(number, name: name, key: key)
         byKey.set(entry(key, number))
         if case let bare = Spelling.withoutAccents(key), bare != key { accented.set(entry(bare, number)) }
         return number
@@ -173,12 +161,21 @@ struct TopicTable {
 
     mutating func insert(_ id: UInt64, under name: String) -> Int32 {
         let number = number(of: name)
-        insert(id, at: number)
+        // Only a post's first spelling counts.
+        guard lists.set(id, in: Self.id(number), isPresent: true) else { return number }
+        names.note(name, of: number, in: id)
+        updateName(of: number)
         return number
     }
 
+    /// Inserts a post that has the topic's usual spelling.
     /// - Parameter number: the topic's number, as returned for an earlier post that it still has.
-    mutating func insert(_ id: UInt64, at number: Int32) { lists.set(id, in: Self.id(number), isPresent: true) }
+    mutating func insert(_ id: UInt64, at number: Int32) {
+        lists.set(id, in: Self.id(number), isPresent: true)
+        updateName(of: number)
+    }
+
+    private func updateName(of number: Int32) { names.update(number, posts: lists.list(Self.id(number))) }
 
     mutating func insert(_ id: UInt64, underWord name: String) {
         let (number, place) = (insert(id, under: name), words(of: id).count)
@@ -195,14 +192,16 @@ struct TopicTable {
             words.remove(word.key)
             remove(id, from: word.topic)
         }
+        names.forget(post: id)
     }
 
     private mutating func remove(_ id: UInt64, from number: Int32) {
         // The post may be removed already, because two of its words can name the same topic.
-        guard lists.set(id, in: Self.id(number), isPresent: false), lists[Self.id(number)] == nil else { return }
+        guard lists.set(id, in: Self.id(number), isPresent: false) else { return }
+        guard lists[Self.id(number)] == nil else { return updateName(of: number) }
         let key = key(of: number)
         byKey.remove(entry(key, number))
         accented.remove(entry(Spelling.withoutAccents(key), number))
-        names[Self.id(number)] = nil
+        names.remove(number)
     }
 }

@@ -109,7 +109,7 @@ extension ModerationService {
     func pruneReports(every pause: Duration = .seconds(3_600)) async {
         while !Task.isCancelled {
             var isDone = false
-            if index.isComplete {
+            if index.isServing {
                 isDone =
                     await log.attempt(to: "prune the copies of reported posts") {
                         try await pruneReports(at: clock.now)

@@ -107,7 +107,7 @@ extension BlogDatabase {
 
     /// Operators' commands end sessions, too, and they have no index.
     private func formerPush(of session: TokenDigest, by name: AccountName) async throws -> [TupleID] {
-        if index.isCurrent { return index.read { $0.formerPush(of: name) { $1.session == session } } }
+        if index.isServing { return index.read { $0.formerPush(of: name) { $1.session == session } } }
         let stored = try await readAll(PersonalRecord.Kind.push.template(by: name), from: BlogSpaces.own)
         let all = stored.compactMap { one in
             PersonalRecord(one.tuple.fields).flatMap { PushSubscription($0) }.map { (id: one.id, subscription: $0) }

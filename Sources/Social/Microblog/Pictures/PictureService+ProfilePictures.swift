@@ -17,7 +17,7 @@ extension PictureService {
     func resizeProfilePictures(every pause: Duration = .seconds(3_600)) async {
         var done: Set<UInt64> = []
         while !Task.isCancelled {
-            let isReady = await blobs.isOpen() && index.isComplete
+            let isReady = await blobs.isOpen() && index.isServing
             if isReady { await resizeProfilePictures(except: &done) }
             await Task.pause(for: isReady ? pause : min(pause, .seconds(10)))
         }

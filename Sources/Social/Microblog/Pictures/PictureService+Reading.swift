@@ -91,7 +91,7 @@ extension PictureService {
     ///   - reader: the user who asks; nil if they are not signed in.
     /// - Returns: nil if there is no such picture or the reader may not see it. The two look the same, so that guesses reveal nothing.
     package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         if let key, let record = index.read({ $0.reportedPicture(id.rawValue, key: key) }) {
             return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
         }

@@ -40,7 +40,7 @@ extension PostService {
 
     /// Checks a draft, and makes a post without an id of it. The parent post and the checked draft are returned, too.
     func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (post: Post, parent: Post?, draft: Draft) {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         var parent: Post?
         if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
         var draft = draft
@@ -108,7 +108,7 @@ extension PostService {
     /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
     ///   a moment ago.
     package func defaultVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         if let id, try await answered(id, by: user).visibility == .direct { return .direct }
         return index.read { $0.preferences(of: user.name).visibility }
     }

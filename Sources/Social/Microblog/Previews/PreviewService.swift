@@ -110,7 +110,7 @@ package struct PreviewService: BlogService {
         while !Task.isCancelled {
             // An incomplete index does not know all posts.
             var isDone = false
-            if index.isCurrent {
+            if index.isServing {
                 isDone = await log.attempt(to: "prune link previews") { try await prune(at: clock.now) } != nil
             }
             // Such a preview only takes space, so once an hour is enough. A server that has just started may still wait

@@ -61,7 +61,7 @@ package final class RestoreChoice: BlogService {
     private func look() async throws -> Bool {
         guard let store = backups.store, !isRestored else { return false }
         // Read this first. Only a complete index shows that the reads below see the whole cluster's state.
-        let isCurrent = index.isComplete
+        let isCurrent = index.view.isSettled
         if try await site.accounts.hasAccounts() { return false }
         let own = FoundBackups.layout.template([.server: .string(store.serverName)])
         let isMarked = try await has(own)

@@ -45,7 +45,7 @@ extension RestoreService {
 
     /// - Returns: false if the state cannot be read now.
     private func saveLatestState() async -> Bool {
-        guard index.isComplete, database.knownSecret != nil,
+        guard index.isServing, database.knownSecret != nil,
             // Until a restore has replaced the backup's second factors, they must not pass for the latest ones.
             await log.attempt(to: "read the latest state", { try await sessions.secondFactors.restoreProgress(.local) })
                 == .done,

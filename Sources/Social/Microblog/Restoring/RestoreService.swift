@@ -50,7 +50,7 @@ package struct RestoreService: BlogService {
         let later = try await laterState(of: restored)
         if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
         // The index of a large site takes some minutes, and does not tell when it is complete.
-        while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
+        while !index.view.isSettled { try await Task.sleep(for: .milliseconds(200)) }
         // The list of an earlier restore goes, so no admin could decide about its posts.
         try await posts.dropWithheld(before: restored.time)
         var factors: [String: SecondFactors] = [:]

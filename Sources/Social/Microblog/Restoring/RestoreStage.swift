@@ -26,7 +26,7 @@ extension RestoreService {
     package func stage() async throws -> RestoreStage? {
         if isOver.value { return nil }
         // Read this first. Only a complete index shows that the reads below see the whole cluster's state.
-        let isCurrent = index.isComplete
+        let isCurrent = index.view.isSettled
         if let restored, try await storedOrigin(.local)?.restored != restored.time { return .running }
         let stage = try await storedStage(.local)
         if stage == nil, isCurrent { isOver.set() }

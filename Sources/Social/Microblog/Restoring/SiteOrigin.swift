@@ -51,7 +51,7 @@ extension RestoreService {
     /// - Parameter cluster: the id of the present cluster.
     package func siteID(in cluster: String) async -> String {
         var known = index.read { $0.settings.origin.value }
-        if !index.isReady {
+        if !index.isServing {
             known = await log.attempt(to: "read the site's origin") { try await storedOrigin(.local) } ?? nil
         }
         return known?.cluster ?? restored?.cluster ?? cluster

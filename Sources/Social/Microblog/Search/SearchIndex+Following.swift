@@ -27,7 +27,7 @@ extension SearchIndex {
                 let pause = try await compact(at: index.clock.now)
                 nextCompaction.withLock { $0 = .now + pause }
             }
-            guard index.isCurrent else {
+            guard index.isServing else {
                 await Task.pause(for: Self.interval / 4)
                 continue
             }

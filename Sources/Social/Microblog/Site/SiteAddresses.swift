@@ -46,7 +46,7 @@ extension SiteService {
     /// Records the public address of a server, so that it stays known after a move.
     /// - Returns: false if that is not possible yet, because there are no accounts or this server does not know all records.
     package func remember(address: String, of name: String) async throws -> Bool {
-        guard index.isComplete, try await accounts.hasAccounts() else { return false }
+        guard index.isServing, try await accounts.hasAccounts() else { return false }
         guard index.read({ $0.latestAddresses[name]?.address }) != address else { return true }
         let record = ServedAddress(server: name, address: address)
         let known = Template(exactly: record.fields)

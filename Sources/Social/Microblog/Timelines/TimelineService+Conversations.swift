@@ -5,7 +5,7 @@ import TupleSpace
 extension TimelineService {
     /// The conversations with the newest posts first. Pages use the ids of their last posts.
     package func conversations(_ page: StatusPage, of user: SignedInUser) async throws -> [Conversation] {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         return try await conversations(index.conversations(of: user.name, page), for: user.name)
     }
 
@@ -45,7 +45,7 @@ extension TimelineService {
     package func conversation(
         _ id: UInt64, before last: TupleID?, upTo limit: Int, of user: SignedInUser
     ) async throws -> ConversationPage {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         guard let (talk, all) = index.conversation(id, of: user.name), let first = all.last,
             let conversation = try await conversations([talk], for: user.name).first
         else { throw Self.noConversation }

@@ -242,9 +242,10 @@ extension TimelineService {
     // MARK: - Messages
 
     /// The posts with these ids; nil for those that are gone or that the reader may not see.
-    func posts(_ ids: [TupleID], for reader: Reader?) async throws -> [Post?] {
+    func posts(_ ids: [TupleID], for reader: Reader?, attempts: Int = 3) async throws -> [Post?] {
         // Without the index, this server does not know who may read a post.
-        guard index.isReady else { throw BlogError.reading }
+        if let refusal = await index.awaitView().refusal { throw refusal }
+        guard !ids.isEmpty else { return [] }
         // The tuplespace would refuse the whole request of a visitor to a closed site.
         if reader == nil, index.read({ $0.members.access == .closed }) { return ids.map { _ in nil } }
         let limited = index.read(each: ids) { $0.limited.tuple(of: $1.rawValue).map { TupleID($0) } }
@@ -263,10 +264,20 @@ extension TimelineService {
             let found = tuple == nil ? openOnes.next() : limitedOnes.next()
             return found?.flatMap { Post($0, in: space) }
         }
-        return index.read { state in
+        // A text may be newer than the index, and from after a block or the end of the reader's session.
+        try await database.catchUpWithFoundTuples()
+        let session = RequestScope.current.flatMap { $0.hasWritten ? nil : $0.session }
+        let (readable, hasMoved, isSignedOut) = index.read { state -> ([Post?], Bool, Bool) in
             let isPresent = state.isPresent(for: reader)
-            return posts.map { post in post.flatMap { isPresent($0) ? $0 : nil } }
+            let hasMoved = ids.indices.contains {
+                posts[$0] == nil && state.limited.tuple(of: ids[$0].rawValue) != limited[$0]?.rawValue
+            }
+            let isSignedOut = session.map { state.accounts.sessions[$0] == nil } ?? false
+            return (posts.map { post in post.flatMap { isPresent($0) ? $0 : nil } }, hasMoved, isSignedOut)
         }
+        if isSignedOut { throw BlogError.signedOut }
+        // An edit can give a post another tuple, and the post must not seem deleted meanwhile.
+        return hasMoved && attempts > 1 ? try await self.posts(ids, for: reader, attempts: attempts - 1) : readable
     }
 }
 

@@ -68,7 +68,7 @@ extension TimelineService {
 
     /// Those of the newest posts that most people liked, boosted or replied to.
     package func popular(limit: Int, offset: Int, for reader: Reader?) async throws -> [Status] {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         let ids = index.read { $0.popular(for: reader) }.dropFirst(offset).prefix(limit)
         return try await statuses(ids.map(TupleID.init), for: reader).filter { !$0.isHidden(in: .public) }
     }

@@ -95,7 +95,7 @@ extension TimelineService {
     func ids(
         of selection: PostSelection, _ page: StatusPage, enough: Int? = nil, for reader: Reader?
     ) throws -> PageIDs {
-        guard index.isReady else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         var found = PageIDs(isUpwards: page.minID != nil)
         var rest = page
         for _ in 0..<Self.searchRounds {

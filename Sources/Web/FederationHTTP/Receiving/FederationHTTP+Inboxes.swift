@@ -72,7 +72,7 @@ extension FederationHTTP {
             let reached = await microblog.log.attempt(to: "apply an incoming activity") {
                 try await microblog.database.catchUp(.linearizable)
             }
-            guard reached != nil, microblog.index.isCurrent else { throw Self.later }
+            guard reached != nil, microblog.index.isServing else { throw Self.later }
             step = inboxRequest.begin(microblog.federation)
         }
         if let (digest, person) = inboxRequest.unappliedDigest {

@@ -72,7 +72,7 @@ package final class PushDelivery: Sendable {
             group.addTask { await PushTokens(microblog: self.microblog).maintain(every: self.times.turn) }
             while !Task.isCancelled {
                 // Until the index is complete, subscriptions and notifications may be missing. No event tells when it is, and a check costs little.
-                while !microblog.index.isComplete, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+                while !microblog.index.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
                 let feed = microblog.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could send these.
                 for (name, notification) in notifications.notificationsToPush(now: microblog.clock.now) {
@@ -143,7 +143,7 @@ package final class PushDelivery: Sendable {
     /// The postponed notifications for which it is this server's turn.
     private func duePushes() async -> [PostponedPush] {
         // While the index is built anew, notifications may seem to be gone.
-        guard microblog.index.isCurrent else { return [] }
+        guard microblog.index.isServing else { return [] }
         let now = microblog.clock.now
         var due: [PostponedPush] = []
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {

@@ -44,7 +44,7 @@ struct PushTokens: Sendable {
         var isUpgraded = false
         // No event tells of new members, or of a new feature level.
         while (try? await Task.sleep(for: pause)) != nil {
-            guard key.isUsed, microblog.index.isCurrent else { continue }
+            guard key.isUsed, microblog.index.isServing else { continue }
             await microblog.log.attempt(to: "protect the tokens for push messages") {
                 try await key.share()
                 if !isUpgraded { try await upgrade() }

@@ -90,9 +90,7 @@ extension MastodonAPI {
     /// - Throws: 503 while this server does not know that yet. Other instances would remember for days that no local
     ///   user can be followed.
     private func federatedSite() async throws -> SiteAddress? {
-        // The index may also lack the person.
-        guard microblog.index.isComplete else { throw APIError.busy("this server is starting") }
-        return switch await microblog.federation.state() {
+        switch await microblog.federation.state() {
         case .on(let site), .ending(let site): site
         case .off, .paused: nil
         }

@@ -144,8 +144,6 @@ extension MastodonAPI {
 
     private func draft(_ call: Call, _ user: SignedInUser) async throws -> Draft {
         let parameters = call.parameters
-        // Before the index is ready, the user's default visibility is unknown, and a private post could become public.
-        guard microblog.index.isReady else { throw BlogError.reading }
         let preferences = microblog.accounts.preferences(of: user.name)
         var draft = Draft(
             message: call.context.origin.withLocalNames(parameters.text("status") ?? ""), topic: parameters["topic"],

@@ -12,7 +12,9 @@ package final class AccountPresence: Sendable {
         if microblog.accounts.isKnownToHaveAccounts { return true }
         let now = ContinuousClock.now
         guard noneUntil.withLock({ $0.map { now >= $0 } ?? true }) else { return false }
-        if (try? await microblog.accounts.hasAccounts()) == true { return true }
+        // A starting server cannot read its tuples yet, and must not remember that as an empty site.
+        guard let exist = try? await microblog.accounts.hasAccounts() else { return false }
+        if exist { return true }
         noneUntil.withLock { $0 = now + .seconds(1) }
         return false
     }

@@ -129,7 +129,8 @@ extension WebPages {
             server: status.server, others: others, hasOthers: !others.isEmpty, path: path,
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
-        frame.show(microblog.site.look)
+        // The site's pictures need the view, too.
+        if microblog.index.isServing { frame.show(microblog.site.look) }
         frame.scheme = viewer.preferences.scheme?.rawValue
         frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
         frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true

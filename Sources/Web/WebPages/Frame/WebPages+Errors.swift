@@ -10,7 +10,10 @@ import TupleSpace
 extension WebPages {
     /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
     func anyViewer(_ context: RequestContext) async -> Viewer {
-        (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: Self.language(context))
+        guard microblog.index.isServing else {
+            return Viewer(hasAccounts: microblog.accounts.isKnownToHaveAccounts, say: Self.language(context))
+        }
+        return (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: Self.language(context))
     }
 
     package func errorPage(_ error: APIError, _ context: RequestContext) async -> Response {
@@ -21,11 +24,35 @@ extension WebPages {
             return .redirect(Self.page(ofForm: request.uri.path))
         }
         let (status, viewer) = (await cluster.snapshot(), await anyViewer(context))
+        if error.status == .serviceUnavailable, let refusal = microblog.index.view.refusal {
+            return await unavailablePage(refusal, status, viewer, context)
+        }
         let (heading, paragraphs) = Self.explanation(error, status, viewer.say)
         let view = ErrorView(
             frame: await frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
             paragraphs: paragraphs)
         return page(view, template: "error", status: error.status)
+    }
+
+    /// The page of a server that may not show its view of the site.
+    private func unavailablePage(
+        _ refusal: BlogError, _ status: ClusterStatus, _ viewer: Viewer, _ context: RequestContext
+    ) async -> Response {
+        let (say, isForm) = (viewer.say, context.request.method == .post)
+        let heading = say("This site will be back soon")
+        var paragraphs = [say(refusal.phrase)]
+        if microblog.index.view == .starting, status.leader == nil, status.voters.count > 1 {
+            paragraphs += Self.explanation(APIError(refusal), status, say).1
+        } else if refusal.kind == .notReady {
+            paragraphs.append(say("Nothing that was posted is lost. Try again in a moment."))
+        }
+        if isForm { paragraphs.append(say("Reload this page to send your form again.")) }
+        let address = Self.own(context.path + (context.request.uri.query.map { "?\($0)" } ?? ""))
+        var frame = await frame(heading, at: isForm ? "/" : address, viewer)
+        (frame.banner, frame.showsServers) = (nil, true)
+        let view = ErrorView(
+            frame: frame, status: 503, heading: heading, paragraphs: paragraphs, retry: isForm ? nil : address)
+        return page(view, template: "error", status: .serviceUnavailable)
     }
 
     static func explanation(_ error: APIError, _ status: ClusterStatus, _ say: Language) -> (String, [String]) {
@@ -68,4 +95,6 @@ struct ErrorView: FramedView {
     var status: Int
     var heading: String
     var paragraphs: [String]
+    /// The address at which the reader can try again; nil to lead to the posts.
+    var retry: String?
 }

@@ -140,7 +140,7 @@ extension WebPages {
 
     /// Whether the timeline's person does not exist. Deleted accounts count as such. Without accounts, anybody may write under any name.
     func isNobody(_ timeline: Timeline, hasPosts: Bool) async throws -> Bool {
-        guard case .user = timeline, !hasPosts, microblog.index.isReady else { return false }
+        guard case .user = timeline, !hasPosts else { return false }
         return try await microblog.accounts.hasAccounts() && !isSomebody(timeline)
     }
 

@@ -94,7 +94,7 @@ struct FederationSendingTests {
             let now = site.blog.clock.now
             _ = try await site.post("hello")
             #expect(try await site.outbox.hasWork(at: now))
-            site.blog.index.progress.end()
+            site.blog.index.progress.interrupt(.loading)
             #expect(try await site.outbox.hasWork(at: now) == false)
             await expectProblem(.notReady) { _ = try await site.outbox.outgoing() }
         }

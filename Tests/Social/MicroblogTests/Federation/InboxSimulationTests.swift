@@ -29,7 +29,7 @@ struct InboxSimulationTests {
         let servers = (0..<3).map { _ in Microblog(store: store, settings: settings) }
         let tasks = servers.map { server in Task { await server.index.follow(store) } }
         defer { for task in tasks { task.cancel() } }
-        try await eventually("the indexes are current") { servers.allSatisfy { $0.index.isCurrent } }
+        try await eventually("the indexes are current") { servers.allSatisfy { $0.index.isServing } }
 
         let simulation = InboxSimulation(
             seed: seed, servers: servers, admin: site.alice, users: [site.bob, carol], post: post, key: key)

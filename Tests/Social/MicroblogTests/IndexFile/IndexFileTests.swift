@@ -78,7 +78,7 @@ struct IndexFileTests {
                     let remains = try await process.crash()
                     try await act(20)
                     process = try await IndexProcess(test.store, after: remains).start()
-                    #expect(!process.hasBuilt && process.blog.index.isComplete, "\(process.log)")
+                    #expect(!process.hasBuilt && process.blog.index.isServing, "\(process.log)")
                     let (restarted, expected) = try await actions.atOnePosition(process.blog, running, sizes)
                     let different = Set(expected.keys).union(restarted.keys).filter { restarted[$0] != expected[$0] }
                     #expect(different == [])
@@ -213,13 +213,13 @@ struct IndexFileTests {
             let store = InterruptingStore(test.store)
             store.counter.trouble.withLock { $0.code = .noLeader }
             let process = try IndexProcess(test.store, after: try await IndexProcess(test.store).start().crash())
-            try await process.start(following: store)
-            #expect(!process.blog.index.isComplete && process.blog.index.read { $0.posts[post.rawValue] != nil })
+            let starting = Task { try await process.start(following: store) }
+            try await eventually("it has asked again") { store.counter.trouble.withLock { $0.count } > 1 }
+            #expect(process.blog.index.view == .starting)
             store.counter.trouble.withLock { $0.code = nil }
-            try await eventually("only the first file is left") {
-                try process.blog.index.isComplete && process.disk.list("data").allSatisfy { $0.hasPrefix("index-1.") }
-            }
-            #expect(store.loads == 1 && process.log.last?.hasPrefix("opened the index") == true)
+            _ = try await starting.value
+            #expect(process.blog.index.read { $0.posts[post.rawValue] != nil })
+            #expect(store.loads == 0 && process.log.last?.hasPrefix("opened the index") == true)
             await process.stop()
         }
     }

@@ -59,7 +59,7 @@ final class IndexProcess: Sendable {
     @discardableResult
     func start(following other: (any SharedTupleStore)? = nil) async throws -> IndexProcess {
         following.withLock { $0 = Task { [blog, store] in await blog.index.follow(other ?? store) } }
-        try await eventually("the index follows the log") { blog.index.progress.isFollowing }
+        try await eventually("the index follows the log") { blog.index.isServing }
         return self
     }
 

@@ -235,7 +235,7 @@ extension FederationAdmin {
 
     /// The rules from the index, or from the cluster if the program has no index.
     func currentRules() async throws -> HostRules {
-        index.isCurrent ? index.read(\.federation.rules) : HostRules(try await storedRules().map(\.rule))
+        index.isServing ? index.read(\.federation.rules) : HostRules(try await storedRules().map(\.rule))
     }
 
     /// The rules for instances that everybody may know, if an admin has published them; nil otherwise. Comments are

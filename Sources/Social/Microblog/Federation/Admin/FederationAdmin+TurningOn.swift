@@ -15,7 +15,7 @@ extension FederationAdmin {
     ) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed, accountDomain)
-        if index.isCurrent { try await database.announceFollowersOnly() }
+        if index.isServing { try await database.announceFollowersOnly() }
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps))
     }
 

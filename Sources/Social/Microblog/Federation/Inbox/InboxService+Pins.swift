@@ -23,7 +23,9 @@ extension InboxService {
         let name = AccountName(federation.identify(person).name)
         var new = try await store(notes).compactMap { $0?.rawValue }
         // Posts for followers cannot be fetched.
-        let old = index.read { state in (state.personal[name]?.pins ?? [:]).keys.filter(state.isForAll) }
+        let old = index.read { state in
+            (state.personal[name]?.pins ?? [:]).keys.filter { state.isForAll($0) || !state.isPresent($0) }
+        }
         // The list may come from a cache, and be older than an `Add` or `Remove`.
         for post in Set(old).symmetricDifference(new) {
             let mark = FederationMark.template(Self.recentChange(ofPin: post))

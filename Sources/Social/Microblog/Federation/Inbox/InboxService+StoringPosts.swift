@@ -17,7 +17,7 @@ extension InboxService {
     /// - Returns: the posts' local ids, also of those that were known; nil for a post that cannot be stored.
     package func store(_ notes: [FetchedNote]) async throws -> [TupleID?] {
         // An index that is being built may lack the replies to these posts.
-        guard index.isCurrent else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         var ids: [TupleID?] = []
         for fetched in notes {
             do { ids.append(try await store(fetched)) } catch is RefusedPost.Reason { ids.append(nil) }

@@ -21,7 +21,7 @@ package struct InboxService: BlogService {
     /// Applies an activity in one transaction, with its `SeenActivity`.
     package func apply(_ activity: VerifiedActivity) async -> Outcome {
         // An index that is being built may lack the post that is replied to, edited or deleted.
-        guard index.isCurrent else { return .later }
+        guard index.isServing else { return .later }
         let applied: Void? = await log.attempt(to: "apply an incoming activity") { try await applyOrThrow(activity) }
         return applied == nil ? .later : .done
     }

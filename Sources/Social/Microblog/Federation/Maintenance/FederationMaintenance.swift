@@ -21,7 +21,7 @@ struct FederationMaintenance: BlogService {
 
     private func keepPruning() async {
         while !Task.isCancelled {
-            guard index.isCurrent, federation.setting != nil else {
+            guard index.isServing, federation.setting != nil else {
                 await waitForSetting()
                 continue
             }
@@ -33,7 +33,7 @@ struct FederationMaintenance: BlogService {
     private func keepMaintaining() async {
         var pauses = BackOff(from: .seconds(1), upTo: .seconds(4))
         while !Task.isCancelled {
-            guard index.isCurrent, let setting = federation.setting else {
+            guard index.isServing, let setting = federation.setting else {
                 await waitForSetting()
                 continue
             }
@@ -55,7 +55,7 @@ struct FederationMaintenance: BlogService {
     private func waitForSetting() async {
         do {
             let start = try await index.position(of: server, .local)
-            if index.isCurrent, try await database.federationSetting(.local) == nil {
+            if index.isServing, try await database.federationSetting(.local) == nil {
                 let events = try await server.events(
                     matching: FederationSetting.template, in: BlogSpaces.settings, after: start)
                 for try await batch in events where batch.events.contains(where: \.kind.makesVisible) { break }

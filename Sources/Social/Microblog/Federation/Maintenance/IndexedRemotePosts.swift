@@ -21,11 +21,11 @@ struct IndexedRemotePosts: RetentionAccess {
     /// - Throws: `notReady` if the index is being rebuilt, or the server stops.
     func step<Result: Sendable>(_ body: (RetentionLedger, BlogIndex.State) -> Result) throws -> Result {
         // Changed chunks stay in memory until the index is saved.
-        while index.isCurrent, index.read({ $0.store?.backlog ?? .small }) != .small {
+        while index.isServing, index.read({ $0.store?.backlog ?? .small }) != .small {
             Thread.sleep(forTimeInterval: Self.secondsForSave)
         }
         let began = ContinuousClock.now
-        guard index.isCurrent,
+        guard index.isServing,
             let result = index.write({ $0.ledger.identity == identity ? body($0.ledger, $0) : nil })
         else { throw BlogError.reading }
         // The lock is not fair, so requests need a pause to get it.

@@ -205,7 +205,7 @@ extension BlogDatabase {
     }
 
     private func isFederated() async throws(Failure) -> Bool {
-        if index.isComplete { return index.read(\.federation.isOn) }
+        if index.isServing { return index.read(\.federation.isOn) }
         // An incomplete index may not know the setting, and no other instance would learn of the action.
         return try await federationSetting(.linearizable)?.setting.state == .on
     }

@@ -34,10 +34,10 @@ extension OutboxService {
 
     /// A local post, if other instances may know of it. Private topics and posts without an account are left out.
     /// - Parameter isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
-    /// - Throws: `notReady` if this server's index does not have the post yet. Try again later: the post must not get lost.
+    /// - Throws: `busy` if this server's index does not have the post yet. Try again later: the post must not get lost.
     package func publicPost(_ id: TupleID, isSent: Bool) async throws -> Status? {
         if index.read({ $0.posts[id.rawValue] == nil }) {
-            guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
+            try await database.catchUp(.local)
         }
         let author = index.read { state -> AccountName? in
             guard let author = state.author(ofPost: id.rawValue), state.isActiveLocal(author),

@@ -30,14 +30,14 @@ package struct OutboxService: BlogService {
         entries: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingChange>
     ) {
         // An index that is being built anew does not know the people whom new posts mention.
-        guard index.isCurrent else { throw BlogError.reading }
+        guard index.isServing else { throw BlogError.reading }
         let start = try await index.position(of: server, .local)
         let stored = try await database.readAll(OutboxEntry.template, from: FederationSpaces.out)
         let hosts = try await hostRecords()
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
             LateRecord($0.tuple.fields)
         }
-        guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
+        try await database.catchUp(.local)
         let (news, continuation) = AsyncStream.makeStream(
             of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadChangeLimit))
         let newest = stored.last?.id ?? TupleID(0)
@@ -77,9 +77,9 @@ package struct OutboxService: BlogService {
             matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
         for try await batch in events where !batch.events.isEmpty {
             // The scheduler asks at once who must receive the activity.
-            await index.wait(for: batch.position)
-            // The stream ends here, and the next scheduler begins with these activities.
-            guard index.isCurrent, index.hasReached(batch.position) else { return }
+            // If the index does not serve, the stream ends, and the next scheduler begins with these activities.
+            guard index.isServing else { return }
+            try await index.reach(batch.position)
             for event in batch.events {
                 guard event.kind.makesVisible else {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
@@ -118,7 +118,7 @@ package struct OutboxService: BlogService {
     /// - Parameter now: milliseconds since 1970.
     package func hasWork(at now: UInt64) async throws -> Bool {
         // An index that is being built does not know all recipients.
-        guard index.isCurrent else { return false }
+        guard index.isServing else { return false }
         let settled = try await settledRecord()
         if let next = settled?.nextTry, next > 0, next <= now { return true }
         let heard = try await server.read(
@@ -140,7 +140,7 @@ package struct OutboxService: BlogService {
     package func waitForWork(lookingEvery longest: Duration) async {
         while !Task.isCancelled {
             do {
-                guard index.isCurrent else {
+                guard index.isServing else {
                     // This lasts for some seconds after a start, and no event tells when it ends.
                     try await Task.sleep(for: .seconds(1))
                     continue

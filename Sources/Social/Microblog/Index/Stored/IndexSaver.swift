@@ -11,38 +11,34 @@ final class IndexSaver: Sendable {
     private let index: BlogIndex
     private let keeper: IndexKeeper
     private let feed: any ChangeFeed
-    /// Whether a start may use the file. Otherwise, it only takes the chunks that do not fit into memory.
-    private let isComplete: Bool
     private let thread = BackgroundThread(named: "index", limit: 1, niceness: 0)
     private let (wakeups, alarm) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     /// The index has applied everything up to this entry. Its state knows only the last entry that changed it.
     private let reached = Atomic<UInt64>(0)
 
-    private init(_ index: BlogIndex, _ keeper: IndexKeeper, _ feed: any ChangeFeed, isComplete: Bool) {
+    private init(_ index: BlogIndex, _ keeper: IndexKeeper, _ feed: any ChangeFeed) {
         self.index = index
         self.keeper = keeper
         self.feed = feed
-        self.isComplete = isComplete
     }
 
     /// Saves while the body applies the feed, and once more afterwards. The body gets nil for an index without a file.
     static func saving(
         _ index: BlogIndex, following feed: any ChangeFeed, _ body: (IndexSaver?) async throws(Failure) -> Void
     ) async throws(Failure) {
-        guard let keeper = index.keeper,
-            let (position, isComplete) = index.read({ $0.store.map { ($0.position, $0.origin != nil) } })
+        guard let keeper = index.keeper, let position = index.read({ $0.store?.position })
         else { return try await body(nil) }
-        let saver = IndexSaver(index, keeper, feed, isComplete: isComplete)
+        let saver = IndexSaver(index, keeper, feed)
         saver.reached.store(position, ordering: .releasing)
-        if isComplete { keeper.enter(.following(saver)) }
-        if isComplete, let position = keeper.awaited { saver.request(position) }
+        keeper.enter(.following(saver))
+        if let position = keeper.awaited { saver.request(position) }
         // This task is never cancelled, because a stop needs the last save.
         let saving = Task { await saver.run() }
         var failure: Failure?
         do throws(Failure) { try await body(saver) } catch { failure = error }
         saver.alarm.finish()
         await saving.value
-        if isComplete { keeper.enter(failure == nil ? .opening : .building) }
+        keeper.enter(failure == nil ? .opening : .building)
         if let failure { throw failure }
     }
 
@@ -66,24 +62,24 @@ final class IndexSaver: Sendable {
 
     /// Whether a snapshot waits for a save that can begin now.
     private var isAwaited: Bool {
-        isComplete && keeper.awaited.map { $0 <= reached.load(ordering: .sequentiallyConsistent) } ?? false
+        keeper.awaited.map { $0 <= reached.load(ordering: .sequentiallyConsistent) } ?? false
     }
 
     private func run() async {
-        let timer = Task { while isComplete, await Task.pause(for: Self.interval) { alarm.yield() } }
+        let timer = Task { while await Task.pause(for: Self.interval) { alarm.yield() } }
         defer { timer.cancel() }
         var nextSweep = ContinuousClock.now
         for await _ in wakeups {
             if await !save(isDurable: isAwaited) {
                 await Task.pause(for: Self.pauseAfterFailure)
-            } else if isComplete, nextSweep <= .now, let file = index.read({ $0.store?.cache.file }) {
+            } else if nextSweep <= .now, let file = index.read({ $0.store?.cache.file }) {
                 await index.log.attempt(to: "clear deleted text from the index") {
                     try await thread.run { try file.clearLeftovers() }
                 }
                 nextSweep = .now + Self.interval / 2
             }
         }
-        if isComplete { _ = await save(isDurable: true) }
+        _ = await save(isDurable: true)
     }
 
     /// - Returns: false if the file could not be written. The changes then stay in memory, and the next save includes them.

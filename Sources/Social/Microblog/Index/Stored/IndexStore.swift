@@ -26,13 +26,13 @@ final class IndexStore {
     }()
 
     let cache: ChunkCache
-    /// Nil for an index that may lack changes, and that no start may use.
-    let origin: String?
+    /// Names the server and its history: see `IndexKeeper.open`.
+    let origin: String
     /// The last log entry that the index has applied.
     var position: UInt64 = 0
 
     /// - Parameter state: a struct whose containers are still empty.
-    init(for state: some Any, in file: IndexFile, origin: String?, cacheBytes: Int) {
+    init(for state: some Any, in file: IndexFile, origin: String, cacheBytes: Int) {
         self.origin = origin
         cache = ChunkCache(file, bytes: cacheBytes)
         cache.parts = Self.parts(of: state).map(\.part)
@@ -75,7 +75,7 @@ final class IndexStore {
         var changes = cache.beginSave { changes in
             for part in cache.parts { part.save(to: &changes, head: &parts, after: cache.saved) }
         }
-        guard isWhole, let origin else { return changes }
+        guard isWhole else { return changes }
         changes.head =
             IndexHead(
                 format: Self.format, origin: origin, position: position, save: changes.save, nextID: cache.nextID,

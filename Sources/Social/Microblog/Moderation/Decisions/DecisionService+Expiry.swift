@@ -7,7 +7,7 @@ extension DecisionService {
     func run() async {
         var nextPruning = ContinuousClock.now
         while await Task.pause(for: .seconds(5)) {
-            guard index.isComplete else { continue }
+            guard index.isServing else { continue }
             await log.attempt(to: "end limits and suspensions") { try await endDecisions(at: clock.now) }
             guard nextPruning <= .now else { continue }
             nextPruning = .now + .seconds(3_600)
