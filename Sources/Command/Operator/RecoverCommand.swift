@@ -41,15 +41,16 @@ struct RecoverCommand: ParsableCommand {
     @Flag(help: "Do not ask for confirmation.")
     var yes = false
 
-    func run() throws {
-        let recovery = try OfflineRecovery(
-            UserDirectories.expanded(data), files: PosixFileSystem(), holder: "pid \(getpid()), operator recover")
-        defer { recovery.close() }
-        try recover(recovery)
+    private func open<Files>(_ files: Files) throws -> OfflineRecovery<Files> {
+        try OfflineRecovery(UserDirectories.expanded(data), files: files, holder: "pid \(getpid()), operator recover")
     }
 
-    private func recover(_ recovery: OfflineRecovery<PosixFileSystem>) throws {
-        let survey = recovery.survey
+    func run() throws {
+        // Opening a log repairs it, and may set parts of it aside. That must wait for the confirmation.
+        let dryRun = DryRunFileSystem()
+        let trial = try open(dryRun)
+        defer { trial.close() }
+        let survey = trial.survey
         guard let own = survey.own else {
             throw OfflineRecoveryError.notAMember(
                 name: survey.identity.name, members: survey.configuration.members.map(\.name))
@@ -59,23 +60,31 @@ struct RecoverCommand: ParsableCommand {
         let earlier = try files.read()
         if survey.isAlone, let earlier, earlier.cluster == survey.identity.cluster {
             Terminal.line("server \(own.name) is the only voter of cluster \(earlier.cluster) already.")
+            // Opening the directory completes a recovery that was interrupted after its decision.
+            trial.close()
+            try open(PosixFileSystem()).close()
             return try finish(earlier, files)
         }
         if let earlier, earlier.cluster == survey.identity.cluster {
             throw CLIError(
                 .failed, "\(files.planPath) is a plan of the current cluster: name another directory with --out")
         }
-        try verifyTupleFile(recovery)
+        try verifyTupleFile(trial, dryRun)
+        let kept = earlier == nil ? try storedKeys(survey, own) : nil
         for line in explanation(survey, own) { Terminal.line(line) }
+        guard survey.lastIndex > .zero else { throw OfflineRecoveryError.nothingLeft(path: data) }
         try confirm(own.name)
+        trial.close()
+        let recovery = try open(PosixFileSystem())
+        defer { recovery.close() }
+        let found = recovery.survey
+        guard
+            (found.identity, found.snapshotIndex, found.lastIndex, found.lastTerm)
+                == (survey.identity, survey.snapshotIndex, survey.lastIndex, survey.lastTerm)
+        else { throw CLIError(.failed, "the log in \(data) is no longer the one shown above: repeat the command") }
 
         // Write the keys and the new cluster's id to the disk before anything depends on them.
-        let new: ServerPlan
-        if let earlier {
-            new = earlier
-        } else {
-            new = try files.make(keys: storedKeys(survey, own))
-        }
+        let new = try earlier ?? files.make(keys: kept)
         try files.write(new)
         _ = try recovery.perform(
             newCluster: new.cluster, publicKey: new.keys.publicKey.bytes,
@@ -89,10 +98,12 @@ struct RecoverCommand: ParsableCommand {
     }
 
     /// The operator will delete the data of the other survivors, so this server must have all old posts.
-    private func verifyTupleFile(_ recovery: OfflineRecovery<PosixFileSystem>) throws(CLIError) {
+    private func verifyTupleFile(_ recovery: OfflineRecovery<DryRunFileSystem>, _ files: DryRunFileSystem)
+        throws(CLIError)
+    {
         guard let place = recovery.snapshot else { return }
         // The check reports a failure of the file itself.
-        let tuples = TupleFolder(UserDirectories.expanded(data), files: PosixFileSystem(), settings: .init()) { _ in }
+        let tuples = TupleFolder(UserDirectories.expanded(data), files: files, settings: .init()) { _ in }
         do throws(TupleFileError) {
             try StateStore(snapshots: recovery.store, tuples: tuples).verifyTupleFile(of: place) {
                 Terminal.progress("reading the tuple file\n")
@@ -109,7 +120,7 @@ struct RecoverCommand: ParsableCommand {
         return bytes
     }
 
-    private func explanation(_ survey: OfflineRecovery<PosixFileSystem>.Survey, _ own: Member) -> [String] {
+    private func explanation(_ survey: OfflineRecovery<DryRunFileSystem>.Survey, _ own: Member) -> [String] {
         let others = survey.configuration.members.filter { $0.id != own.id }.map(\.name)
         var lines = survey.findings.map { $0.description }
         lines += [
@@ -149,7 +160,7 @@ struct RecoverCommand: ParsableCommand {
 
     /// The server's own keys, if the user named its plan.
     private func storedKeys(
-        _ survey: OfflineRecovery<PosixFileSystem>.Survey, _ own: Member
+        _ survey: OfflineRecovery<DryRunFileSystem>.Survey, _ own: Member
     ) throws -> ServerPlan? {
         guard let plan else { return nil }
         let kept = try ServerPlan.read(from: UserDirectories.expanded(plan))

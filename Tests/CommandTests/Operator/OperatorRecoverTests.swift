@@ -44,6 +44,15 @@ private struct Posts: Decodable {
         try await Program.run(["operator"] + arguments, in: cluster.directory)
     }
 
+    private func changeTimes(in data: String) throws -> [String: Date] {
+        var times: [String: Date] = [:]
+        for name in try FileManager.default.contentsOfDirectory(atPath: data) where name != "lock" {
+            times[name] =
+                try FileManager.default.attributesOfItem(atPath: "\(data)/\(name)")[.modificationDate] as? Date
+        }
+        return times
+    }
+
     @Test("A folder that is not a data directory is reported as such, and not as an empty one")
     func noDirectory() async throws {
         let directory = try TemporaryDirectory()
@@ -66,7 +75,11 @@ private struct Posts: Decodable {
             let log = try before.json(LogReport.self)
             #expect(log.server == "a" && log.lastIndex > 5 && log.lastTerm >= 1 && !log.damaged)
 
+            // A start would remove this file.
+            _ = try cluster.directory.write("half", to: "data-a/snapshot-1.tmp")
+            let untouched = try changeTimes(in: "\(cluster.directory.path)/data-a")
             let asked = try await operate(cluster, recover.dropLast())
+            #expect(try changeTimes(in: "\(cluster.directory.path)/data-a") == untouched)
             #expect(asked.code == 2)
             #expect(asked.output.contains("What may be lost"), "\(asked.output)")
             #expect(!FileManager.default.fileExists(atPath: "\(cluster.directory.path)/new"))

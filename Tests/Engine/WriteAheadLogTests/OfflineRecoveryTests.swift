@@ -100,6 +100,21 @@ struct OfflineRecoveryTests {
         #expect(try start(server).recovered.entries.last?.index == LogIndex(90))
     }
 
+    @Test("each recovery has a later origin than the one before, and an unreadable origin is not ignored")
+    func renewedOrigin() throws {
+        let server = try survivor()
+        for (cluster, clock, time) in [(11, 500, 500), (12, 900, 900), (13, 100, 901)] as [(UInt64, UInt64, UInt64)] {
+            let recovery = try recovery(server)
+            _ = try recovery.perform(newCluster: ClusterID(cluster), history: NewHistory(at: clock, emptyState: []))
+            recovery.close()
+            let directory = try LogDirectory.open(testPath, files: server.files, holder: "pid 1")
+            #expect(directory.origin == DataOrigin(cluster: testCluster, time: time))
+            directory.close()
+        }
+        #expect(server.files.makeUnreadable(testPath + "/origin", at: 0))
+        #expect(throws: LogDirectoryError.self) { _ = try start(server) }
+    }
+
     @Test("a process that ends at any step leaves the old state or the new one, and repeating it gives the new one")
     func crashAtEachStep() throws {
         let whole = try survivor()
@@ -123,6 +138,7 @@ struct OfflineRecoveryTests {
                 server.files.crash(loss)
                 let after = try start(server)
                 clusters.append(after.cluster)
+                #expect(try server.names.contains(FileNames.origin) == (after.cluster != testCluster))
                 if after.cluster == testCluster {
                     #expect(after.recovered == before.recovered, "step \(step)")
                 } else {

@@ -18,23 +18,24 @@ public struct DataOrigin: Equatable, Sendable {
 
 extension LogDirectory {
     /// Makes the origin durable. `origin` has it once the directory is opened again.
-    func remember(_ origin: DataOrigin) throws(LogDirectoryError) {
+    func remember(_ origin: DataOrigin, as name: String = FileNames.origin) throws(LogDirectoryError) {
         let header = FileHeader(
             magic: .origin, cluster: origin.cluster, node: identity?.node ?? NodeID(0), fields: (origin.time, 0, 0, 0))
         // Without the later data, the site is still the same. So a large body must not prevent the restore.
         let body = origin.later.count <= FileHeader.maximumBody ? origin.later : []
         try attempt { () throws(FileSystemError) in
-            try files.publish(header.encoded(body: body), as: FileNames.origin, in: path)
+            try files.publish(header.encoded(body: body), as: name, in: path)
         }
     }
 
-    /// Ignores a damaged file, because the server works without it.
+    /// Without its origin, a restored site would open before its restore is finished. So a failed read is an error, and a damaged body costs only
+    /// the later data. A file with a damaged header is ignored.
     func readOrigin() throws(LogDirectoryError) -> DataOrigin? {
-        let bytes = try attempt { () throws(FileSystemError) in
-            try files.contents(of: join(path, FileNames.origin))
+        let bytes = try attempt { () throws(FileSystemError) in try files.contents(of: join(path, FileNames.origin)) }
+        guard case .valid(let header) = bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .origin) }) else {
+            return nil
         }
-        let (reading, body) = FileHeader.readWithBody(bytes, expecting: .origin)
-        guard case .valid(let header) = reading else { return nil }
+        let (_, body) = FileHeader.readWithBody(bytes, expecting: .origin)
         return DataOrigin(cluster: header.cluster, time: header.fields.0, later: body)
     }
 }

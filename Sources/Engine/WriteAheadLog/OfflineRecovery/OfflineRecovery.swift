@@ -143,9 +143,11 @@ public struct OfflineRecovery<Files: FileSystem>: Sendable {
             recovered, configuration, lastIndex: survey.lastIndex, lastTerm: survey.lastTerm, store, history)
         if let firstConfiguration = directory.firstConfiguration { try staging.writeIdentity(firstConfiguration) }
         do throws(LogDirectoryError) {
-            if directory.origin == nil {
-                try directory.remember(DataOrigin(cluster: survey.identity.cluster, time: history?.now ?? 0))
-            }
+            // The layers above tell one recovery from the next by its time. The site keeps the id of its first cluster.
+            let origin = DataOrigin(
+                cluster: directory.origin?.cluster ?? survey.identity.cluster,
+                time: max(history?.now ?? 0, directory.origin.map { $0.time + 1 } ?? 0))
+            try directory.remember(origin, as: FileNames.staged(FileNames.origin))
             try staging.decide()
             try RecoveryCompletion(files: directory.files, path: directory.path).finish()
         } catch {
