@@ -75,6 +75,16 @@ struct BackupBucket: BackupLocation {
     }
 
     func save(_ snapshot: String, as name: String) async throws {
+        do {
+            try await upload(snapshot, as: name)
+        } catch {
+            // Pieces without an index are of no use.
+            if (try? await has(name)) == false { try? await delete(name) }
+            throw error
+        }
+    }
+
+    private func upload(_ snapshot: String, as name: String) async throws {
         let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: snapshot))
         let pictures = try await blocking { () throws in try BackupFolder.pictures(neededBy: snapshot) }
         var index = Index(pieces: 0, byteCount: 0, pictures: pictures)
@@ -153,10 +163,13 @@ struct BackupBucket: BackupLocation {
 
     // MARK: - The latest state
 
-    func latestState(of cluster: ClusterID) async throws -> [UInt8]? {
-        try await files.get(Self.latestState(of: cluster))
+    func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? {
+        try await files.get(Self.latestState(of: cluster), upTo: count)
     }
+
+    /// A bucket has no lock. If another server writes a newer state between these two requests, it writes that again a minute later.
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {
+        guard try await stampOfLatestState(of: cluster) <= LatestStateStamp(latestState) else { return }
         try await files.put(Self.latestState(of: cluster), latestState)
     }
 }

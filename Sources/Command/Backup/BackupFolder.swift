@@ -57,28 +57,50 @@ struct BackupFolder: BackupLocation {
     }
 
     func backups() async throws -> [SavedBackup] {
-        try await blocking { () throws in
-            guard FileManager.default.fileExists(atPath: path) else { return [] }
-            var found: [SavedBackup] = []
-            for name in try files.list(path) where !name.hasSuffix(".tmp") {
-                var status = stat()
-                guard stat("\(path)/\(name)", &status) == 0, status.st_mode & S_IFMT == S_IFREG, mayBeBackup(name)
-                else { continue }
-                let time = SavedBackup.time(ofName: name) ?? UInt64(max(0, status.st_mtim.tv_sec)) * 1_000
-                found.append(SavedBackup(name: name, time: time, byteCount: Int(status.st_size)))
-            }
-            return found.sorted { ($0.time, $0.name) < ($1.time, $1.name) }
+        try await entries().filter { $0.kind == .backup }.map(\.backup).sorted {
+            ($0.time, $0.name) < ($1.time, $1.name)
         }
     }
 
-    /// Whether a file is a backup, or could be a damaged one, or one that only another user may read. Their pictures must stay.
-    private func mayBeBackup(_ name: String) -> Bool {
-        if SavedBackup.time(ofName: name) != nil { return true }
-        guard !name.hasPrefix(Self.latestStatePrefix) else { return false }
-        guard let file = try? files.open("\(path)/\(name)", .read) else { return true }
-        defer { file.close() }
-        guard let start = try? file.readRange(0, count: 8) else { return true }
-        return start == Array("STARSNAP".utf8)
+    func possibleBackups() async throws -> [String] { try await entries().map(\.backup.name) }
+
+    private enum Kind {
+        /// A backup, or perhaps a damaged one, or one that cannot be read now.
+        case backup
+        /// No restore can use it as it is: a compressed or encrypted file, or a link to a missing disk.
+        case stowed
+    }
+
+    /// The first bytes of gzip, zstd, xz, bzip2, lz4 and age.
+    private static let packedBeginnings: [[UInt8]] = [
+        [0x1F, 0x8B], [0x28, 0xB5, 0x2F, 0xFD], [0xFD, 0x37, 0x7A, 0x58, 0x5A], Array("BZh".utf8),
+        [0x04, 0x22, 0x4D, 0x18], Array("age-encr".utf8),
+    ]
+
+    private func entries() async throws -> [(backup: SavedBackup, kind: Kind)] {
+        try await blocking { () throws in
+            guard try OptionalFile.exists(path) else { return [] }
+            return try files.list(path).compactMap(entry)
+        }
+    }
+
+    /// Nil only if this is known to be no backup.
+    private func entry(_ name: String) -> (backup: SavedBackup, kind: Kind)? {
+        guard !name.hasSuffix(".tmp"), !name.hasPrefix(Self.latestStatePrefix), name != "pictures" else { return nil }
+        var status = stat()
+        let code = stat("\(path)/\(name)", &status) == 0 ? 0 : errno
+        let time = SavedBackup.time(ofName: name)
+        let backup = SavedBackup(
+            name: name, time: time ?? UInt64(max(0, status.st_mtim.tv_sec)) * 1_000, byteCount: Int(status.st_size))
+        guard code == 0 else { return (backup, code == ENOENT ? .stowed : .backup) }
+        guard status.st_mode & S_IFMT == S_IFREG else { return nil }
+        guard time == nil, let start = try? OptionalFile.contents("\(path)/\(name)", upTo: 8),
+            start != Array("STARSNAP".utf8)
+        else { return (backup, .backup) }
+        // Files with a backup's checksum have its name, too.
+        let isNamedSo = name.contains(".snapshot") && !start.allSatisfy { (0x20...0x7E).contains($0) }
+        let isPacked = Self.packedBeginnings.contains { start.starts(with: $0) }
+        return isPacked || isNamedSo || name.hasSuffix(".snapshot") ? (backup, .stowed) : nil
     }
 
     func save(_ snapshot: String, as name: String) async throws {
@@ -112,7 +134,12 @@ struct BackupFolder: BackupLocation {
     }
 
     func pictures(neededBy name: String) async throws -> Set<BlobID> {
-        try await blocking { () throws in try Self.pictures(neededBy: "\(path)/\(name)") }
+        try await blocking { () throws in
+            guard entry(name)?.kind != .stowed else {
+                throw CLIError(.failed, "\(path)/\(name) is compressed, encrypted, damaged or out of reach")
+            }
+            return try Self.pictures(neededBy: "\(path)/\(name)")
+        }
     }
 
     func header(of name: String) async throws -> [UInt8] {
@@ -218,17 +245,23 @@ struct BackupFolder: BackupLocation {
 
     // MARK: - The latest state
 
-    func latestState(of cluster: ClusterID) async throws -> [UInt8]? {
-        await blocking {
-            FileManager.default.contents(atPath: "\(path)/\(Self.latestState(of: cluster))").map { Array($0) }
+    func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? {
+        try await blocking { () throws in
+            try OptionalFile.contents("\(path)/\(Self.latestState(of: cluster))", upTo: count ?? .max)
         }
     }
 
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {
         try await blocking { () throws in
             try make(path)
-            try NewFile.replace(
-                "\(path)/\(Self.latestState(of: cluster))", latestState, mode: 0o600, forSameReaders: false)
+            // Servers may share the folder. If it has no locks, the server with the newer state writes that again a minute later.
+            let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+            defer { close(folder) }
+            flock(folder, LOCK_EX)
+            let file = "\(path)/\(Self.latestState(of: cluster))"
+            let there = try OptionalFile.contents(file, upTo: LatestStateStamp.byteCount) ?? []
+            guard LatestStateStamp(there) <= LatestStateStamp(latestState) else { return }
+            try NewFile.replace(file, latestState, mode: 0o600, forSameReaders: false)
         }
     }
 }

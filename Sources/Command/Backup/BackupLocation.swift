@@ -7,6 +7,8 @@ import WriteAheadLog
 protocol BackupLocation: Sendable, CustomStringConvertible {
     /// All backups, the oldest first.
     func backups() async throws -> [SavedBackup]
+    /// The names of the backups, and of all else that could be one. Their pictures must stay.
+    func possibleBackups() async throws -> [String]
     /// Whether a backup exists. It may be damaged.
     func has(_ name: String) async throws -> Bool
     /// Copies a snapshot file here. The backup gets its name once it is complete, and was read back without errors.
@@ -38,7 +40,9 @@ protocol BackupLocation: Sendable, CustomStringConvertible {
     ///
     /// Each cluster has its own. After a restore from an older backup, the new cluster's state lacks what the newer backups have. So it would look as
     /// if that had been deleted.
-    func latestState(of cluster: ClusterID) async throws -> [UInt8]?
+    /// - Parameter count: the number of bytes to read from its beginning; nil for all.
+    func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]?
+    /// Writes the latest state, unless the one here is newer.
     func save(latestState: [UInt8], of cluster: ClusterID) async throws
 }
 
@@ -48,31 +52,44 @@ extension BackupLocation {
 
     func has(_ name: String) async throws -> Bool { try await backups().contains { $0.name == name } }
 
+    func possibleBackups() async throws -> [String] { try await backups().map(\.name) }
+    func latestState(of cluster: ClusterID) async throws -> [UInt8]? { try await latestState(of: cluster, upTo: nil) }
+
+    func stampOfLatestState(of cluster: ClusterID) async throws -> LatestStateStamp {
+        LatestStateStamp(try await latestState(of: cluster, upTo: LatestStateStamp.byteCount) ?? [])
+    }
+
     /// Reads a picture; nil if it does not exist.
     typealias PictureSource = (BlobID) async throws -> [UInt8]?
 
     /// Adds a server's backup with its pictures. Then it deletes the cluster's oldest ones, and the pictures that no backup needs.
     /// - Parameters:
     ///   - snapshot: the path of a snapshot file.
-    ///   - kept: the number of backups of servers that stay.
+    ///   - needed: its pictures.
+    ///   - kept: the number of sound backups of servers that stay.
     /// - Returns: the numbers of new pictures and of those that the source does not have, and why some backups cannot be read.
-    /// - Throws: if the backup is not complete. Then it is deleted, and all earlier ones are still here.
+    /// - Throws: if the backup is not complete. Then all earlier ones are still here.
     func add(
-        _ snapshot: String, as name: String, kept: Int, from source: PictureSource
+        _ snapshot: String, needing needed: Set<BlobID>, as name: String, kept: Int, from source: PictureSource
     ) async throws -> (new: Int, missing: Int, damaged: [String: String]) {
-        var lock: PosixLock?
+        let lock = try await lockPictures {}
         defer { lock?.close() }
-        let saved: (new: Int, missing: [BlobID])
-        do {
-            try await save(snapshot, as: name)
-            lock = try await lockPictures {}
-            saved = try await save(try await pictures(neededBy: name), from: source)
-        } catch {
-            try? await delete(name)
-            throw error
+        // The pictures come first, so that a stop leaves no backup without them.
+        let saved = try await save(needed, from: source)
+        try await save(snapshot, as: name)
+        // Without a lock, another server may have taken the new pictures for unused ones.
+        if lock == nil { _ = try await save(needed.subtracting(saved.missing).subtracting(pictures()), from: source) }
+        var sound: (names: Set<String>, pictures: Set<BlobID>) = ([name], needed)
+        // A backup goes only if enough newer ones were read without an error just now.
+        for old in try await earlier(than: name).reversed() {
+            if sound.names.count >= kept {
+                try await delete(old.name)
+            } else if let needed = try? await pictures(neededBy: old.name) {
+                sound.names.insert(old.name)
+                sound.pictures.formUnion(needed)
+            }
         }
-        for old in try await earlier(than: name).dropLast(kept - 1) { try await delete(old.name) }
-        return (saved.new, saved.missing.count, try await deleteUnusedPictures().damaged)
+        return (saved.new, saved.missing.count, try await deleteUnusedPictures(knowing: sound).damaged)
     }
 
     /// The other backups that servers of the same cluster made. People may have added backups of their own, and other clusters may use this place.
@@ -110,14 +127,17 @@ extension BackupLocation {
     }
 
     /// Reads all backups, and deletes the pictures that none of them needs.
+    /// - Parameter read: backups that were read already, and their pictures.
     /// - Returns: the number of deleted pictures, and why some backups cannot be read. If there are such backups, all pictures stay, because those
     ///   backups may need them.
-    func deleteUnusedPictures() async throws -> (deleted: Int, damaged: [String: String]) {
-        // Ask for the pictures first. Another server may be saving a backup, and its pictures come after it.
+    func deleteUnusedPictures(knowing read: (names: Set<String>, pictures: Set<BlobID>) = ([], [])) async throws -> (
+        deleted: Int, damaged: [String: String]
+    ) {
+        // Ask for the pictures first. Another server may be saving a backup, and saves missing pictures again after it.
         let all = try await pictures()
-        var (used, damaged): (Set<BlobID>, [String: String]) = ([], [:])
-        for backup in try await backups() {
-            do { used.formUnion(try await pictures(neededBy: backup.name)) } catch { damaged[backup.name] = "\(error)" }
+        var (used, damaged): (Set<BlobID>, [String: String]) = (read.pictures, [:])
+        for name in try await possibleBackups() where !read.names.contains(name) {
+            do { used.formUnion(try await pictures(neededBy: name)) } catch { damaged[name] = "\(error)" }
         }
         guard damaged.isEmpty else { return (0, damaged) }
         let unused = all.subtracting(used)

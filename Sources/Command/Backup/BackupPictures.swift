@@ -62,7 +62,7 @@ struct BackupPictures {
                 + (deleted == 0 ? "" : ", \(deleted) deleted that no backup there needs"))
         for (name, problem) in damaged.sorted(by: { $0.key < $1.key }) {
             Terminal.complain(
-                "the older backup \(name) cannot be read: delete it. Until then, unused pictures are not deleted: \(problem)"
+                "the older backup \(name) cannot be read: delete it, or move it away with a copy of the pictures. Until then, unused pictures are not deleted: \(problem)"
             )
         }
         guard !saved.missing.isEmpty else { return }

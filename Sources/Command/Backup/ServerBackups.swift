@@ -93,11 +93,16 @@ final class ServerBackups: SiteBackups {
     func make(at time: UInt64, kept: Int) async throws -> BackupReport {
         let name = SavedBackup.name(at: time)
         let blobs = server.blobs
-        let saved = try await location.add(try await newestSnapshot(), as: name, kept: kept) { id in
+        // The server may delete this snapshot while the pictures are saved, but an open file outlives its name.
+        let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: try await newestSnapshot()))
+        defer { try? file.close() }
+        let snapshot = "/proc/self/fd/\(file.fileDescriptor)"
+        let needed = try await blocking { () throws in try BackupFolder.pictures(neededBy: snapshot) }
+        let saved = try await location.add(snapshot, needing: needed, as: name, kept: kept) { id in
             do throws(BlobFailure) {
                 return try await blobs.open(id)?.bytes()
             } catch {
-                // While the object store is out of order, a backup without some new pictures is better than none. The next one gets them.
+                // While a file cannot be read, or the object store is out of order, a backup without some new pictures is better than none. The next one gets them.
                 guard error.kind == .outOfOrder else { throw error }
                 return nil
             }
@@ -136,29 +141,29 @@ final class ServerBackups: SiteBackups {
     }
 
     func copyLatestState(beside last: Backup?) async throws {
-        guard let state = FileManager.default.contents(atPath: RestoreService.latestStateFile(inData: data)) else {
-            return
+        guard let state = try OptionalFile.contents(RestoreService.latestStateFile(inData: data)) else { return }
+        if let last, last.machine == Self.machine, UserDirectories.parent(last.file) != place,
+            await blocking({ FileManager.default.fileExists(atPath: last.file) })
+        {
+            // The server may lack the right to write to a folder that somebody else chose.
+            try? await copy(state, to: BackupFolder(path: UserDirectories.parent(last.file)))
         }
-        var places: [any BackupLocation] = []
         // Nobody may want backups here.
         var isUsed = isNamed
         if !isUsed { isUsed = try await !location.backups().isEmpty }
         // All servers may share a bucket, and one copy is enough.
-        if isUsed, !(location is BackupBucket) || turn == 0 { places.append(location) }
-        if let last, last.machine == Self.machine,
-            await blocking({ FileManager.default.fileExists(atPath: last.file) })
-        {
-            places.append(BackupFolder(path: UserDirectories.parent(last.file)))
+        if isUsed, !(location is BackupBucket) || turn == 0 { try await copy(state, to: location) }
+    }
+
+    private func copy(_ state: [UInt8], to place: any BackupLocation) async throws {
+        let (hash, last) = (SHA256.hash(state), copied.withLock { $0["\(place)"] })
+        if place is BackupBucket, let last, .now - last.time < Self.bucketPause { return }
+        // Another server may have put an older state in the place of this one.
+        if last?.hash == hash, try await place.stampOfLatestState(of: server.cluster) >= LatestStateStamp(state) {
+            return
         }
-        let hash = SHA256.hash(Array(state))
-        for place in places {
-            let last = copied.withLock { $0["\(place)"] }
-            let isTooSoon = place is BackupBucket && last.map { .now - $0.time < Self.bucketPause } ?? false
-            guard last?.hash != hash, !isTooSoon else { continue }
-            // The server may lack the right to write to a folder that somebody else chose.
-            guard (try? await place.save(latestState: Array(state), of: server.cluster)) != nil else { continue }
-            copied.withLock { $0["\(place)"] = (hash, .now) }
-        }
+        try await place.save(latestState: state, of: server.cluster)
+        copied.withLock { $0["\(place)"] = (hash, .now) }
     }
 
     // MARK: - Restoring

@@ -6,7 +6,7 @@ import WriteAheadLog
 /// A restored state that replaces the data of a new server at its next start.
 ///
 /// The server cannot replace its own files while it runs. So the restore makes a data directory within the server's own one. The next start first
-/// removes the server's files, then moves the restored ones into their place. Each step can be repeated after a crash.
+/// sets the server's files aside, then moves the restored ones into their place. Each step can be repeated after a crash.
 struct StagedRestore {
     /// The server's data directory.
     let data: String
@@ -20,8 +20,14 @@ struct StagedRestore {
     /// Exists once the server's own files are gone.
     private var acceptedPath: String { data + "/restored-accepted" }
 
-    /// The files that belong to the machine, not to the site. PEM files are certificates, and a disk of its own has `lost+found`.
-    private static let kept: Set = ["lock", "plan.json", "backups", "acme-challenges", "restored", "lost+found"]
+    /// The folder for the replaced files. A cluster without accounts may have had queues or other tuples.
+    static let formerName = "before-restore"
+    /// The beginnings of the names of a cluster's data. All other files belong to the machine or to people, and stay in their places.
+    private static let replaced = [
+        "identity", "genesis", "repair", "removed", "origin", "recovery", "segment-", "snapshot-", "full-snapshot-",
+        "receiving-", "tuples-", "index-", "search.sqlite", "blobs", "latest-state", "trusted-time", "used-invitations",
+        "remote-pictures", "moved",
+    ]
 
     /// The name in the data directory of what has the backups; nil if they are elsewhere.
     private var backupsName: Substring? {
@@ -48,17 +54,19 @@ struct StagedRestore {
     /// - Returns: whether there was any.
     func finish() throws -> Bool {
         let files = PosixFileSystem()
-        func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
-        guard exists(completePath) || exists(acceptedPath) else { return false }
-        // If another process uses the directory, this server cannot start anyway.
-        guard let lock = try? files.lock(data + "/lock", holder: "pid \(getpid()), a restore") else { return false }
+        let isAccepted = try OptionalFile.exists(acceptedPath)
+        guard try isAccepted || OptionalFile.exists(completePath) else { return false }
+        let lock: PosixLock
+        do throws(FileSystemError) {
+            lock = try files.lock(data + "/lock", holder: "pid \(getpid()), a restore")
+        } catch {
+            // If another process uses the directory, this server cannot start anyway.
+            guard error.code == .locked else { throw error }
+            return false
+        }
         defer { lock.close() }
-        if !exists(acceptedPath) {
-            let backups = backupsName
-            for name in try files.list(data)
-            where !Self.kept.contains(name) && !name.hasSuffix(".pem") && name[...] != backups {
-                try FileManager.default.removeItem(atPath: "\(data)/\(name)")
-            }
+        if !isAccepted {
+            try setAside(files)
             try files.syncDirectory(data)
             try files.rename(completePath, to: acceptedPath)
             try files.syncDirectory(data)
@@ -71,5 +79,19 @@ struct StagedRestore {
         try files.syncDirectory(data)
         try FileManager.default.removeItem(atPath: acceptedPath)
         return true
+    }
+
+    /// Moves the server's files to a folder among the restored ones, with which it comes to the data directory.
+    private func setAside(_ files: PosixFileSystem) throws {
+        let (names, backups) = (try files.list(data), backupsName)
+        var number = 1
+        while names.contains("\(Self.formerName)-\(number)") { number += 1 }
+        let folder = "\(completePath)/\(Self.formerName)-\(number)"
+        try files.createDirectory(folder)
+        for name in names
+        where Self.replaced.contains(where: { name.hasPrefix($0) }) && !name.hasSuffix(".pem") && name[...] != backups {
+            try files.rename("\(data)/\(name)", to: "\(folder)/\(name)")
+        }
+        try files.syncDirectory(folder)
     }
 }

@@ -72,7 +72,7 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
         let draft = path + ".next"
         let new: ServerPlan
         // Use only the keys in that file, because the plan may have changed since.
-        if FileManager.default.fileExists(atPath: draft), case let keys = try ServerPlan.read(from: draft).keys,
+        if try OptionalFile.exists(draft), case let keys = try ServerPlan.read(from: draft).keys,
             keys != present.keys
         {
             new = present.replacing(keys)

@@ -1,5 +1,6 @@
 import Cluster
 import Foundation
+import InputFiles
 import Raft
 
 /// A data directory that became a cluster of its own: a restored backup, or a survivor that was recovered.
@@ -11,8 +12,10 @@ struct NewCluster {
     func keepPlan() throws {
         let path = PlanSource.pathOfJoined(data)
         // The former plan may have the only copy of the server's former key.
-        if let former = try? ServerPlan.read(from: path), former.cluster != plan.cluster {
-            try former.write(to: "\(data)/before-\(former.cluster)-plan.json")
+        if let bytes = try OptionalFile.contents(path), case let former = try? ServerPlan.read(from: path).cluster,
+            former != plan.cluster
+        {
+            try NewFile.replace("\(data)/before-\(former ?? plan.cluster)-plan.json", bytes, mode: 0o600)
         }
         try plan.write(to: path)
         try FileOwnership.giveFiles(toOwnerOf: data)

@@ -41,14 +41,17 @@ struct RecoverCommand: ParsableCommand {
     @Flag(help: "Do not ask for confirmation.")
     var yes = false
 
-    private func open<Files>(_ files: Files) throws -> OfflineRecovery<Files> {
-        try OfflineRecovery(UserDirectories.expanded(data), files: files, holder: "pid \(getpid()), operator recover")
+    private func open<Files>(_ files: Files, givesUpUnreadable: Bool = false) throws -> OfflineRecovery<Files> {
+        var options = LogOptions()
+        options.givesUpUnreadable = givesUpUnreadable
+        return try OfflineRecovery(
+            UserDirectories.expanded(data), files: files, holder: "pid \(getpid()), operator recover", options: options)
     }
 
     func run() throws {
         // Opening a log repairs it, and may set parts of it aside. That must wait for the confirmation.
         let dryRun = DryRunFileSystem()
-        let trial = try open(dryRun)
+        let trial = try open(dryRun, givesUpUnreadable: true)
         defer { trial.close() }
         let survey = trial.survey
         guard let own = survey.own else {
@@ -69,13 +72,17 @@ struct RecoverCommand: ParsableCommand {
             throw CLIError(
                 .failed, "\(files.planPath) is a plan of the current cluster: name another directory with --out")
         }
+        if survey.findings.contains(where: { if case .stateMissing = $0 { true } else { false } }) {
+            for case .snapshotDamaged(_, let reason) in survey.findings { Terminal.complain(reason) }
+            throw CLIError(.failed, "no snapshot in \(data) can be used: choose another survivor, or restore a backup")
+        }
         try verifyTupleFile(trial, dryRun)
         let kept = earlier == nil ? try storedKeys(survey, own) : nil
         for line in explanation(survey, own) { Terminal.line(line) }
         guard survey.lastIndex > .zero else { throw OfflineRecoveryError.nothingLeft(path: data) }
         try confirm(own.name)
         trial.close()
-        let recovery = try open(PosixFileSystem())
+        let recovery = try open(PosixFileSystem(), givesUpUnreadable: survey.damage != nil)
         defer { recovery.close() }
         let found = recovery.survey
         guard

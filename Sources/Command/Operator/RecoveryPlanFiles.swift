@@ -18,8 +18,8 @@ struct RecoveryPlanFiles {
     var operatorPath: String { "\(directory)/\(ClusterPlan.operatorFileName)" }
 
     /// Reads the plan of an earlier attempt, or returns nil if there is none.
-    func read() throws(InputError) -> ServerPlan? {
-        guard access(planPath, F_OK) == 0 else { return nil }
+    func read() throws -> ServerPlan? {
+        guard try OptionalFile.exists(planPath) else { return nil }
         let plan = try ServerPlan.read(from: planPath)
         guard plan.name == server.name, plan.servers.count == 1 else {
             throw InputError(planPath, "exists already, is not a recovered server's, and is not overwritten")
@@ -41,7 +41,7 @@ struct RecoveryPlanFiles {
     /// Creates the operator of the new cluster. Its file is written before the plan, whose existence shows that all
     /// files exist.
     private func newOperator() throws -> OperatorKey {
-        if access(operatorPath, F_OK) == 0 {
+        if try OptionalFile.exists(operatorPath) {
             let key = try OperatorKey.read(from: operatorPath)
             guard key.cluster != present else {
                 throw InputError(operatorPath, "belongs to the current cluster: name another directory with --out")
@@ -62,10 +62,10 @@ struct RecoveryPlanFiles {
         try publish(client.encoded(), clientPath, mode: 0o644)
     }
 
-    private func publish(_ data: Data, _ path: String, mode: mode_t) throws(InputError) {
-        guard let there = FileManager.default.contents(atPath: path) else {
+    private func publish(_ data: Data, _ path: String, mode: mode_t) throws {
+        guard let there = try OptionalFile.contents(path) else {
             return try NewFile.replace(path, [UInt8](data), mode: mode)
         }
-        guard there == data else { throw InputError(path, "exists already, and is not overwritten") }
+        guard there == [UInt8](data) else { throw InputError(path, "exists already, and is not overwritten") }
     }
 }

@@ -40,7 +40,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
 
     func run() async throws {
         let target = UserDirectories.expanded(out)
-        guard access(target, F_OK) != 0 else {
+        guard try !OptionalFile.exists(target) else {
             throw CLIError(.failed, "\(target) exists already, and is not overwritten")
         }
         if let directory {
@@ -192,17 +192,18 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
 
     /// The latest state that is known of the former cluster; empty if there is none.
     private func latestState(beside backup: String) async throws -> [UInt8] {
-        guard let former else {
-            let cluster = try SnapshotRestoration(backup, files: PosixFileSystem()).cluster()
-            return try await BackupFolder(path: UserDirectories.parent(backup)).latestState(of: cluster) ?? []
-        }
+        let cluster = try SnapshotRestoration(backup, files: PosixFileSystem()).cluster()
+        let beside = try await BackupFolder(path: UserDirectories.parent(backup)).latestState(of: cluster) ?? []
+        guard let former else { return beside }
         let path = UserDirectories.expanded(former)
-        guard let state = FileManager.default.contents(atPath: RestoreService.latestStateFile(inData: path)) else {
+        guard let state = try OptionalFile.contents(RestoreService.latestStateFile(inData: path)) else {
             throw CLIError(
                 .notFound,
                 "\(path) has no file latest-state, which servers of this version write where there are accounts: restore without --former"
             )
         }
-        return Array(state)
+        guard LatestStateStamp(state) < LatestStateStamp(beside) else { return state }
+        Terminal.say("The latest state beside the backup is newer than that in \(path), so the restore uses it.")
+        return beside
     }
 }

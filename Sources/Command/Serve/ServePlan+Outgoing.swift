@@ -46,14 +46,7 @@ extension ServePlan {
         return { own, store in
             ObjectStorage(
                 bucket, of: "\(cluster)", instead: own, directory: data, now: { Int(store.clock.now / 1_000) }
-            ) {
-                let all = Template([.any])
-                guard (try? await store.count(all, in: BlogSpaces.media, consistency: .linearizable)) != nil else {
-                    return false
-                }
-                // The server derives its references to pictures from the tuplespace a moment later.
-                return (try? await Task.sleep(for: .seconds(5))) != nil
-            }
+            )
         }
     }
 

@@ -67,7 +67,10 @@ struct ServerProcess {
         try await checkPorts()
         let staged = StagedRestore(data: configuration.dataDirectory, backups: "\(plan.backups.location)")
         let isRestored = try await blocking { () throws in try staged.finish() }
-        if isRestored { log.say("the restored backup is in \(configuration.dataDirectory)") }
+        if isRestored {
+            log.say("the restored backup is in \(configuration.dataDirectory)")
+            log.say("the data that it has replaced is there in \(StagedRestore.formerName)-*, which you may delete")
+        }
         let (ends, ending) = AsyncStream<End>.makeStream()
         let server = try await start(configuration) { ending.yield($0) }
         let isMember = await isMember(server)

@@ -34,7 +34,7 @@ enum Certbot {
             !LogDirectory.isNew(data, files: PosixFileSystem()), stat(data, &owner) == 0
         else { return }
         let live = "\(directory)/live/\(name)"
-        if access(file, F_OK) != 0,
+        if try !OptionalFile.exists(file),
             let certificate = try? PageCertificate(certificate: "\(live)/fullchain.pem", key: "\(live)/privkey.pem")
         {
             try NewFile.replace(file, Array(certificate.text.utf8), mode: 0o600, forSameReaders: false)

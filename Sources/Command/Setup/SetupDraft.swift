@@ -19,7 +19,7 @@ struct SetupDraft {
         let servers = paths.servers
         let name = joining?.invitation.name ?? command.name ?? (servers.count == 1 ? servers[0] : "a")
         let path = paths.settings(of: name)
-        former = FileManager.default.fileExists(atPath: path) ? try ConfigFile(path: path).values : [:]
+        former = try OptionalFile.exists(path) ? ConfigFile(path: path).values : [:]
         kept = try paths.storedPlan(of: name)
         formerFailover = try FailoverFolder(paths).failover(of: name)
         var plan = SetupPlan(name: name, settings: former, paths: paths) ?? SetupPlan(name: name, address: "")
@@ -71,7 +71,8 @@ struct SetupDraft {
                     "server \(plan.name) was set up here, and its data is not in \(data). If a disk is missing, mount it. \(reset)"
                 )
             }
-            guard former[.plan] != nil || !FileManager.default.fileExists(atPath: data + "/identity") else {
+            let hasData = try OptionalFile.exists(data + "/identity")
+            guard former[.plan] != nil || !hasData else {
                 throw CLIError(
                     .failed,
                     "\(data) has the data of a server, but not its plan file: copy that to \(data)/plan.json. \(reset)")

@@ -65,7 +65,7 @@ struct SetupPlan: Equatable {
         /// Reads the plan that a server has in its data directory, or returns nil if there is none.
         func storedPlan(of server: String) throws(CLIError) -> ServerPlan? {
             let path = PlanSource.pathOfJoined(data(of: server))
-            return FileManager.default.fileExists(atPath: path) ? try PlanSource.read(path, name: server) : nil
+            return try OptionalFile.exists(path) ? PlanSource.read(path, name: server) : nil
         }
     }
 

@@ -4,6 +4,8 @@ import Synchronization
 public protocol ReferredBlobs: Sendable {
     /// False while the answers may lack references. Nothing may be deleted then.
     var isCurrent: Bool { get }
+    /// Whether the cluster has confirmed within the last minutes that these are all its references. A follower may lag by hours without knowing it.
+    var isConfirmed: Bool { get }
 
     func contains(_ id: BlobID) -> Bool
     func blobs(inFolder folder: UInt8) -> [BlobID]
@@ -13,7 +15,7 @@ public protocol ReferredBlobs: Sendable {
 
 extension ReferredBlobs {
     /// Whether it is certain that no tuple refers to a blob.
-    public func isUnused(_ id: BlobID) -> Bool { isCurrent && !contains(id) && isCurrent }
+    public func isUnused(_ id: BlobID) -> Bool { isConfirmed && isCurrent && !contains(id) && isCurrent }
 }
 
 /// Stands for a set of blobs. Different sets have different summaries, unless somebody has made up ids for that purpose.
@@ -50,6 +52,7 @@ public final class BlobSet: ReferredBlobs {
     }
 
     public var isCurrent: Bool { true }
+    public var isConfirmed: Bool { true }
 
     public func contains(_ id: BlobID) -> Bool { folders.withLock { $0[id.folder]?.contains(id) ?? false } }
     public func blobs(inFolder folder: UInt8) -> [BlobID] { folders.withLock { $0[folder] ?? [] }.sorted() }

@@ -107,7 +107,7 @@ extension ObjectStorage {
         idleBefore: Set<BlobID>, now: Int, blobsPerPart: Int = blobsPerPart
     ) async throws(BlobFailure) -> Set<BlobID> {
         guard let references = references.withLock({ $0 }) else { return [] }
-        let bucket = bucket.inBackground
+        let (bucket, wasConfirmed) = (bucket.inBackground, references.isConfirmed)
         let limit = RequestSignature.text(now - Self.graceSeconds, "%Y-%m-%dT%H:%M:%S")
         var (idle, left) = (Set<BlobID>(), Set<BlobID>())
         for (beginning, folders) in Self.parts(of: references, each: blobsPerPart) {
@@ -123,12 +123,12 @@ extension ObjectStorage {
         }
         unmoved.withLock { [left] in $0 = left }
         // The servers' disks need to keep no other blobs.
-        former.refer(.all(BlobSet(left)))
+        if wasConfirmed { former.refer(.all(BlobSet(left))) }
 
         let old = idle.intersection(idleBefore)
         // Forget what is idle. So there is time for a mark to come back that somebody has deleted by mistake.
         guard condition.otherMarks.isEmpty else { return [] }
-        guard !old.isEmpty, await isCurrent() else { return idle }
+        guard !old.isEmpty, references.isConfirmed else { return idle }
         // Moving blobs may have taken hours. Another cluster that was restored in the meantime may need what is idle here.
         note(try await bucket.list(ClusterMark.prefix))
         guard condition.otherMarks.isEmpty else { return [] }

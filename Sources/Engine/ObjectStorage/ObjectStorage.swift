@@ -35,30 +35,25 @@ public final class ObjectStorage: BlobStore {
     let unmoved = Mutex<Set<BlobID>?>(nil)
     let state = Mutex(Condition())
     let log = Mutex<@Sendable (String) -> Void> { _ in }
-    let isCurrent: @Sendable () async -> Bool
 
     /// - Parameters:
     ///   - cluster: the cluster's id.
     ///   - former: the store of older blobs. It also knows whether all servers support blobs, and gets blobs from the other servers.
     ///   - directory: a folder for recently used blobs, on a disk with some room.
-    ///   - isCurrent: returns when this server has heard of everything that was written before, or false if it cannot know. A server that was cut off
-    ///     must delete nothing that others refer to.
     ///   - now: seconds since 1970. The service refuses requests of a machine whose clock is wrong.
     public convenience init(
         _ bucket: Bucket, of cluster: String, instead former: any BlobStore, directory: String,
-        now: @escaping @Sendable () -> Int = { time(nil) }, isCurrent: @escaping @Sendable () async -> Bool
+        now: @escaping @Sendable () -> Int = { time(nil) }
     ) {
         self.init(
-            BucketClient(bucket, now: now), of: cluster, instead: former, directory: directory, isCurrent: isCurrent)
+            BucketClient(bucket, now: now), of: cluster, instead: former, directory: directory)
     }
 
     init(
-        _ bucket: BucketClient, of cluster: String, instead former: any BlobStore, directory: String,
-        isCurrent: @escaping @Sendable () async -> Bool
+        _ bucket: BucketClient, of cluster: String, instead former: any BlobStore, directory: String
     ) {
         self.bucket = bucket
         self.former = former
-        self.isCurrent = isCurrent
         recent = RecentBlobs(in: directory)
         mark = ClusterMark(of: cluster)
         former.lend { [recent] id, offset, count in recent.piece(of: id, at: offset, upTo: count) }

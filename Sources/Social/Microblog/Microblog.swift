@@ -36,6 +36,7 @@ package final class Microblog: Sendable {
     package let backups: BackupService
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
+    let trustedTime: TrustedTime
 
     /// Account archives during their upload, at most one per person.
     package let archives: UploadSpace
@@ -151,59 +152,41 @@ package final class Microblog: Sendable {
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)
         restoreChoice = RestoreChoice(database: database, site: site, restoring: restoring)
+        trustedTime = TrustedTime(store.clock, directory: settings.directory, log: log)
         archives = UploadSpace(directory: directory, limits: .init(bytes: 32 << 30, requestsPerPerson: 1))
     }
 
-    /// Runs the index, the search and all background work until the task is cancelled.
+    /// Runs the index, the search and all background work until the task is cancelled. Work that cannot be undone belongs in `IrreversibleJobs`.
     package func run() async {
         async let index: Void = self.index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
         async let policies: Void = accounts.renewPolicies()
-        async let deletions: Void = accounts.finishDeletions()
         async let follows: Void = relationships.renewFollows()
         async let pictures: Void = self.pictures.movePictures()
-        async let profilePictures: Void = self.pictures.resizeProfilePictures()
         async let conversions: Void? = converter?.run()
-        async let strandedUploads: Void = StrandedUploads.watch(self.pictures)
         async let refusals: Void? = screen?.recordRefusals(in: database)
         async let polls: Void = posts.endPolls()
-        async let scheduledPosts: Void = posts.postScheduled()
-        async let oldPosts: Void = AutoDeletionWorker(
-            database: database, posts: posts, restored: restoring.restored?.time
-        ).run()
-        async let restore: Void = {
-            await restoring.finishRestore()
-            // A suspension in the backup may have been extended since, so none ends before the restore has finished.
-            await decisions.run()
-        }()
-        async let latest: Void = restoring.keepLatestState()
+        async let jobs: Void = IrreversibleJobs(self).run()
+        async let restore: Void = restoring.finishRestore()
         async let choice: Void = restoreChoice.run()
         async let nightly: Void = backups.run()
         async let mails: Void = mail.run()
-        async let reports: Void = moderation.pruneReports()
-        async let previews: Void = previews.prune()
-        async let federation: Void = federationMaintenance.run()
         await timelines.words.follow(database.store, self.index)
         await policies
-        await strandedUploads
-        await deletions
         await follows
         await polls
-        await scheduledPosts
-        await oldPosts
+        await jobs
         await restore
-        await latest
         await choice
         await nightly
         await mails
-        await reports
-        await previews
-        await federation
         await pictures
-        await profilePictures
         await conversions
         await refusals
         await index
     }
+
+    /// Saves the latest state while a stopping server still answers. Otherwise, a restore would revoke the newest tokens.
+    package func saveBeforeStop() async { await restoring.saveBeforeStop(IrreversibleJobs(self).runner) }
 
     /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the index is rebuilt.
     package func changes() -> AsyncStream<[BlogChange]> { index.changeFeed.listen() }

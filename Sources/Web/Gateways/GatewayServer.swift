@@ -296,7 +296,7 @@ package struct GatewayServer: Sendable {
         // The other servers must learn of notifications and activities that were sent just now, or they would send them again.
         pushing.cancel()
         await pushing.value
-        await microblog.restoring.saveBeforeStop()
+        await microblog.saveBeforeStop()
     }
 
     private func listen(_ onReady: @escaping @Sendable (_ port: Int) async -> Void) async throws {

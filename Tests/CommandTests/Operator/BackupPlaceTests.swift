@@ -1,10 +1,10 @@
 import Blobs
 import Foundation
-import Microblog
 import Raft
 import Synchronization
 import Testing
 
+@testable import Microblog
 @testable import WriteAheadLog
 @testable import starling
 
@@ -13,11 +13,12 @@ private final class PlaceInMemory: BackupLocation {
     struct State {
         var backups: [String: Set<BlobID>]
         var pictures: Set<BlobID>
+        var damaged: Set<String> = []
     }
 
     let description = "memory"
     let state: Mutex<State>
-    private let needed: Set<BlobID>
+    let needed: Set<BlobID>
     /// The clusters that made the backups, if it was not cluster 1.
     private let makers: [String: ClusterID]
     /// The action of another server, which runs after this one has listed the backups.
@@ -43,7 +44,10 @@ private final class PlaceInMemory: BackupLocation {
     func save(_ snapshot: String, as name: String) async throws { state.withLock { $0.backups[name] = needed } }
     func fetch(_ name: String, to file: String) async throws {}
     func delete(_ name: String) async throws { state.withLock { $0.backups[name] = nil } }
-    func pictures(neededBy name: String) async throws -> Set<BlobID> { state.withLock { $0.backups[name] ?? [] } }
+    func pictures(neededBy name: String) async throws -> Set<BlobID> {
+        guard !state.withLock({ $0.damaged.contains(name) }) else { throw CLIError(.failed, "damaged") }
+        return state.withLock { $0.backups[name] ?? [] }
+    }
     func header(of name: String) async throws -> [UInt8] {
         FileHeader(magic: .snapshot, cluster: makers[name] ?? ClusterID(1), node: NodeID(1)).encoded()
     }
@@ -55,7 +59,7 @@ private final class PlaceInMemory: BackupLocation {
         _ = state.withLock { $0.pictures.insert(picture) }
     }
     func delete(_ picture: BlobID) async throws { _ = state.withLock { $0.pictures.remove(picture) } }
-    func latestState(of cluster: ClusterID) async throws -> [UInt8]? { nil }
+    func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? { nil }
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {}
 }
 
@@ -72,10 +76,13 @@ struct BackupPlaceTests {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set([old])) })
         let place = PlaceInMemory(.init(backups: earlier, pictures: [old]), needed: [new])
         await #expect(throws: Full.self) {
-            _ = try await place.add("", as: Self.names[2], kept: 2) { _ in throw Full() }
+            _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in
+                #expect(place.names.count == 2, "a stop at this moment would leave a backup without its picture")
+                throw Full()
+            }
         }
         #expect(place.names == Array(Self.names.prefix(2)))
-        let added = try await place.add("", as: Self.names[2], kept: 2) { _ in [2] }
+        let added = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in [2] }
         #expect(place.names == Array(Self.names.suffix(2)) && added.new == 1 && added.missing == 0)
     }
 
@@ -83,7 +90,7 @@ struct BackupPlaceTests {
     func wrongClock() async throws {
         let later = Dictionary(uniqueKeysWithValues: Self.names.suffix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(.init(backups: later, pictures: []))
-        _ = try await place.add("", as: Self.names[0], kept: 2) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: Self.names[0], kept: 2) { _ in nil }
         #expect(place.names == [Self.names[0], Self.names[2]])
     }
 
@@ -92,7 +99,7 @@ struct BackupPlaceTests {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(
             .init(backups: earlier, pictures: []), makers: [Self.names[0]: ClusterID(2)])
-        _ = try await place.add("", as: Self.names[2], kept: 1) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 1) { _ in nil }
         #expect(place.names == [Self.names[0], Self.names[2]])
     }
 
@@ -140,7 +147,7 @@ struct BackupPlaceTests {
         #expect(try await folder.backups().isEmpty)
     }
 
-    @Test("Restored data takes the place of the server's own, but not of the backups beside it")
+    @Test("Restored data takes the place of the server's own, which is kept, and leaves backups and other files alone")
     func staged() throws {
         let directory = try TemporaryDirectory()
         let staged = StagedRestore(data: directory.path, backups: directory.path + "/safe")
@@ -151,6 +158,7 @@ struct BackupPlaceTests {
         let (backup, identity) = (
             try directory.write("a backup", to: "safe/\(Self.names[0])"), try directory.write("new", to: "identity")
         )
+        let notes = try directory.write("mine", to: "notes.txt")
         try staged.begin()
         _ = try directory.write("restored", to: "restoring/identity")
         try staged.complete()
@@ -158,6 +166,61 @@ struct BackupPlaceTests {
         #expect(try String(contentsOfFile: identity, encoding: .utf8) == "restored")
         #expect(FileManager.default.fileExists(atPath: backup))
         #expect(!FileManager.default.fileExists(atPath: directory.path + "/blobs"))
+        #expect(FileManager.default.fileExists(atPath: notes))
+        #expect(try String(contentsOfFile: directory.path + "/before-restore-1/identity", encoding: .utf8) == "new")
         #expect(try !staged.finish())
+    }
+
+    @Test("A damaged backup does not count among those that are kept")
+    func rotation() async throws {
+        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
+        let place = PlaceInMemory(.init(backups: earlier, pictures: [], damaged: [Self.names[1]]))
+        _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in nil }
+        #expect(place.names == Self.names)
+        let next = "starling-2026-12-24-030000.snapshot"
+        _ = try await place.add("", needing: place.needed, as: next, kept: 2) { _ in nil }
+        #expect(place.names == [Self.names[2], next])
+    }
+
+    @Test(
+        "No picture is deleted beside a file that is compressed or cannot be examined", arguments: [nil, "may", "gone"])
+    func unknownFile(link: String?) async throws {
+        let directory = try TemporaryDirectory()
+        let (folder, file) = (BackupFolder(path: directory.path), directory.path + "/may")
+        try await folder.save([1], as: old)
+        _ = try directory.write("0123456789abcdef", to: "may.snapshot.sha256")
+        if let link {
+            try FileManager.default.createSymbolicLink(atPath: file, withDestinationPath: link)
+        } else {
+            try Data([0x1F, 0x8B, 8, 0]).write(to: URL(fileURLWithPath: file))
+        }
+        let careful = try await folder.deleteUnusedPictures()
+        #expect(careful.deleted == 0 && Array(careful.damaged.keys) == ["may"])
+        try FileManager.default.removeItem(atPath: file)
+        #expect(try await folder.deleteUnusedPictures().deleted == 1)
+    }
+
+    @Test(
+        "An older latest state never replaces a newer one, whatever the clocks say, and an unreadable one is not absent"
+    )
+    func olderState() async throws {
+        func state(time: UInt64, logIndex: UInt64?) -> [UInt8] {
+            var state = LatestState(time: time)
+            state.logIndex = logIndex
+            return state.encoded([1])
+        }
+        let ascending = [
+            state(time: 8, logIndex: nil), state(time: 9, logIndex: nil), state(time: 7, logIndex: 5),
+            state(time: 6, logIndex: 6),
+        ]
+        let directory = try TemporaryDirectory()
+        let folder = BackupFolder(path: directory.path)
+        for (older, newer) in zip(ascending, ascending.dropFirst()) {
+            for each in [newer, older] { try await folder.save(latestState: each, of: ClusterID(1)) }
+            #expect(try await folder.latestState(of: ClusterID(1)) == newer)
+        }
+        let loop = directory.path + "/" + BackupFolder.latestState(of: ClusterID(2))
+        try FileManager.default.createSymbolicLink(atPath: loop, withDestinationPath: loop)
+        await #expect(throws: CLIError.self) { _ = try await folder.latestState(of: ClusterID(2)) }
     }
 }

@@ -221,9 +221,9 @@ struct BlobExchangeTests {
             world.crash(1)
             world.start(1)
             world.wait(milliseconds: 3_000)
-            // The only copy that was left has rotted: it is gone now, and not taken for what it was.
+            // The only copy that was left has rotted: it stays, but is not taken for what it was.
             #expect((world.content(of: id, at: 1) == nil) == mutations.isEmpty)
-            #expect((world.content(of: id, at: 0) == nil) == mutations.isEmpty)
+            #expect(world.isPresent(id, at: 0))
             guard mutations.isEmpty else { continue }
             // Adding the file again repairs both copies.
             let again = world.add(content, at: 1)

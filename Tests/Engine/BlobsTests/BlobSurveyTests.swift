@@ -13,10 +13,12 @@ struct BlobSurveyTests {
         let set: BlobSet
         let read = Mutex<[UInt8]>([])
         let isStale = Atomic(false)
+        let isLagging = Atomic(false)
 
         init(_ blobs: [BlobID]) { set = BlobSet(blobs) }
 
         var isCurrent: Bool { !isStale.load(ordering: .relaxed) }
+        var isConfirmed: Bool { !isLagging.load(ordering: .relaxed) }
         func contains(_ id: BlobID) -> Bool { set.contains(id) }
         func summary(ofFolder folder: UInt8) -> BlobSummary { set.summary(ofFolder: folder) }
 
@@ -151,5 +153,17 @@ struct BlobSurveyTests {
         #expect(world.outcomes[request] == .success(true))
         world.crash(0, .everything)
         #expect(world.has(id, at: 0))
+    }
+
+    @Test("A follower that has a leader deletes nothing until its references are confirmed")
+    func lagging() {
+        let (world, references) = (BlobWorld(2), Watched([]))
+        _ = restart(world, references)
+        _ = world.add([1], at: 0)
+        for isLagging in [true, false] {
+            references.isLagging.store(isLagging, ordering: .relaxed)
+            world.wait(milliseconds: 8_000_000, by: 100_000)
+            #expect(world.has(BlobID(of: [1]), at: 0) == isLagging)
+        }
     }
 }

@@ -46,7 +46,7 @@ struct BrokenObjectStoreTests {
         let client = BucketClient(
             store.bucket, pauses: [.milliseconds(1)],
             timeouts: .init(silence: .milliseconds(400), repeating: .milliseconds(400), perTry: .seconds(60)))
-        let storage = ObjectStorage(client, of: cluster, instead: servers, directory: NSTemporaryDirectory()) { true }
+        let storage = ObjectStorage(client, of: cluster, instead: servers, directory: NSTemporaryDirectory())
         storage.log.withLock { [lines] in $0 = lines.add }
         return storage
     }

@@ -29,13 +29,23 @@ private struct BlobsWithUnreadable: BlobStore {
     func refer(_ change: BlobReferences) {}
 }
 
+/// The references of a server that may lag.
+private struct Unconfirmed: ReferredBlobs {
+    let known: BlobSet
+    var isCurrent: Bool { true }
+    var isConfirmed: Bool { false }
+    func contains(_ id: BlobID) -> Bool { known.contains(id) }
+    func blobs(inFolder folder: UInt8) -> [BlobID] { known.blobs(inFolder: folder) }
+    func summary(ofFolder folder: UInt8) -> BlobSummary { known.summary(ofFolder: folder) }
+}
+
 @Suite("Pictures in an object store")
 struct ObjectStorageTests {
     private static let now = Int(Date().timeIntervalSince1970)
     private static let later = now + 3 * 3_600
 
     private func storage(
-        _ bucket: Bucket, instead former: any BlobStore = BlobsInMemory(), isCurrent: Bool = true
+        _ bucket: Bucket, instead former: any BlobStore = BlobsInMemory()
     ) -> ObjectStorage {
         ObjectStorage(
             BucketClient(
@@ -43,7 +53,7 @@ struct ObjectStorageTests {
                 timeouts: .init(silence: .seconds(60), repeating: .seconds(60), perTry: .seconds(60))), of: "c1",
             instead: former,
             directory: NSTemporaryDirectory()
-        ) { isCurrent }
+        )
     }
 
     @Test("Requests are signed as in Amazon's example")
@@ -117,11 +127,12 @@ struct ObjectStorageTests {
     func deleting() async throws {
         let store = try await ObjectStore.start()
         let client = BucketClient(store.bucket)
-        let (storage, cutOff) = (storage(store.bucket), storage(store.bucket, isCurrent: false))
+        let (storage, cutOff) = (storage(store.bucket), storage(store.bucket))
         let ids = [try await storage.add([1]), try await storage.add([2])]
         // The storage does not know the references yet.
         #expect(try await storage.tidy(idleBefore: Set(ids), now: Self.later).isEmpty)
-        for each in [storage, cutOff] { each.refer(.all(BlobSet([ids[0]]))) }
+        storage.refer(.all(BlobSet([ids[0]])))
+        cutOff.refer(.all(Unconfirmed(known: BlobSet([ids[0]]))))
         #expect(try await storage.tidy(idleBefore: Set(ids), now: Self.now).isEmpty)
         let idle = try await storage.tidy(idleBefore: [], now: Self.later)
         #expect(idle == [ids[1]])

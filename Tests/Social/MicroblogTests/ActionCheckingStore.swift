@@ -161,7 +161,7 @@ struct LocalActionTests {
             _ = test.actions.take()
             if isScheduled {
                 let later = try await blog.posts.schedule(draft, at: ClusterClock().now + 3_600_000, as: bob)
-                await blog.posts.postScheduled(upTo: later.time)
+                try await blog.posts.postScheduled(upTo: later.time)
             } else {
                 _ = try await blog.posts.post(draft, as: bob)
             }

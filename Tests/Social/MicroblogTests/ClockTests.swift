@@ -113,7 +113,7 @@ struct ClockTests {
             time.pass(400 * Self.day)
             blog.clock.set(ahead: nil, isCertain: false, ClockCorrections())
             #expect(blog.clock.certainNow == nil)
-            #expect(await blog.posts.postScheduled(atOwnTime: blog.clock.certainNow) == .seconds(1))
+            #expect(try await blog.posts.postScheduled(blog.database.permit()) == .zero)
             #expect(blog.posts.scheduledPosts(StatusPage(), of: bob).count == 1)
         }
     }

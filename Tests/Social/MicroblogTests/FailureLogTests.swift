@@ -98,10 +98,10 @@ struct FailureLogTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let post = try await blog.posts.schedule(Draft(message: "hi"), at: blog.clock.now + 3_600_000, as: bob)
             let lines = try await failing(test) { other in
-                for _ in 1...3 { await other.posts.postScheduled(upTo: post.time) }
+                for _ in 1...3 { try await other.posts.postScheduled(upTo: post.time) }
             }
             #expect(lines == ["could not publish a scheduled post: the disk is full (disk-full)"])
-            await blog.posts.postScheduled(upTo: post.time)
+            try await blog.posts.postScheduled(upTo: post.time)
             #expect(blog.posts.scheduledPosts(StatusPage(), of: bob).isEmpty)
         }
     }

@@ -254,10 +254,10 @@ struct KeptPictureTests {
                 // One server does the work for all.
                 let claim = Claim(.portraits, of: blog.database)
                 #expect(try await claim.take(for: .seconds(60)))
-                await other.pictures.resizeProfilePictures(except: &done)
+                await other.pictures.resizeProfilePictures(except: &done, try await other.database.permit())
                 #expect(done.isEmpty)
                 try await claim.release()
-                await other.pictures.resizeProfilePictures(except: &done)
+                await other.pictures.resizeProfilePictures(except: &done, try await other.database.permit())
                 #expect(done == [photo.id.rawValue])
             }
             let face = try #require(try await blog.pictures.image(photo.id))

@@ -202,7 +202,7 @@ struct QuoteTests {
                 #expect(try blog.posts.scheduledPost(later.id, of: carol).draft.quoted == draft.quoted)
             }
             try await blog.posts.delete(posts[1], as: bob)
-            await blog.posts.postScheduled(upTo: time)
+            try await blog.posts.postScheduled(upTo: time)
             let made = try await blog.timelines.statuses(.by("carol"), StatusPage(), for: nil).statuses
             #expect(Set(made.map(\.original.post.ownText)) == ["I like one", "I like two"])
             #expect(made.compactMap { $0.original.post.quote?.post } == [posts[0]])

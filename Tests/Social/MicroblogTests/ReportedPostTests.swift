@@ -228,8 +228,7 @@ struct ReportedPostTests {
             await test.store.pass(milliseconds: 7_200_000)
             #expect(try await copies(test) == 1)
             clock.set(now: clock.now + 7_200_000, ClockCorrections())
-            let tidying = Task { await blog.moderation.pruneReports(every: .milliseconds(5)) }
-            defer { tidying.cancel() }
+            try await blog.moderation.pruneReports(at: clock.now)
             try await eventually("the copy is gone") {
                 await test.store.pass(milliseconds: 500_000)
                 return try await copies(test) == 0

@@ -68,4 +68,28 @@ struct RunningRestoreTests {
             #expect(try await test.signIn("dora").name == "dora")
         }
     }
+
+    @Test("publishes no overdue post and deletes no file, also while it waits for its admin")
+    func noJobs() async throws {
+        let test = TestMicroblog()
+        try await test.following(test.microblog) {
+            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            let alice = try await test.signIn("alice")
+            _ = try await test.microblog.posts.postWhenProcessed(Draft(message: "perhaps cancelled"), as: alice)
+            var settings = Microblog.Settings()
+            settings.restored = RestoredData(cluster: "c1", time: test.microblog.clock.now + 1, later: [])
+            let blog = Microblog(store: test.store, settings: settings)
+            try await test.following(blog) { #expect(await IrreversibleJobs(blog).runner.permit() == nil) }
+            let running = Task { await blog.run() }
+            defer { running.cancel() }
+            try await eventually("the site waits") { try await blog.restoring.stage() == .awaitsAdmin }
+            // The job looks once a second.
+            try await Task.sleep(for: .milliseconds(1_500))
+            #expect(blog.posts.scheduledPosts(StatusPage(), of: alice).count == 1)
+            #expect(!IndexedBlobs(index: blog.index).isConfirmed)
+            try await blog.restoring.reopen(by: .operator("a test"))
+            try await eventually("the post is published") { blog.posts.scheduledPosts(StatusPage(), of: alice).isEmpty }
+            try await eventually("files may be deleted") { IndexedBlobs(index: blog.index).isConfirmed }
+        }
+    }
 }

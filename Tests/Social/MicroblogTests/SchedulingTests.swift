@@ -29,11 +29,11 @@ struct SchedulingTests {
                 }
                 // Nobody has to be signed in then.
                 try await blog.sessions.signOut(bob)
-                await blog.posts.postScheduled(upTo: time - 1)
+                try await blog.posts.postScheduled(upTo: time - 1)
                 #expect(try await posts(test).isEmpty)
                 async let first: Void = blog.posts.postScheduled(upTo: time)
                 async let second: Void = other.posts.postScheduled(upTo: time)
-                _ = await (first, second)
+                _ = try await (first, second)
                 try await eventually("nothing is left, and the posts are heard of") {
                     try await posts(test).count >= 2 && blog.posts.scheduledPosts(StatusPage(), of: bob).isEmpty
                 }
@@ -48,10 +48,10 @@ struct SchedulingTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let time = ClusterClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "x"), at: time, as: bob)
-            let pause = await blog.posts.postScheduled(atOwnTime: time + 1)
+            let pause = try await blog.posts.postScheduled(blog.database.permit(at: time + 1))
             #expect(try await posts(test).isEmpty && pause == .seconds(30))
             #expect(try await blog.database.clusterTime() < time)
-            #expect(await blog.posts.postScheduled(atOwnTime: time - 1) == .seconds(1))
+            #expect(try await blog.posts.postScheduled(blog.database.permit(at: time - 1)) == .zero)
         }
     }
 
@@ -62,23 +62,23 @@ struct SchedulingTests {
             let time = ClusterClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "x"), at: time, as: bob)
             _ = try await blog.accounts.change("bob", byOperator: "a test", standing: .suspended)
-            await blog.posts.postScheduled(upTo: time)
+            try await blog.posts.postScheduled(upTo: time)
             _ = try await blog.accounts.change("bob", byOperator: "a test", standing: .active)
-            await blog.posts.postScheduled(upTo: time)
+            try await blog.posts.postScheduled(upTo: time)
             #expect(try await posts(test).isEmpty)
             let later = try #require(blog.posts.scheduledPosts(StatusPage(), of: bob).first)
             #expect(later.isMissed(at: blog.clock.now))
             // A server that starts afterwards does not publish it, either.
             let other = Microblog(store: test.store)
             try await test.following(other) {
-                await other.posts.postScheduled(upTo: time)
+                try await other.posts.postScheduled(upTo: time)
                 let published = try await posts(test)
                 #expect(published.isEmpty)
             }
             let moved = try await blog.posts.reschedule(
                 later.id, to: time + Self.hour, as: try await test.signIn("bob"))
             #expect(!moved.isMissed(at: blog.clock.now))
-            await blog.posts.postScheduled(upTo: time + Self.hour)
+            try await blog.posts.postScheduled(upTo: time + Self.hour)
             #expect(try await posts(test).map(\.message) == ["x"])
         }
     }
@@ -101,7 +101,7 @@ struct SchedulingTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let time = ClusterClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "open tonight"), at: time, as: bob)
-            await blog.posts.postScheduled(upTo: time + 25 * Self.hour)
+            try await blog.posts.postScheduled(upTo: time + 25 * Self.hour)
             #expect(try await posts(test).isEmpty && blog.posts.scheduledPosts(StatusPage(), of: bob).count == 1)
         }
     }
@@ -234,7 +234,7 @@ struct SchedulingTests {
             let time = ClusterClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "yes", answers: asked), at: time, as: bob)
             try await blog.posts.delete(asked, as: alice)
-            await blog.posts.postScheduled(upTo: time)
+            try await blog.posts.postScheduled(upTo: time)
             #expect(try await posts(test).map(\.topic) == ["board"])
         }
     }
@@ -248,7 +248,7 @@ struct SchedulingTests {
             let bob = try await test.signIn("bob")
             let time = ClusterClock().now + Self.hour
             _ = try await test.microblog.posts.schedule(.init(message: "on time"), at: time, as: bob)
-            await test.microblog.posts.postScheduled(upTo: time)
+            try await test.microblog.posts.postScheduled(upTo: time)
             #expect(try await posts(test).map(\.message) == ["on time"])
             #expect(try await posts(test, by: "mallory").isEmpty)
         }

@@ -46,7 +46,7 @@ struct VideoTests {
             await expectProblem(.invalid) { _ = try await posts.post(draft, as: bob) }
             let later = try await posts.postWhenProcessed(draft, as: bob)
             await expectProblem(.invalid) { _ = try await posts.publish(scheduled: later.id, as: bob) }
-            await posts.postScheduled(upTo: later.time)
+            try await posts.postScheduled(upTo: later.time)
             #expect(try !posts.scheduledPost(later.id, of: bob).isMissed(at: later.time + 600_000))
             _ = try await pictures.describe(id, "a boat", as: bob)
 
@@ -126,7 +126,7 @@ struct VideoTests {
             let id = draft.details.images[0].id
             var uploads = StrandedUploads(pictures: pictures)
             func isPending(afterMinutes minutes: Int) async throws -> Bool {
-                for _ in 0..<minutes { await uploads.check() }
+                for _ in 0..<minutes { await uploads.check(try await pictures.database.permit()) }
                 return try await pictures.image(id)?.isProcessing == true
             }
             try await eventually("the upload is indexed") { !pictures.index.read { $0.media.pending.isEmpty } }

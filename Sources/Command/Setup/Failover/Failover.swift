@@ -63,7 +63,7 @@ struct FailoverFolder {
 
     /// - Returns: nil if this machine has no failover.
     func read() throws(CLIError) -> (server: String, failover: Failover)? {
-        guard let data = FileManager.default.contents(atPath: choice) else { return nil }
+        guard let data = try OptionalFile.contents(choice).map({ Data($0) }) else { return nil }
         if let stored = try? JSONDecoder().decode(Choice.self, from: data) {
             guard let text = stored.floatingAddress else { return (stored.server, .dns) }
             if let address = IPAddress(text) {

@@ -45,6 +45,9 @@ public struct BlobExchange: Sendable {
         public init() {}
     }
 
+    /// Why an existing file is of no use.
+    public enum Flaw: Sendable { case damaged, unreadable }
+
     /// Perform these in their order, before the next input.
     public var effects: [Effect] = []
 
@@ -68,6 +71,8 @@ public struct BlobExchange: Sendable {
     /// Blobs for which nobody waits are not fetched before this time, so that the disk can do other work.
     var restUntil = MonotonicTime.zero
     var missing = MissingBlobs()
+    /// Files that count as missing, but stay until a sound copy replaces them or nothing refers to them. Each may be the only copy.
+    private(set) var flawed: [BlobID: Flaw] = [:]
     private var fetched: UInt64 = 0
 
     /// Nil until this server has heard of all references.
@@ -226,6 +231,7 @@ public struct BlobExchange: Sendable {
         var needed = Set(references.blobs(inFolder: folder))
         let count = max(needed.count, stored.count)
         for id in stored {
+            if flawed[id] != nil, needed.contains(id) { continue }
             missing.remove(id)
             if needed.remove(id) != nil {
                 loose[id] = nil
@@ -245,7 +251,7 @@ public struct BlobExchange: Sendable {
 
     public mutating func lostReference(_ id: BlobID, isStored: Bool) {
         missing.remove(id)
-        if isStored { loose[id] = now }
+        if isStored || flawed[id] != nil { loose[id] = now }
     }
 
     private mutating func miss(_ id: BlobID) { missing.add(id, isOwed: !doubtful.isEmpty) }
@@ -268,10 +274,12 @@ public struct BlobExchange: Sendable {
         remove(id)
     }
 
-    /// Notes that a blob was damaged, and is no longer here.
-    public mutating func lost(_ id: BlobID) {
+    /// Notes that this server has no usable copy of a blob.
+    /// - Parameter flaw: nil if there is no file.
+    public mutating func lost(_ id: BlobID, _ flaw: Flaw? = nil) {
         borrowed.remove(id)
-        loose[id] = nil
+        flawed[id] = flaw
+        loose[id] = flaw == nil || isReferred(id) ? nil : loose[id] ?? now
         let own = own
         adding[id]?.holders.remove(own)
         if isReferred(id) { miss(id) }
@@ -299,6 +307,7 @@ public struct BlobExchange: Sendable {
 
     /// Notes that a blob is durable here, wherever it came from.
     mutating func arrived(_ id: BlobID) {
+        flawed[id] = nil
         keep(id)
         guard let fetch = endFetch(id) else { return }
         for (offerer, number) in fetch.offers.sorted(by: { $0.key < $1.key }) {
@@ -331,6 +340,7 @@ public struct BlobExchange: Sendable {
     private mutating func remove(_ id: BlobID) {
         loose[id] = nil
         borrowed.remove(id)
+        flawed[id] = nil
         effects.append(.remove(id))
     }
 }

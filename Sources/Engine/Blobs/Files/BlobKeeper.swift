@@ -75,7 +75,9 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
             exchange.refer(to: references, stored: directory.tallies.summary)
             survey.restart()
             survey.step(&directory, &exchange, onNotice: onNotice)
-        case .added(let id): exchange.gainedReference(id, isStored: directory.has(id))
+        case .added(let id):
+            let isStored = has(id)
+            exchange.gainedReference(id, isStored: isStored)
         case .removed(let id): exchange.lostReference(id, isStored: directory.has(id))
         }
         perform()
@@ -84,7 +86,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
     public mutating func receive(_ message: BlobMessage, from sender: NodeID) {
         let isStored =
             switch message.content {
-            case .offer, .want, .mismatch: directory.has(message.id)
+            case .offer, .want, .mismatch: has(message.id)
             case .stored, .piece, .absent, .lacks, .room: false
             }
         if case .want(let offset, let count) = message.content, !isStored,
@@ -99,7 +101,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
 
     public mutating func add(_ content: [UInt8], as id: BlobID, for request: UInt64) {
         do throws(FileSystemError) {
-            if !directory.has(id) { try directory.add(content, as: id) }
+            if !has(id) { try directory.add(content, as: id) }
             exchange.add(id, for: request)
         } catch {
             if !error.isNoSpace { onNotice("a blob could not be written: \(error)") }
@@ -109,7 +111,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
     }
 
     public mutating func find(_ id: BlobID, for request: UInt64) {
-        if directory.has(id) { return outcomes.append((request, .success(true))) }
+        if has(id) { return outcomes.append((request, .success(true))) }
         exchange.find(id, for: request)
         perform()
     }
@@ -145,7 +147,10 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
         switch effect {
         case .send(let message, let server): messages.append((message, server))
         case .conclude(let request, let result): outcomes.append((request, result))
-        case .discard(let id): directory.discard(id)
+        case .discard(let id):
+            directory.discard(id)
+            // No other server has a copy. The disk may work again by now.
+            if exchange.flawed[id] == .unreadable { verify(id) }
         case .check(let id): verify(id)
         case .serve(let id, let offset, let count, let server): serve(id, offset, count, to: server)
         case .write(let id, let offset, let bytes, let isFirst):
@@ -191,19 +196,30 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
         messages.append((BlobMessage(id, .absent), server))
     }
 
-    /// Checks a file. If it is damaged, it is deleted, and fetched anew if anything refers to it.
+    /// Whether a blob is durable here. A flawed file is read again, because its error may have passed.
+    private mutating func has(_ id: BlobID) -> Bool {
+        if exchange.flawed[id] != nil { verify(id) }
+        return exchange.flawed[id] == nil && directory.has(id)
+    }
+
+    /// Checks a file, and never deletes it. If it is of no use, a verified copy from another server is renamed over it.
     private mutating func verify(_ id: BlobID) {
         do throws(FileSystemError) {
-            if let file = try directory.open(id) {
-                defer { file.close() }
-                if try BlobDirectory<Files>.isSound(file, id) { return }
-            }
+            guard let file = try directory.open(id) else { return lose(id, nil) }
+            defer { file.close() }
+            guard try BlobDirectory<Files>.isSound(file, id) else { return lose(id, .damaged) }
+            guard exchange.flawed[id] != nil, directory.has(id) else { return }
+            onNotice("the file of blob \(id) can be read again")
+            exchange.arrived(id)
         } catch {
-            if error.mayPass { return }
+            if !error.mayPass { lose(id, .unreadable, "cannot be read (\(error))") }
         }
-        onNotice("the file of blob \(id) is damaged or missing: it will be fetched from another server")
-        try? directory.remove(id)
-        exchange.lost(id)
+    }
+
+    private mutating func lose(_ id: BlobID, _ flaw: BlobExchange.Flaw?, _ finding: String = "is damaged or missing") {
+        guard flaw == nil || flaw != exchange.flawed[id] else { return }
+        onNotice("the file of blob \(id) \(finding): it will be fetched from another server, if one has it")
+        exchange.lost(id, flaw)
     }
 }
 

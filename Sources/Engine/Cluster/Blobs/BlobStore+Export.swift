@@ -13,6 +13,8 @@ extension BlobStore {
             let bytes = try await blob.read(at: Int(clamping: request.offset), upTo: BlobPiece.maximumBytes)
             return .success(BlobPiece(total: UInt64(blob.byteCount), bytes: bytes))
         } catch {
+            // The backup names this picture as missing, and goes on with the others.
+            if error == .unreadable { return .success(BlobPiece(total: nil, bytes: [])) }
             return .failure(Failure(error.kind == .diskFull ? .diskFull : .busy, error.description))
         }
     }

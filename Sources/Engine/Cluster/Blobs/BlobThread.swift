@@ -140,5 +140,7 @@ final class BlobThread<Files: FileSystem>: Sendable {
 }
 
 extension BlobFailure {
+    /// The server's log has the file and the reason.
+    static let unreadable = BlobFailure(.outOfOrder, "The picture storage is unavailable.")
     static let stopping = BlobFailure(.unavailable, "This server is stopping. Ask another one.")
 }

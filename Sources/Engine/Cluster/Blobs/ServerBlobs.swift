@@ -75,7 +75,13 @@ final class ServerBlobs: BlobStore {
     }
 
     func open(_ id: BlobID) async throws(BlobFailure) -> (any OpenBlob)? {
-        if let file = try await openHere(id) { return file }
+        do throws(BlobFailure) {
+            if let file = try await openHere(id) { return file }
+        } catch {
+            // An unreadable file is not a missing one, so the error stands unless a copy is found.
+            guard error == .unreadable, try await thread.ask({ .find(id, $0) }).get() else { throw error }
+            return try await openHere(id)
+        }
         guard try await thread.ask({ .find(id, $0) }).get() else { return nil }
         return try await openHere(id)
     }
@@ -101,7 +107,9 @@ final class ServerBlobs: BlobStore {
                 }
                 return .success(OpenBlobFile(file: file, byteCount: Int(try file.size()), reads: reads))
             } catch {
-                return error.mayPass ? .failure(BlobFailure(error)) : nil
+                if error.mayPass { return .failure(BlobFailure(error)) }
+                thread.perform(.check(id))
+                return .failure(.unreadable)
             }
         }
         guard let opened else {

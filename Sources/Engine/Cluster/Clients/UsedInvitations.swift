@@ -57,7 +57,7 @@ struct UsedInvitations {
     private func read() throws(Failure) -> [Use] {
         let text: String
         do {
-            text = FileManager.default.fileExists(atPath: path) ? try String(contentsOfFile: path, encoding: .utf8) : ""
+            text = access(path, F_OK) != 0 && errno == ENOENT ? "" : try String(contentsOfFile: path, encoding: .utf8)
         } catch {
             throw Failure(.notAllowed, "this server cannot read \(path): \(error.localizedDescription)")
         }

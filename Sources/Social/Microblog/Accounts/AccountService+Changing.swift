@@ -20,9 +20,11 @@ extension AccountService {
         }
         verifyLinks(of: account)
         let new = account.profile
-        try await pictures.show(
-            [new.avatar, new.header].compactMap { $0 }, insteadOf: [old.avatar, old.header].compactMap { $0 },
-            by: user.name)
+        let (shown, replaced) = (
+            [new.avatar, new.header].compactMap { $0 }, [old.avatar, old.header].compactMap { $0 }
+        )
+        try await pictures.show(shown.filter { !replaced.contains($0) }, by: user.name)
+        await pictures.leave(replaced.filter { !shown.contains($0) }, by: user.name)
         return account
     }
 

@@ -1,6 +1,5 @@
 import Federation
 import Localization
-import Timeouts
 import TupleSpace
 
 /// The deletion of an account. Its tuple stays, so that nobody else gets the name, but to everybody it looks as if there were none.
@@ -91,26 +90,16 @@ extension AccountService {
         return deleted
     }
 
-    /// Finishes deletions that another server or an earlier program left incomplete, until the task is cancelled.
-    func finishDeletions() async {
-        var finished: Set<TupleID> = []
-        while !Task.isCancelled {
-            let waiting = index.read { state in
-                // Somebody may have followed the account just when it was deleted.
-                state.accounts.deleted.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
-            }
-            for account in waiting {
-                await log.attempt(to: "finish the deletion of an account") {
-                    try await finishDeletion(of: account)
-                    finished.insert(account.id)
-                }
-            }
-            // No change reports that an account was deleted. Its data must be gone within a minute, and nobody sees it until then.
-            await Task.pause(for: .seconds(30))
+    /// The accounts whose deletion may be incomplete.
+    func deletedAccounts(except finished: Set<TupleID>) -> [Account] {
+        index.read { state in
+            // Somebody may have followed the account just when it was deleted.
+            state.accounts.deleted.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
         }
     }
 
-    func finishDeletion(of account: Account) async throws {
+    /// Finishes a deletion that another server or an earlier program left incomplete.
+    func finishDeletion(of account: Account, _: JobPermit) async throws {
         let password = try await server.read(
             SessionService.credential(of: account.name), from: BlogSpaces.credentials, timeout: .none,
             consistency: .local)

@@ -1,4 +1,3 @@
-import Timeouts
 import TupleSpace
 
 /// Deletes old posts in rounds. One server claims a round, and no server starts the next one until that claim has expired.
@@ -8,8 +7,6 @@ import TupleSpace
 struct AutoDeletionWorker: BlogService {
     let database: BlogDatabase
     let posts: PostService
-    /// The time of the restore with which this server began, if any.
-    var restored: UInt64?
 
     /// The pauses after a full round and after any other, in milliseconds.
     private static let pauses: (busy: UInt64, idle: UInt64) = (60_000, 600_000)
@@ -21,15 +18,11 @@ struct AutoDeletionWorker: BlogService {
             "the time jumped ahead by more than a day. If the clock is right, deletions catch up by themselves"
     }
 
-    func run() async {
-        while await Task.pause(for: .seconds(15)) {
-            await log.attempt(to: "delete old posts") { try await round() }
-        }
-    }
+    var hasRules: Bool { !rules(at: clock.now).isEmpty }
 
     /// Does a round if one is due. A site without rules writes nothing.
-    func round() async throws {
-        guard index.isServing, let now = clock.certainNow, !rules(at: now).isEmpty else { return }
+    func round(_: JobPermit) async throws {
+        guard let now = clock.certainNow, !rules(at: now).isEmpty else { return }
         let claim = Claim(.autoDeletion, of: database)
         guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }
         try await database.catchUp(.local)
@@ -60,10 +53,8 @@ struct AutoDeletionWorker: BlogService {
     /// The rules that are in force. The posts of suspended users stay, because those users cannot change their rules.
     private func rules(at now: UInt64) -> [ConfirmedRule] {
         index.read { state in
-            // Until a restore is finished, the rules of the backup do not look paused.
-            guard restored == nil || restored == state.lastRestore else { return [] }
             // A rule that was confirmed while the clock was ahead has a time in the future, and must not wait for it.
-            return state.autoDeletions.values.filter {
+            state.autoDeletions.values.filter {
                 $0.restored == state.lastRestore && state.accounts[$0.record.by.key]?.standing == .active
                     && abs(Int(now) - Int(clock.time(of: $0.id))) >= BlogLimits.autoDeletionDelayMinutes * 60_000
             }

@@ -160,7 +160,9 @@ package final class BackupService: BlogService {
                 store.warn("the backup \(report.file) lacks \(report.missingPictures) pictures that cannot be read")
             }
             for (name, problem) in report.damaged.sorted(by: { $0.key < $1.key }) {
-                store.warn("the older backup \(name) in \(store.place) is damaged: \(problem)")
+                store.warn(
+                    "the older backup \(name) in \(store.place) is damaged or unreadable, so no unused pictures are deleted there: \(problem)"
+                )
             }
             return report
         } catch {

@@ -12,6 +12,7 @@ package enum Feature: Sendable {
         siteLook, spamRules, verifiedLinks, video
     case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
         rightsInLatestState, sealedPushTokens, secretVersions
+    case logIndexInLatestState
 
     var level: UInt32 {
         switch self {
@@ -26,6 +27,7 @@ package enum Feature: Sendable {
         case .filesInThreads, .followersOnlyNotice, .mailPlaceholders, .maskedFormSecrets, .publicRuleDetails,
             .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
             10
+        case .logIndexInLatestState: 11
         }
     }
 

@@ -67,6 +67,8 @@ struct IndexedBlobs: ReferredBlobs {
 
     var isCurrent: Bool { index?.isServing ?? false }
 
+    var isConfirmed: Bool { index?.blobDeletion.isOpen ?? false }
+
     func contains(_ id: BlobID) -> Bool { index?.read { $0.media.blobs.contains(id) } ?? false }
 
     func summary(ofFolder folder: UInt8) -> BlobSummary {

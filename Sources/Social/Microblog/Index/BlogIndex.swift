@@ -241,6 +241,8 @@ package final class BlogIndex: Sendable {
         blobs.refer(.all(IndexedBlobs(index: self)))
     }
 
+    let blobDeletion = BlobDeletionWindow()
+
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.
     func reportReferences() {
         referring.withLock { _ in

@@ -38,8 +38,7 @@ extension ModerationService {
             }
             return .auditEntry("clear profile", user.name, account.name)
         }
-        try await pictures.show(
-            [], insteadOf: pictures.onlyShown(by: TupleID(0), left, of: account.name), by: account.name)
+        await pictures.leave(left, by: account.name)
     }
 
     private static let postsAtOnce = 16

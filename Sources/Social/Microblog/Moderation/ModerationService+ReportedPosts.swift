@@ -1,6 +1,5 @@
 import Federation
 import Localization
-import Timeouts
 import TupleSpace
 
 /// Copies of reported posts. They stay until moderators have resolved the report, whoever deletes the posts, blocks somebody or leaves. Nobody but
@@ -105,25 +104,9 @@ extension ModerationService {
         return index.read { state in versions.map(state.status) } + there.map { ReportedStatus(status: $0) }
     }
 
-    /// Brings copies and reports together until the task is cancelled, because any server may crash between the two.
-    func pruneReports(every pause: Duration = .seconds(3_600)) async {
-        while !Task.isCancelled {
-            var isDone = false
-            if index.isServing {
-                isDone =
-                    await log.attempt(to: "prune the copies of reported posts") {
-                        try await pruneReports(at: clock.now)
-                    } != nil
-            }
-            // A copy that no report needs only takes space, so once an hour is enough. A server that has just started
-            // tries again soon, because it may still wait for its index or for a leader.
-            await Task.pause(for: isDone ? pause : min(pause, .seconds(5)))
-        }
-    }
-
-    /// Writes nothing if copies and reports belong together.
-    /// - Parameter now: milliseconds since 1970.
-    func pruneReports(at now: UInt64) async throws {
+    /// Brings copies and reports together, because any server may crash between the two. Writes nothing if they belong together.
+    func pruneReports(_ permit: JobPermit) async throws {
+        let now = permit.time
         let copies = Dictionary(grouping: try await copies(ReportedPost.template()), by: \.reporter)
         let reports = Dictionary(grouping: try await reports(), by: \.reporter)
         // An earlier release does not copy posts.

@@ -38,6 +38,7 @@ extension PictureService {
     package func removePicture(_ id: TupleID, as user: SignedInUser) async throws {
         try await database.check(user)
         guard try await image(id)?.owner == user.name else { throw Self.noPicture }
+        try await database.confirmView()
         let isShown = index.read { state in
             state.isPosted(picture: id.rawValue, of: user.name)
                 || state.isShown(picture: id.rawValue, of: user.name, to: nil)
@@ -56,7 +57,7 @@ extension PictureService {
     }
 
     /// Those of a post's images that nothing else of the author's shows.
-    func onlyShown(by post: TupleID, _ images: [TupleID], of author: AccountName) -> [TupleID] {
+    private func onlyShown(by post: TupleID, _ images: [TupleID], of author: AccountName) -> [TupleID] {
         index.read { state in
             let profile = state.account(author)?.profile
             return images.filter { image in
@@ -79,11 +80,7 @@ extension PictureService {
         try await show(images, by: user.name)
         do { return try await write() } catch {
             // If the outcome is unknown, the post may exist and needs its pictures.
-            if (error as? Failure)?.code != .outcomeUnknown {
-                await log.attempt(to: "let unused pictures expire") {
-                    try await show([], insteadOf: onlyShown(by: TupleID(0), images, of: user.name), by: user.name)
-                }
-            }
+            if (error as? Failure)?.code != .outcomeUnknown { await leave(images, by: user.name) }
             // The transaction may have failed because a picture was deleted. If that cannot be checked, the caller gets the first error.
             guard (error as? Failure)?.code ?? .statementFailed == .statementFailed,
                 let removed = try? await removedPicture(among: images, by: user.name)
@@ -92,15 +89,33 @@ extension PictureService {
         }
     }
 
-    /// Keeps `new` pictures for as long as a post or profile shows them, and lets `old` ones expire soon. Anybody can write tuples that name any
-    /// image, so only the user's own images change.
-    func show(_ new: [TupleID], insteadOf old: [TupleID] = [], by name: AccountName) async throws {
-        let (kept, left) = (Set(new).subtracting(old), Set(old).subtracting(new))
-        for (ids, lease) in [(kept, Timeout.forever), (left, .milliseconds(looseImageMilliseconds))] {
-            for id in ids.prefix(BlogLimits.picturesPerPost) where try await image(id)?.owner == name {
-                _ = try await server.renew(id, in: BlogSpaces.media, lease: lease)
-                if lease != .forever { try await release(id, by: name) }
-            }
+    /// Keeps pictures for as long as a post or profile shows them. Anybody can write tuples that name any image, so only the user's own images change.
+    func show(_ images: [TupleID], by name: AccountName) async throws {
+        for id in Set(images).prefix(BlogLimits.picturesPerPost) where try await image(id)?.owner == name {
+            _ = try await server.renew(id, in: BlogSpaces.media, lease: .forever)
         }
+    }
+
+    /// Like `expire`, after a change that must not fail because of this. In case of doubt, the pictures stay.
+    func leave(_ images: [TupleID], of post: TupleID = TupleID(0), by name: AccountName) async {
+        await log.attempt(to: "let unused pictures expire") { try await expire(images, of: post, by: name) }
+    }
+
+    /// Lets those of the user's images expire that nothing else shows. An old index may not know of a newer post, so this confirms the view.
+    /// - Parameter milliseconds: nil for the time that any unused picture stays.
+    func expire(_ images: [TupleID], of post: TupleID, by name: AccountName, after milliseconds: UInt64? = nil)
+        async throws
+    {
+        guard !images.isEmpty else { return }
+        try await database.confirmView()
+        let unused = Array(onlyShown(by: post, images, of: name).prefix(BlogLimits.picturesPerPost))
+        for id in unused where try await image(id)?.owner == name {
+            let lease = Timeout.milliseconds(milliseconds ?? looseImageMilliseconds)
+            _ = try await server.renew(id, in: BlogSpaces.media, lease: lease)
+            try await release(id, by: name)
+        }
+        // The user may have posted one of them meanwhile.
+        try await database.catchUp(.local)
+        try await show(Array(Set(unused).subtracting(onlyShown(by: post, unused, of: name))), by: name)
     }
 }

@@ -25,11 +25,6 @@ extension PictureService {
         }
     }
 
-    /// A step for the transaction after which nothing shows the image.
-    static func step(toLeave image: TupleID, by name: AccountName) -> Transaction.Step {
-        .takeIfAny(space: BlogSpaces.own, .init(template(shown, image, by: name)))
-    }
-
     func release(_ image: TupleID, by name: AccountName) async throws {
         try await database.takeAll(Self.template(Self.shown, image, by: name), BlogSpaces.own)
     }

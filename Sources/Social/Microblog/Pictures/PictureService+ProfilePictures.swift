@@ -12,19 +12,8 @@ extension PictureService {
 
     private var claim: Claim { Claim(.portraits, of: database) }
 
-    /// - Parameter pause: the time after which to look again. An earlier release may still be running at another
-    ///   server.
-    func resizeProfilePictures(every pause: Duration = .seconds(3_600)) async {
-        var done: Set<UInt64> = []
-        while !Task.isCancelled {
-            let isReady = await blobs.isOpen() && index.isServing
-            if isReady { await resizeProfilePictures(except: &done) }
-            await Task.pause(for: isReady ? pause : min(pause, .seconds(10)))
-        }
-    }
-
     /// - Parameter done: pictures that were tried before. Those that cannot be read stay as they are.
-    func resizeProfilePictures(except done: inout Set<UInt64>) async {
+    func resizeProfilePictures(except done: inout Set<UInt64>, _: JobPermit) async {
         let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
         let claim = claim
         guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true

@@ -41,7 +41,6 @@ extension PostService {
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
         try await database.checkForSpam(new, details)
-        let left = pictures.onlyShown(by: id, old.images.map(\.id), of: user.name)
         if post.limited != nil {
             new.limited?.details = details
             if post.visibility.isClosed, !post.isBackfilled {
@@ -67,7 +66,7 @@ extension PostService {
             // Votes on the old question no longer count.
             try await database.takeAll(Vote.template(post: id, question: poll.question), BlogSpaces.relations)
         }
-        try await pictures.show([], insteadOf: left.filter { !shown.contains($0) }, by: user.name)
+        await pictures.leave(old.images.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
     }
 
     /// The people who may read a post that is not for everybody, after an edit. Everybody who could read it still can.

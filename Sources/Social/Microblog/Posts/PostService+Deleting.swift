@@ -9,6 +9,8 @@ extension PostService {
     /// not at all.
     private var whatIsSaidMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
 
+    var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
+
     /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
     /// - Parameter canUndo: whether the same person may restore the post.
     /// - Parameter isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
@@ -64,7 +66,7 @@ extension PostService {
             }
         }
         let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
-        let images = pictures.onlyShown(by: id, details.images.map(\.id), of: post.user)
+        let remains = PostRemains(post: id, author: post.user, pictures: details.images.map(\.id))
         var isKept = false
         if canUndo, await database.canUseLimited() {
             isKept = true
@@ -73,31 +75,24 @@ extension PostService {
                     post.deleted(with: details, by: user.name), to: BlogSpaces.limited,
                     lease: .milliseconds(undoMilliseconds)))
         }
-        steps += images.prefix(BlogLimits.picturesPerPost).map { PictureService.step(toLeave: $0, by: post.user) }
-        try await take(
-            post, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded, canUndo: isKept, checks + steps)
+        let role: Account.Role = isOwn ? .user : .moderator
+        steps = checks + steps
+        do {
+            try await take(
+                post, as: user, atLeast: role, authorizedBy: guarded, canUndo: isKept, steps + [remains.written])
+        } catch let failure as Failure where failure.code == .limitReached {
+            // Deleting must work when there is no room even for the record.
+            try await take(post, as: user, atLeast: role, authorizedBy: guarded, canUndo: isKept, steps)
+        }
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
             _ = try await server.take(id, from: BlogSpaces.posts)
             try await database.takeAll(LimitedPost.template(called: id), BlogSpaces.limited)
         }
-        for image in images.prefix(BlogLimits.picturesPerPost)
-        where try await self.pictures.image(image)?.owner == post.user {
+        await log.attempt(to: "finish the deletion of a post") {
+            let stay = isKept ? whatIsSaidMilliseconds : nil
             // Authors who delete a post to write it anew still need its pictures.
-            let lease = isOwn ? pictures.looseImageMilliseconds : isKept ? whatIsSaidMilliseconds : 0
-            await log.attempt(to: "let unused pictures expire") {
-                try await server.renew(image, in: BlogSpaces.media, lease: .milliseconds(lease))
-            }
-        }
-        // The kept post contains its details, so this tuple is not needed to restore it.
-        try await database.takeAll(
-            FactKind.details.template(about: .id(id.rawValue)), BlogSpaces.relations)
-        for (template, space) in OwnedLayout.templates(about: id) {
-            if isKept {
-                try await renew(template, space, lease: .milliseconds(whatIsSaidMilliseconds))
-            } else {
-                try await database.takeAll(template, space)
-            }
+            try await cleanUp.finish(remains, factsStay: stay, picturesStay: isOwn ? nil : stay ?? 0)
         }
         return post
     }
@@ -141,8 +136,11 @@ extension PostService {
         if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
         // Renew the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
+        let remains = PostRemains(post: id, author: author, pictures: images)
+        try await database.submit(BlogTransaction([remains.written]))
+        steps.append(remains.removal)
         try await pictures.show(images, by: author)
-        for (template, space) in OwnedLayout.templates(about: id) { try await renew(template, space, lease: .forever) }
+        try await cleanUp.renewFacts(about: id, lease: .forever)
         do {
             try await database.commit(
                 BlogTransaction(
@@ -153,12 +151,7 @@ extension PostService {
             // post.
             let there = try await server.read(
                 LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
-            if there.tuple == nil {
-                try await pictures.show([], insteadOf: pictures.onlyShown(by: id, images, of: author), by: author)
-                for (template, space) in OwnedLayout.templates(about: id) {
-                    try await renew(template, space, lease: .milliseconds(whatIsSaidMilliseconds))
-                }
-            }
+            if there.tuple == nil { try await cleanUp.finish(remains, factsStay: whatIsSaidMilliseconds) }
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
         }
@@ -181,17 +174,6 @@ extension PostService {
         return try await server.read(
             template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
-    }
-
-    private func renew(_ template: Template, _ space: String, lease: Timeout) async throws {
-        var pages = PageReader(template, from: space, of: server, first: Page(limit: 100))
-        while let tuples = try await pages.next() {
-            // Thousands may like a post, and the cluster handles concurrent requests in one batch.
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for tuple in tuples { group.addTask { _ = try await server.renew(tuple.id, in: space, lease: lease) } }
-                try await group.waitForAll()
-            }
-        }
     }
 }
 

@@ -31,8 +31,7 @@ extension PostService {
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
         if !images.isEmpty, let shown = index.read({ $0.details(of: post.id.rawValue)?.images }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
-            try await pictures.show(
-                [], insteadOf: pictures.onlyShown(by: post.id, others, of: user.name), by: user.name)
+            await pictures.leave(others, of: post.id, by: user.name)
         }
         let status = index.read { $0.status(post, for: user.reader) }
         return try await timelines.withQuotes([status], for: user.reader).first ?? status

@@ -1,5 +1,4 @@
 import Localization
-import Timeouts
 import TupleSpace
 
 /// Scheduled posts. Any server that runs at the given time publishes them.
@@ -57,14 +56,7 @@ extension PostService {
 
     package func cancel(scheduled id: TupleID, as user: SignedInUser) async throws {
         let old = try await database.delete(ScheduledPost.self, id, as: user)
-        let images = old.draft.details.images.map(\.id)
-        let left = index.read { state in
-            images.filter { image in
-                !state.isPosted(picture: image.rawValue, of: user.name)
-                    && !state.isScheduled(picture: image, by: user.name)
-            }
-        }
-        try await pictures.show([], insteadOf: left, by: user.name)
+        await pictures.leave(old.draft.details.images.map(\.id), by: user.name)
     }
 
     /// Publishes a scheduled post now, whatever its time is.
@@ -82,27 +74,22 @@ extension PostService {
 
     // MARK: - When their time has come
 
-    /// Publishes scheduled posts until the task is cancelled. All servers try. The transaction takes the scheduled post, so one succeeds.
-    func postScheduled() async {
-        while !Task.isCancelled {
-            // This usually looks once a second. That is cheap, and people may schedule, move or cancel posts at any time.
-            await Task.pause(for: postScheduled(atOwnTime: clock.certainNow))
-        }
-    }
-
-    /// Publishes the posts that are due by this server's time and also by the leader's. The two can differ while an older server leads.
-    /// - Parameter own: the cluster's time, as far as this server knows it; nil if it does not.
-    /// - Returns: how long to wait before the next call: a second, or longer if only the leader's time is behind. Asking for that time costs a write.
-    func postScheduled(atOwnTime own: UInt64?) async -> Duration {
-        guard let own, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,
+    /// Publishes the posts that are due by this server's time and also by the leader's. The two can differ while an older server leads. All servers
+    /// try. The transaction takes the scheduled post, so one succeeds.
+    ///
+    /// This goes by the clock, and not by the trusted time, because posts must be punctual after an outage, too.
+    /// - Returns: how long to put off the next call, if only the leader's time is behind. Asking for that time costs a write.
+    func postScheduled(_ permit: JobPermit) async -> Duration {
+        let own = permit.clockTime
+        guard clock.certainNow != nil, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,
             let now = await log.attempt(to: "read the leader's time", { try await database.clusterTime() })
-        else { return .seconds(1) }
+        else { return .zero }
         guard first.time <= now else { return .milliseconds(min(first.time - now, 30_000)) }
-        await postScheduled(upTo: min(own, now))
-        return .seconds(1)
+        await postScheduled(upTo: min(own, now), permit)
+        return .zero
     }
 
-    func postScheduled(upTo now: UInt64) async {
+    func postScheduled(upTo now: UInt64, _: JobPermit) async {
         for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
             guard await !post(scheduled: TupleID(id), at: now) else { continue }
             // Do not try again. The post stays in its author's list.

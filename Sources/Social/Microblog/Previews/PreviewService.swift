@@ -1,7 +1,6 @@
 import Blobs
 import Pictures
 import Semaphores
-import Timeouts
 import TupleSpace
 
 /// Previews of the pages to which posts link. Servers fetch the pages (`PreviewFetcher`). Here are the rules, and what all servers share.
@@ -105,22 +104,9 @@ package struct PreviewService: BlogService {
 
     // MARK: - Deleting previews
 
-    /// Deletes previews that no post shows, until the task is cancelled.
-    func prune() async {
-        while !Task.isCancelled {
-            // An incomplete index does not know all posts.
-            var isDone = false
-            if index.isServing {
-                isDone = await log.attempt(to: "prune link previews") { try await prune(at: clock.now) } != nil
-            }
-            // Such a preview only takes space, so once an hour is enough. A server that has just started may still wait
-            // for its index or for a leader.
-            await Task.pause(for: isDone ? .seconds(3_600) : .seconds(5))
-        }
-    }
-
-    /// - Parameter now: milliseconds since 1970.
-    func prune(at now: UInt64) async throws {
+    /// Deletes previews that no post shows.
+    func prune(_ permit: JobPermit) async throws {
+        let now = permit.time
         let (cards, isOn) = index.read { ($0.previews.cards, $0.makesPreviews) }
         guard isOn else {
             if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }

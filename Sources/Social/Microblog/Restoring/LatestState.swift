@@ -11,8 +11,10 @@ struct LatestState: Equatable, Sendable {
         var standing: Account.Standing
     }
 
-    /// Milliseconds since 1970.
+    /// The state has everything that was written until then, in milliseconds since 1970.
     var time: UInt64
+    /// The same as an index of the log; nil before feature level 11.
+    var logIndex: UInt64?
     var sessions: [TokenDigest: SessionRecord] = [:]
     /// By account key.
     var accounts: [String: Standing] = [:]
@@ -56,7 +58,7 @@ struct LatestState: Equatable, Sendable {
 
     // MARK: - As bytes
 
-    private static let kind = "latest state 1"
+    static let kind = "latest state 1"
 
     /// Encodes the state as tuples, each with its length before it. The last one is a signature.
     /// - Parameter secret: the cluster's secret, which a restored site has, too.
@@ -68,6 +70,7 @@ struct LatestState: Equatable, Sendable {
             writer.writePrefixed(tuple.take())
         }
         add([.string(Self.kind), .id(time)])
+        if let logIndex { add(LatestStateStamp.fields(logIndex: logIndex)) }
         for session in sessions.values { add([.string("session"), .id(session.id.rawValue)] + session.fields) }
         for (key, account) in accounts {
             add(["account", key, account.role.rawValue, account.standing.rawValue].map { .string($0) })
@@ -124,6 +127,7 @@ struct LatestState: Equatable, Sendable {
     private mutating func read(_ fields: [Value], posts: inout [UInt64]) -> Bool {
         switch (fields[0].text, fields.count) {
         case (Self.kind, 2): time = fields[1].id ?? 0
+        case ("log index", 3): logIndex = fields[1].id
         case ("session", 8):
             let stored = StoredTuple(id: TupleID(fields[1].id ?? 0), tuple: Tuple(Array(fields[2...])))
             guard let session = SessionRecord(stored) else { return false }

@@ -73,8 +73,7 @@ extension PostService {
     private func drop(_ kept: StoredTuple) async throws {
         let stored = StoredTuple(id: kept.id, tuple: Tuple(Array(kept.tuple.fields.dropLast())))
         if let post = Post(stored, in: BlogSpaces.limited) {
-            let images = pictures.onlyShown(by: post.id, post.limited?.details.images.map(\.id) ?? [], of: post.user)
-            try await pictures.show([], insteadOf: images, by: post.user)
+            try await pictures.expire(post.limited?.details.images.map(\.id) ?? [], of: post.id, by: post.user)
             for (template, space) in OwnedLayout.templates(about: post.id) {
                 try await database.takeAll(template, space)
             }

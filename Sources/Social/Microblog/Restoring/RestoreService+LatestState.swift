@@ -7,72 +7,88 @@ import TupleSpace
 extension RestoreService {
     /// The state that this server wrote last.
     final class SavedState: Sendable {
-        fileprivate let last = Mutex<LatestState?>(nil)
+        fileprivate let last = Mutex<(state: LatestState, position: Position)?>(nil)
+        fileprivate let permit = Mutex<JobPermit?>(nil)
     }
 
     /// The path of the latest state of a server with this data directory.
     package static func latestStateFile(inData data: String) -> String { "\(data)/latest-state" }
 
     /// Saves the latest state whenever it has changed, until the task is cancelled.
-    func keepLatestState() async {
+    func keepLatestState(_ runner: JobRunner) async {
         guard data != nil else { return }
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
         var pause = Duration.seconds(2)
         while await Task.pause(for: pause) {
-            let began = ContinuousClock.now
             // The index has neither passwords nor tokens, so their changes move only the position.
             // If the position cannot be read, `latestState` fails, too, and that is logged.
             let now = (index.revision as UInt64?, try? await index.position(of: server, .local))
-            guard now != known, await saveLatestState() else { continue }
-            known = now
+            guard now != known else { continue }
+            let permit = await runner.permit()
+            let began = ContinuousClock.now
+            guard await saveLatestState(permit) else { continue }
+            if permit != nil { known = now }
             // Spend at most a hundredth of the time on this, however large the site is.
             pause = max(.seconds(2), (.now - began) * 100)
         }
         // A server that stops may not answer any more. Then only the index has newer data, and the time must stay that of
         // the passwords and tokens.
-        guard var latest = saved.last.withLock({ $0 }) else { return }
+        guard let last = saved.last.withLock({ $0 }) else { return }
+        var latest = last.state
         index.read { latest.update(from: $0) }
         latest.updatePosts(from: index, limit: LatestState.listedPosts)
-        await save(latest)
+        await save(latest, at: last.position)
     }
 
-    /// Saves the state while a stopping server still answers. Otherwise, a restore would revoke the newest tokens.
-    package func saveBeforeStop() async {
+    func saveBeforeStop(_ runner: JobRunner) async {
         guard data != nil else { return }
         // The caller's task is cancelled already, and new tasks are not.
-        await Task { _ = await Task { await saveLatestState() }.value(within: .seconds(1)) }.value
+        await Task {
+            // The other servers may have stopped already.
+            let permit = await Task { await runner.permit() }.value(within: .milliseconds(100)) ?? nil
+            _ = await Task { await saveLatestState(permit) }.value(within: .seconds(1))
+        }.value
     }
 
-    /// - Returns: false if the state cannot be read now.
-    private func saveLatestState() async -> Bool {
-        guard index.isServing, database.knownSecret != nil,
-            // Until a restore has replaced the backup's second factors, they must not pass for the latest ones.
-            await log.attempt(to: "read the latest state", { try await sessions.secondFactors.restoreProgress(.local) })
-                == .done,
-            let latest = await log.attempt(to: "read the latest state", { try await latestState() })
-        else { return false }
-        await save(latest)
-        return true
-    }
-
-    private func save(_ latest: LatestState) async {
-        guard let data, let secret = database.knownSecret else { return }
-        let isNew = saved.last.withLock { last in
-            guard last?.time ?? 0 <= latest.time else { return false }
-            // A later time alone is not a change.
-            last?.time = latest.time
-            guard latest != last else { return false }
-            last = latest
-            do {
-                try NewFile.replace(
-                    Self.latestStateFile(inData: data), latest.encoded(secret), mode: 0o600, forSameReaders: false)
-            } catch {
-                // The next change writes it again.
-                log.record(error, failingTo: "write the latest state")
-            }
-            return true
+    /// A restore takes everything for deleted that is older than the state and missing in it. So a state has the time of a permit.
+    /// - Parameter fresh: nil to use the last permit. A server that has just lost its majority may know of a suspension that no other has saved.
+    /// - Returns: false if the state cannot be saved now.
+    func saveLatestState(_ fresh: JobPermit?) async -> Bool {
+        let permit = saved.permit.withLock { last in
+            last = fresh ?? last
+            return last
         }
-        if isNew { await backups.copyLatestState() }
+        guard let permit, index.isServing, database.knownSecret != nil,
+            let position = try? await database.catchUp(.local),
+            var latest = await log.attempt(to: "read the latest state", { try await latestState() })
+        else { return false }
+        latest.time = permit.clockTime
+        // Release 0.3.0 could not read the state, and a server may still go back to it.
+        if database.offers(.logIndexInLatestState) { latest.logIndex = position.index }
+        return await save(latest, at: position)
+    }
+
+    @discardableResult
+    private func save(_ latest: LatestState, at position: Position) async -> Bool {
+        guard let data, let secret = database.knownSecret else { return false }
+        let isNew = await log.attempt(to: "write the latest state") {
+            try saved.last.withLock { last -> Bool in
+                guard last?.position ?? position <= position else { return false }
+                // A later stamp alone is not a change.
+                var former = last?.state
+                former?.time = latest.time
+                if former?.logIndex != nil { former?.logIndex = latest.logIndex }
+                let isNew = latest != former
+                if isNew {
+                    try NewFile.replace(
+                        Self.latestStateFile(inData: data), latest.encoded(secret), mode: 0o600, forSameReaders: false)
+                }
+                last = (latest, position)
+                return isNew
+            }
+        }
+        if isNew == true { await backups.copyLatestState() }
+        return isNew != nil
     }
 
     /// The latest state as it is now.

@@ -1,5 +1,4 @@
 import Pictures
-import Timeouts
 import TupleSpace
 
 /// Gives up uploads that no server can convert any more, so that their authors are told. The server that accepted one may have left the cluster,
@@ -13,14 +12,8 @@ struct StrandedUploads {
 
     init(pictures: PictureService) { self.pictures = pictures }
 
-    /// Runs until the task is cancelled.
-    static func watch(_ pictures: PictureService) async {
-        var uploads = StrandedUploads(pictures: pictures)
-        while await Task.pause(for: .seconds(60)) { await uploads.check() }
-    }
-
     /// Call this once a minute.
-    mutating func check() async {
+    mutating func check(_: JobPermit) async {
         let pending = pictures.index.read { Array($0.media.pending.keys) }
         let log = pictures.database.log
         // An outage says nothing about the servers' abilities.

@@ -112,7 +112,7 @@ struct PostReaderTests {
             var rules = SpamRules()
             rules.words = ["jackpot"]
             try await blog.database.commit(BlogTransaction([.write(rules.fields, to: BlogSpaces.settings)]))
-            for _ in 0..<2 { await blog.posts.postScheduled(upTo: time) }
+            for _ in 0..<2 { try await blog.posts.postScheduled(upTo: time) }
             let shown = try await blog.notifications.notifications(of: bob, StatusPage(limit: 5))
             let texts = shown.compactMap { blog.notifications.accountNotice($0.notification)?.phrase.description }
             #expect(

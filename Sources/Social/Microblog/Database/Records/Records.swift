@@ -29,6 +29,7 @@ package enum Records {
         DataTicket.layout.shape,
         PendingSignInRecord.layout.shape,
         SecretVersion.layout.shape,
+        PostRemains.layout.shape,
         RedraftMark.layout.shape,
         FollowersOnlyChange.layout.shape,
         RestoreStage.layout.shape,

@@ -41,8 +41,7 @@ extension FederationAdmin {
     }
 
     /// Deletes the data of actors whose block can no longer be lifted without loss.
-    /// - Parameter now: milliseconds since 1970.
-    func purgeSuspended(at now: UInt64) async throws {
+    func purgeSuspended(_ permit: JobPermit) async throws {
         // A restore may have brought back a block that was lifted, so it starts the 30 days again.
         guard await federation.isRealSite() else { return }
         let restored = index.read { $0.settings.origin.value?.restored } ?? 0
@@ -55,7 +54,7 @@ extension FederationAdmin {
                 if !state.federation.rules.blocks(person.host), state.federation.isShared(handle: person.handle) {
                     return false
                 }
-                return max(since, restored) + FederationLimits.suspensionMilliseconds <= now
+                return max(since, restored) + FederationLimits.suspensionMilliseconds <= permit.time
                     && state.federation.rules.blocks(person)
                     && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.isLinked(name))
             }

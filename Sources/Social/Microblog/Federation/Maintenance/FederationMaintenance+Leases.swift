@@ -14,7 +14,7 @@ extension FederationMaintenance {
         guard try await database.readAll(mark, from: space).isEmpty else {
             return
         }
-        try await database.catchUp(.linearizable)
+        try await database.confirmView()
         var last: UInt64 = 0
         while case let posts = index.read({ $0.federation.posts.oldest(100, above: last) }), let newest = posts.last {
             var tuples = index.read { state in

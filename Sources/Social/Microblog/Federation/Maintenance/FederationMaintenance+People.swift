@@ -4,8 +4,7 @@ import TupleSpace
 /// Forgets remote actors whom nothing names any more. A record must outlast every tuple with its key, or another actor
 /// could get that key.
 extension FederationMaintenance {
-    /// - Parameter now: milliseconds since 1970.
-    func sweepPeople(at now: UInt64) async throws {
+    func sweepPeople(_ permit: JobPermit) async throws {
         let named = await namesInLocalData()
         var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: UInt64)] = []
         for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
@@ -22,7 +21,7 @@ extension FederationMaintenance {
         for (position, (known, hasReacted, seen)) in loose.enumerated() {
             guard
                 loose.count - position > FederationLimits.people
-                    || !hasReacted && seen + FederationLimits.personMilliseconds <= now
+                    || !hasReacted && seen + FederationLimits.personMilliseconds <= permit.time
             else { break }
             let name = known.account.name
             if hasReacted { try await database.takeAll(OwnedLayout.reactions(by: name), BlogSpaces.relations) }

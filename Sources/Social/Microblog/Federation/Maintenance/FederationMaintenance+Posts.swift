@@ -12,19 +12,20 @@ extension FederationMaintenance {
     }
 
     /// Sweeps at once if the posts that expire may exceed their limits.
-    func limitPosts() async throws {
+    func limitPosts(_ permit: JobPermit) async throws {
         let (count, bytes) = index.read { ($0.federation.posts.count, $0.federation.posts.memory) }
         guard count > 0 else { return }
         let (limits, kept) = (try await retentionLimits(), federation.memory.retainedPosts.withLock { $0 })
         if count - kept.count > limits.count || bytes - kept.bytes > limits.bytes {
-            try await sweepPosts(limits, at: clock.now)
+            try await sweepPosts(limits, permit)
         }
     }
 
-    /// - Parameter now: milliseconds since 1970.
-    func sweepPosts(_ limits: RetentionPlan.Limits, at now: UInt64) async throws {
+    func sweepPosts(_ limits: RetentionPlan.Limits, _ permit: JobPermit) async throws {
         let (space, record) = (FederationSpaces.hosts, LastSweep.layout.template())
         let swept = LastSweep.layout.row(try await database.readAll(record, from: space).last)?[.time].id ?? 0
+        // Another server may have trusted a later time. The posts that it kept for good must stay.
+        let now = max(permit.time, min(swept, permit.clockTime))
         let plan = try await plan(limits, swept: swept, now: now)
         federation.memory.retainedPosts.withLock { $0 = (plan.totals.count, plan.totals.bytes) }
         let largest = plan.totals.held.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(10)
@@ -62,7 +63,7 @@ extension FederationMaintenance {
     /// - Parameter fingerprint: see `RetentionPlan.doomed`.
     private func delete(_ id: UInt64, _ fingerprint: UInt64) async throws {
         let facts = try await database.facts(about: id)
-        try await database.catchUp(.linearizable)
+        try await database.confirmView()
         let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap { OwnedLayout.owner(of: $0.stored) }
         let post = index.read { state in
             (state.retention(of: id, chosenBy: readers)?.post).flatMap {

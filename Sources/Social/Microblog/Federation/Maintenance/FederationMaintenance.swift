@@ -1,5 +1,4 @@
 import Federation
-import Timeouts
 import TupleSpace
 
 /// The maintenance that the servers do while federation is on, and for a week after it was turned off. Each transaction
@@ -9,65 +8,9 @@ struct FederationMaintenance: BlogService {
     let federation: FederationService
     let federationAdmin: FederationAdmin
 
-    /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, rejects
-    /// remote followers after it was turned off, and keeps the numbers of remote actors, remote posts and seen
-    /// activities within their limits.
-    func run() async {
-        // Pruning can take minutes, and suspensions and moves must not wait for it.
-        async let pruning: Void = keepPruning()
-        await keepMaintaining()
-        await pruning
-    }
-
-    private func keepPruning() async {
-        while !Task.isCancelled {
-            guard index.isServing, federation.setting != nil else {
-                await waitForSetting()
-                continue
-            }
-            let isDone = await log.attempt(to: "prune remote data") { try await prune(at: clock.now) } != nil
-            await Task.pause(for: .seconds(isDone ? 600 : 30))
-        }
-    }
-
-    private func keepMaintaining() async {
-        var pauses = BackOff(from: .seconds(1), upTo: .seconds(4))
-        while !Task.isCancelled {
-            guard index.isServing, let setting = federation.setting else {
-                await waitForSetting()
-                continue
-            }
-            do {
-                try await runMaintenance()
-                pauses.reset()
-            } catch {
-                log.record(error, failingTo: "run the maintenance of federation")
-                // The cluster does not announce the end of an overload, so wait longer each time.
-                await Task.pause(for: pauses.next())
-            }
-            // No event announces this maintenance. Checking for it costs no message to another server.
-            let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
-            await Task.pause(for: .seconds(isBusy ? 1 : 10))
-        }
-    }
-
-    /// Returns when federation may have been turned on. Most sites never do that, and their servers must not wake up for it.
-    private func waitForSetting() async {
-        do {
-            let start = try await index.position(of: server, .local)
-            if index.isServing, try await database.federationSetting(.local) == nil {
-                let events = try await server.events(
-                    matching: FederationSetting.template, in: BlogSpaces.settings, after: start)
-                for try await batch in events where batch.events.contains(where: \.kind.makesVisible) { break }
-            }
-        } catch {
-            log.record(error, failingTo: "watch the federation setting")
-        }
-        // The index may still be loading, or learn of the setting a moment later. Without a cluster, each attempt fails at once.
-        await Task.pause(for: .seconds(1))
-    }
-
-    func runMaintenance() async throws {
+    /// Makes the key and names the cluster after federation was turned on, rejects remote followers after it was turned off, and carries out
+    /// blocks and moves.
+    func runMaintenance(_ permit: JobPermit) async throws {
         try await nameCluster()
         let isRealSite = await federation.isRealSite()
         if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
@@ -81,7 +24,7 @@ struct FederationMaintenance: BlogService {
             try await moveFollows()
             try await federation.sendRefreshes()
         }
-        try await limitPosts()
+        try await limitPosts(permit)
     }
 
     // MARK: - After turning on
@@ -135,16 +78,15 @@ struct FederationMaintenance: BlogService {
     // MARK: - Limits
 
     /// Deletes the remote data that has expired or exceeds a limit. Writes nothing otherwise.
-    /// - Parameter now: milliseconds since 1970.
-    func prune(at now: UInt64) async throws {
+    func prune(_ permit: JobPermit) async throws {
         try await removeLeases()
-        try await federationAdmin.purgeSuspended(at: now)
-        try await sweepPosts(retentionLimits(), at: now)
-        try await sweepPeople(at: now)
+        try await federationAdmin.purgeSuspended(permit)
+        try await sweepPosts(retentionLimits(), permit)
+        try await sweepPeople(permit)
         try await pruneReviews()
-        try await federationAdmin.outbox.noteDelayedMessages(at: now)
+        try await federationAdmin.outbox.noteDelayedMessages(at: permit.clockTime)
         for marks in [FederationMark.layout.template(last: .bytes), InboxService.undoRecords] { try await limit(marks) }
-        try await pruneOutbox(at: now)
+        try await pruneOutbox(at: permit.time)
     }
 
     private func limit(_ marks: Template) async throws {

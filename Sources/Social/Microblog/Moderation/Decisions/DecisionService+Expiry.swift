@@ -1,23 +1,16 @@
-import Timeouts
 import TupleSpace
 
 /// The background work for decisions. All servers do it, and the first one's transaction wins.
 extension DecisionService {
-    /// Runs until the task is cancelled.
-    func run() async {
-        var nextPruning = ContinuousClock.now
-        while await Task.pause(for: .seconds(5)) {
-            guard index.isServing else { continue }
-            await log.attempt(to: "end limits and suspensions") { try await endDecisions(at: clock.now) }
-            guard nextPruning <= .now else { continue }
-            nextPruning = .now + .seconds(3_600)
-            await log.attempt(to: "delete old decisions") { try await prune(at: clock.now) }
-        }
-    }
-
-    func endDecisions(at now: UInt64) async throws {
+    func endDecisions(_ permit: JobPermit) async throws {
+        let now = permit.clockTime
         let due = index.read { state in
-            state.moderation.ends.compactMap { id, end in end <= now ? state.moderation.decisions[id] : nil }
+            state.moderation.ends.compactMap { id, end -> Decision? in
+                guard end <= now, let decision = state.moderation.decisions[id] else { return nil }
+                // A decision from after a jump of the clock began by the same clock, so it has lasted its time.
+                let isAfterJump = permit.time > 0 && clock.time(of: decision.id) > permit.time + 86_400_000
+                return end <= permit.time || isAfterJump ? decision : nil
+            }
         }
         for decision in due {
             var transaction = BlogTransaction([
@@ -30,7 +23,7 @@ extension DecisionService {
     }
 
     /// Deletes finished decisions after a year, or sooner if an account has too many.
-    func prune(at now: UInt64) async throws {
+    func prune(_ permit: JobPermit) async throws {
         let finished = index.read { $0.moderation.decisions.values.filter { !$0.isInForce && !$0.hasOpenAppeal } }
         for decisions in Dictionary(grouping: finished, by: \.name).values {
             // The notices of a bulk deletion must not push the account's warnings and suspensions out of its history.
@@ -38,7 +31,7 @@ extension DecisionService {
             let ranked = newest.filter { $0.kind != .deletedPost } + newest.filter { $0.kind == .deletedPost }
             for (position, decision) in ranked.enumerated() {
                 let expiry = (decision.ended ?? clock.time(of: decision.id)) + Limits.leaseMilliseconds
-                guard position >= BlogLimits.decisionsPerAccount || expiry <= now else { continue }
+                guard position >= BlogLimits.decisionsPerAccount || expiry <= permit.time else { continue }
                 try await database.commitUnlessChanged(BlogTransaction([decision.removal]))
             }
         }

@@ -1,0 +1,110 @@
+import TupleSpace
+
+/// Says that a deleted post's earlier versions, likes and pictures may still be stored. They can be too many for the deletion's transaction, which
+/// writes this record instead.
+struct PostRemains: Sendable {
+    enum Column: CaseIterable { case post, author, pictures }
+    static let layout = RecordLayout<Column>(
+        "post remains", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        afterRestore: .fromBackup)
+
+    let post: TupleID
+    let author: AccountName
+    let pictures: [TupleID]
+
+    private var fields: [Value] {
+        let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0.rawValue) }
+        return Self.layout.fields(.id(post.rawValue), .name(author), .list(ids))
+    }
+
+    var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
+    var removal: Transaction.Step {
+        .takeIfAny(space: BlogSpaces.settings, .init(Self.layout.template([.post: .id(post.rawValue)])))
+    }
+}
+
+extension PostRemains {
+    init?(_ stored: StoredTuple) {
+        guard let row = Self.layout.row(stored), let post = row[.post].id, let author = row[.author].name,
+            case .list(let pictures) = row[.pictures]
+        else { return nil }
+        self.init(post: TupleID(post), author: author, pictures: pictures.compactMap(\.id).map { TupleID($0) })
+    }
+}
+
+/// Removes the remains of deleted posts. The server that deletes a post does this at once. If it stops or fails, any server finishes the work.
+struct PostCleanUp: BlogService {
+    let database: BlogDatabase
+    let pictures: PictureService
+
+    /// Safe to repeat. The record goes last.
+    /// - Parameters:
+    ///   - factsStay: the milliseconds for which likes, replies and edits stay; nil to remove them now.
+    ///   - picturesStay: the same for pictures; nil for the time that any unused picture stays.
+    func finish(_ remains: PostRemains, factsStay: UInt64? = nil, picturesStay: UInt64? = nil) async throws {
+        // A post that can be restored contains its details.
+        try await remove(FactKind.details.template(about: .id(remains.post.rawValue)), BlogSpaces.relations)
+        if let factsStay {
+            try await renewFacts(about: remains.post, lease: .milliseconds(factsStay))
+        } else {
+            for (template, space) in OwnedLayout.templates(about: remains.post) { try await remove(template, space) }
+        }
+        try await pictures.expire(remains.pictures, of: remains.post, by: remains.author, after: picturesStay)
+        try await database.submit(BlogTransaction([remains.removal]))
+    }
+
+    /// Most posts have no such tuples, and a local read costs the cluster nothing. This server has applied the deletion.
+    private func remove(_ template: Template, _ space: String) async throws {
+        guard try await server.read(template, from: space, timeout: .none, consistency: .local).tuple != nil else {
+            return
+        }
+        try await database.takeAll(template, space)
+    }
+
+    func renewFacts(about post: TupleID, lease: Timeout) async throws {
+        for (template, space) in OwnedLayout.templates(about: post) {
+            var pages = PageReader(template, from: space, of: server, first: Page(limit: 100))
+            while let tuples = try await pages.next() {
+                // Thousands may like a post, and the cluster handles concurrent requests in one batch.
+                try await withThrowingTaskGroup(of: Void.self) { group in
+                    for tuple in tuples {
+                        group.addTask { _ = try await server.renew(tuple.id, in: space, lease: lease) }
+                    }
+                    try await group.waitForAll()
+                }
+            }
+        }
+    }
+
+    // MARK: - After an interruption
+
+    func isPending() async -> Bool {
+        // Until there are accounts, anybody can write such a record.
+        guard index.read({ !$0.accounts.byKey.isEmpty }) else { return false }
+        let found = try? await server.count(PostRemains.layout.template(), in: BlogSpaces.settings, consistency: .local)
+        return found?.count ?? 0 > 0
+    }
+
+    /// - Parameter seen: the result of the last call. Newer records are left to the servers that wrote them.
+    /// - Returns: the ids of the records that were found.
+    func finishInterrupted(among seen: Set<TupleID>, _: JobPermit) async throws -> Set<TupleID> {
+        let records = try await database.readAll(PostRemains.layout.template(), from: BlogSpaces.settings)
+        for stored in records where seen.contains(stored.id) {
+            guard let remains = PostRemains(stored), try await !mayReturn(remains.post) else { continue }
+            try await database.confirmView()
+            if index.read({ $0.author(ofPost: remains.post.rawValue) }) != nil {
+                // The deletion was undone, or never happened.
+                _ = try await server.take(stored.id, from: BlogSpaces.settings)
+            } else if try await !mayReturn(remains.post) {
+                try await finish(remains)
+            }
+        }
+        return Set(records.map(\.id))
+    }
+
+    /// Whether somebody can still undo the deletion.
+    private func mayReturn(_ post: TupleID) async throws -> Bool {
+        let kept = LimitedPost.deletedLayout.template([.id: .id(post.rawValue)])
+        return try await server.count(kept, in: BlogSpaces.limited, consistency: .local).count > 0
+    }
+}
