@@ -19,8 +19,6 @@ enum ServerChecks {
         // that could be the only member able to lead.
         let unheard = status.cluster.members.filter { $0.silentMilliseconds == nil }.map(\.name)
         let hasHeardAll = unheard.isEmpty || uptime > hearsAllWithin
-        let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
-        let behind = max(0, leaderCommit - status.applied)
         let isIgnored = status.leader != nil && status.cluster.isCutOff
         return [
             HealthCheck(
@@ -41,12 +39,16 @@ enum ServerChecks {
                 "may-vote",
                 problem: status.mayVote
                     ? nil : "its log lost entries that it may have acknowledged; it is being repaired by the leader"),
-            HealthCheck(
-                "caught-up",
-                problem: behind <= caughtUpWithin ? nil : "\(behind) entries behind the leader's commit \(leaderCommit)"
-            ),
+            HealthCheck("caught-up", problem: lag(status)),
             HealthCheck("has-files", only: .ready, problem: filesProblem(status)),
         ]
+    }
+
+    private static func lag(_ status: ServerStatus) -> String? {
+        if status.lacksState { return "its snapshot or tuple file cannot be used; it waits for a peer's snapshot" }
+        let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
+        let behind = leaderCommit - status.applied
+        return behind <= caughtUpWithin ? nil : "\(behind) entries behind the leader's commit \(leaderCommit)"
     }
 
     private static func filesProblem(_ status: ServerStatus) -> String? {

@@ -41,6 +41,10 @@ enum ServerMetrics {
             .gauge(
                 "starling_may_vote", "0 while this server repairs a damaged log and must not vote.",
                 status.mayVote ? 1 : 0),
+            .gauge(
+                "starling_has_state",
+                "0 while this server waits for a peer's snapshot, because its own state is damaged.",
+                status.lacksState ? 0 : 1),
         ]
     }
 

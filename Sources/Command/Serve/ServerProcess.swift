@@ -281,6 +281,7 @@ struct ServerProcess {
             return .failed(error)
         }
         server.watchGateways { [gateway] in gateway.view != .loading }
+        server.watchGateways { [gateway] in gateway.view.isSettled }
         // Old volumes may have a leader of their own, so a listed server first asks the others.
         if list != nil { gateway.withhold(as: .starting) }
         let publicAddress = plan.gateway.publicAddress?.description

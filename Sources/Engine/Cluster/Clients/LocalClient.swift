@@ -234,7 +234,7 @@ final class LocalClient: Sendable {
     func find(
         _ ids: ArraySlice<TupleID>, matching template: Template, in space: String, as credential: Credential
     ) async throws(Failure) -> FoundTuples {
-        let found = try await onReplica { replica throws(Failure) in
+        let found = try await onServingReplica { replica throws(Failure) in
             try replica.machine.findQuickly(ids, matching: template, in: space, as: credential)
         }
         if let found { return found }
@@ -247,19 +247,32 @@ final class LocalClient: Sendable {
 
     /// The tuples that this server has now: see `StateMachine.picture`.
     func picture() async throws(Failure) -> StateMachine {
-        try await onReplica { replica throws(Failure) in replica.machine.picture() }
+        try await onServingReplica { replica throws(Failure) in replica.machine.picture() }
     }
 
     /// See `ChangeSource.follow`.
     func follow(
         _ spaces: [String], as credential: Credential
     ) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
-        try await onReplica { [feeds] replica throws(Failure) in feeds.open(spaces, of: replica.machine, as: credential)
+        try await onServingReplica { [feeds] replica throws(Failure) in
+            feeds.open(spaces, of: replica.machine, as: credential)
         }
     }
 
     private final class Box<Value: Sendable>: Sendable {
         let value = Mutex<Value?>(nil)
+    }
+
+    /// Like `onReplica`, for callers that read the state.
+    private func onServingReplica<Value: Sendable>(
+        _ body: @escaping @Sendable (inout Replica) throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        try await onReplica { replica throws(Failure) in
+            guard replica.hasReachedFloor else {
+                throw Failure(.noLeader, "this server has not caught up with a leader since its start")
+            }
+            return try body(&replica)
+        }
     }
 
     /// Calls `body` on the replica thread.

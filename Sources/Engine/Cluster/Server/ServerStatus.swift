@@ -72,6 +72,8 @@ package struct ServerStatus: Sendable {
     /// When the certificate for other servers expires, in seconds since 1970. Nil if there is none.
     package var certificateExpires: UInt64?
     package var mayVote = true
+    /// Whether this server waits for a peer's snapshot, because its own state is damaged.
+    package var lacksState = false
 
     package init(cluster: ClusterStatus, node: NodeID, version: String) {
         self.cluster = cluster

@@ -103,6 +103,7 @@ final class StatusBoard: Sendable {
             status.commitLatency = replica.counters.commitLatency
             status.applyLatency = applyLatency
             status.mayVote = replica.mayVote
+            status.lacksState = replica.lacksState
             status.isLearner = replica.isLearner
             status.isRemoved = replica.isRemoved
             status.cluster.featureLevel = replica.featureLevel
