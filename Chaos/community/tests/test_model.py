@@ -1,0 +1,96 @@
+import unittest
+
+from community import Community, text
+from model import Floor, Model, Post, Violation
+
+PUBLIC, PRIVATE, DIRECT = Post(0, "ann", "public"), Post(1, "ann", "private"), Post(2, "ann", "direct")
+
+
+class ModelTests(unittest.TestCase):
+    def setUp(self):
+        self.model = Model()
+        for post in (PUBLIC, PRIVATE, DIRECT):
+            self.done("write", post)
+
+    def done(self, kind, subject):
+        change = self.model.begin(kind, subject)
+        self.model.acknowledge(change)
+        return change.position
+
+    def allowed(self, floor, post, reader):
+        versions = set()
+        for version in (None, *range(10)):
+            try:
+                self.model.check_post(floor, post, reader, version)
+                versions.add(version)
+            except Violation:
+                continue
+        return versions
+
+    def test_exactly_the_audience_gets_a_post(self):
+        expected = {"ann": [1, 2, 3], "cat": [1, 2, 3], "bob": [1, 2, None], None: [1, None, None]}
+        for reader, versions in expected.items():
+            for post, version in zip((PUBLIC, PRIVATE, DIRECT), versions, strict=True):
+                self.assertEqual(self.allowed(self.model.latest(), post, reader), {version})
+
+    def test_a_server_may_lag_but_a_linearizable_read_may_not(self):
+        edit = self.done("write", PUBLIC)
+        self.assertEqual(self.allowed(Floor(), PUBLIC, None), {None, 1, edit})
+        self.assertEqual(self.allowed(self.model.latest(), PUBLIC, None), {edit})
+
+    def test_a_deleted_post_does_not_return(self):
+        self.done("delete", PUBLIC)
+        floor = Floor(3) | self.model.check_post(Floor(3), PUBLIC, None, None)
+        with self.assertRaisesRegex(Violation, "that is the past"):
+            self.model.check_post(floor, PUBLIC, "cat", 1)
+
+    def test_a_shown_text_proves_all_earlier_changes(self):
+        self.done("delete", PUBLIC)
+        self.done("sign out", "phone")
+        floor = self.model.check_post(Floor(), PRIVATE, "bob", self.done("write", PRIVATE))
+        self.assertEqual(self.allowed(floor, PUBLIC, None), {None})
+        self.assertRaises(Violation, self.model.check_session, floor, "phone", True)
+
+    def test_no_position_shows_a_new_text_by_old_rights(self):
+        self.done("block", "ann")
+        edit = self.done("write", PRIVATE)
+        self.assertEqual(self.allowed(Floor(3), PRIVATE, "bob"), {2, None})
+        with self.assertRaisesRegex(Violation, "never right"):
+            self.model.check_post(Floor(), PRIVATE, "bob", edit)
+
+    def test_a_block_concerns_only_its_author_and_the_follower(self):
+        self.done("block", "cat")
+        self.assertEqual(self.allowed(self.model.latest(), PUBLIC, "bob"), {1})
+        self.done("block", "ann")
+        self.assertEqual(self.allowed(self.model.latest(), PUBLIC, "bob"), {None})
+        self.assertEqual(self.allowed(self.model.latest(), PUBLIC, None), {1})
+
+    def test_an_unanswered_change_may_come_late_or_never_but_stays_once_shown(self):
+        edit = self.model.begin("write", PUBLIC).position
+        self.done("delete", DIRECT)
+        floor = self.model.latest() | self.model.check_post(self.model.latest(), PUBLIC, None, 1)
+        self.assertEqual(self.allowed(floor, PUBLIC, None), {1, edit})
+        floor |= self.model.check_post(floor, PUBLIC, None, edit)
+        self.assertEqual(self.allowed(floor, PUBLIC, None), {edit})
+
+    def test_a_refusal_with_two_explanations_proves_neither(self):
+        self.model.begin("block", "ann")
+        self.model.begin("delete", PUBLIC)
+        self.assertEqual(self.model.check_post(Floor(3), PUBLIC, "bob", None).changes, {self.model.changes[0]})
+
+    def test_a_session_ends_only_by_signing_out_and_for_good(self):
+        self.assertRaises(Violation, self.model.check_session, Floor(), "phone", False)
+        self.model.begin("sign out", "phone")
+        self.model.check_session(Floor(), "phone", True)
+        self.assertRaises(Violation, self.model.check_session, self.model.check_session(Floor(), "phone", False), "phone", True)
+
+    def test_only_posts_with_a_certain_text_may_change(self):
+        self.model.begin("write", PUBLIC)
+        self.done("delete", PRIVATE)
+        self.assertEqual([self.model.is_settled(post) for post in (PUBLIC, PRIVATE, DIRECT)], [False, False, True])
+
+    def test_a_text_must_be_exactly_as_written(self):
+        community = Community(posts=[PUBLIC])
+        self.assertEqual(community.identify(f"<p>{text(PUBLIC, 7)}</p>"), (PUBLIC, 7))
+        self.assertRaises(Violation, community.identify, text(PUBLIC, 7)[:-1])
+        self.assertRaises(Violation, community.identify, text(PRIVATE, 7))
