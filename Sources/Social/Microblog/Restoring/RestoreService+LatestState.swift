@@ -18,7 +18,7 @@ extension RestoreService {
     func keepLatestState(_ runner: JobRunner) async {
         guard data != nil else { return }
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
-        var pause = Duration.seconds(2)
+        var (pause, lastTaken) = (Duration.seconds(2), Duration.zero)
         while await Task.pause(for: pause) {
             // The index has neither passwords nor tokens, so their changes move only the position.
             // If the position cannot be read, `latestState` fails, too, and that is logged.
@@ -28,8 +28,10 @@ extension RestoreService {
             let began = ContinuousClock.now
             guard await saveLatestState(permit) else { continue }
             if permit != nil { known = now }
-            // Spend at most a hundredth of the time on this, however large the site is.
-            pause = max(.seconds(2), (.now - began) * 100)
+            // Spend at most a hundredth of the time on this, however large the site is. A disk that hangs once must not stop it for minutes.
+            let taken = ContinuousClock.now - began
+            pause = max(.seconds(2), min(taken, lastTaken) * 100)
+            lastTaken = taken
         }
         // A server that stops may not answer any more. Then only the index has newer data, and the time must stay that of
         // the passwords and tokens.
