@@ -51,6 +51,12 @@ package struct RequestAdmission: Sendable {
         let (method, pattern) = (context.request.method, context.pattern)
         let isOpen = VisitorRoutes.staysOpen(afterRestore: method, pattern)
         if isOpen, method == .get || method == .head { return nil }
+        if microblog.index.view == .starting {
+            // A server that cannot read its tuples yet must not pass for one without accounts. It may find a leader a moment later.
+            do { _ = try await microblog.accounts.hasAccounts() } catch {
+                if (error as? Failure)?.code == .noLeader { throw error }
+            }
+        }
         guard await accounts.hasAny() else { return nil }
         for _ in 0..<50 {
             let stage = try await microblog.restoring.stage()
