@@ -15,6 +15,7 @@ tests:
       - {series: 'starling_memory_limit_bytes{job="starling", instance="b"}', values: '0x40'}
       - {series: 'starling_post_bytes{job="starling", instance="a"}', values: '700x4 900x36'}
       - {series: 'starling_post_limit_bytes{job="starling", instance="a"}', values: '1000x40'}
+      - {series: 'starling_has_state{job="starling", instance="a"}', values: '1x4 0x36'}
       - {series: 'starling_may_vote{job="starling", instance="a"}', values: '1x4 0x36'}
       - {series: 'starling_clock_ahead_seconds{job="starling", instance="a", server="a"}', values: '0x40'}
       - {series: 'starling_clock_ahead_seconds{job="starling", instance="a", server="c"}', values: '-3600x40'}
@@ -70,6 +71,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, server: c}
             exp_annotations: {summary: "The clock of server c is wrong by 1h 0m 0s", description: "The cluster follows the other clocks. docs/administration/troubleshooting.md"}
+      - eval_time: 8m
+        alertname: StarlingHasNoState
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, instance: a}
+            exp_annotations: {summary: "a has a damaged state, and waits for a peer's snapshot", description: "It votes, but serves nothing. docs/administration/troubleshooting.md"}
       - eval_time: 8m
         alertname: StarlingMayNotVote
         exp_alerts:

@@ -112,6 +112,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} repairs a damaged log and does not vote"
           description: "The cluster bears one failure less meanwhile. The server's log says what was damaged."
+      - alert: StarlingHasNoState
+        expr: starling_has_state{job=~"starling.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged state, and waits for a peer's snapshot"
+          description: "It votes, but serves nothing. docs/administration/troubleshooting.md"
       - alert: StarlingWrongClock
         expr: abs(avg by (job, server) (starling_clock_ahead_seconds{job=~"starling.*"})) > 5
         for: 5m
