@@ -49,9 +49,8 @@ package final class DatabaseFile: Sendable {
             try accessing { () throws(FileSystemError) in try Self.create(path, in: files) }
         }
         synced = try SyncedFile(path + Self.syncedSuffix, in: files)
-        let logged = try recover(
+        try recover(
             expecting: mutation == .ignoresSyncedLengths ? SyncedState(pages: 0, frames: 0) : synced.found)
-        if mutation != .ignoresOlderCopies { try refuseOlderCopies(pagesInLog: logged) }
     }
 
     /// Removes a database, also one that is damaged or incomplete. It must have no connections.
@@ -102,8 +101,7 @@ package final class DatabaseFile: Sendable {
     }
 
     /// Lets SQLite read the log, and checks that nothing is missing that was synced.
-    /// - Returns: the pages of the committed frames.
-    private func recover(expecting synced: SyncedState) throws(StorageError) -> ArraySlice<Int> {
+    private func recover(expecting synced: SyncedState) throws(StorageError) {
         let logPath = path + Self.logSuffix
         let (bytes, logBytes) = try reading { () throws(FileSystemError) in
             (try files.open(path, .read).size(), try files.open(logPath, .read).size())
@@ -126,8 +124,10 @@ package final class DatabaseFile: Sendable {
         guard logIndex.committedFrames >= synced.frames else {
             throw StorageError(logPath, page: max(1, pages.count), .damage(PagedFile.wrongChecksum))
         }
+        if mutation != .ignoresOlderCopies {
+            try refuseOlderCopies(pagesInLog: pages.prefix(Int(logIndex.committedFrames)))
+        }
         if let problem { throw problem }
-        return pages.prefix(Int(logIndex.committedFrames))
     }
 
     /// Checks that the three files are from the same time.
