@@ -101,7 +101,7 @@ struct SalvageCommand: ParsableCommand {
 
     private func readLog(of damaged: DamagedDirectory, scratch: String) throws -> SalvagedLog {
         do {
-            return try SalvagedLog(of: damaged, copiedTo: scratch)
+            return try SalvagedLog.read(damaged, scratch: scratch)
         } catch LogDirectoryError.damaged(let copy, let reason) {
             throw CLIError(
                 .failed,
