@@ -19,7 +19,7 @@ from watch import Watch
 # With little memory and a short log, half a MiB causes a snapshot and a move, and leaves a paused follower behind.
 SETTINGS = ["--memory-mebibytes", "4", "--segment-mebibytes", "1", "--trailing-entries", "10", "--no-request-limits"]
 # The statuses in RestartPreventExitStatus of the package's service, and crashes.
-FORBIDDEN_ENDS = (2, 6, -signal.SIGSEGV, -signal.SIGBUS, -signal.SIGILL, -signal.SIGTRAP)
+FORBIDDEN_ENDS = (2, 6, -signal.SIGABRT, -signal.SIGSEGV, -signal.SIGBUS, -signal.SIGILL, -signal.SIGTRAP)
 FAILED_STARTS = 4
 
 
@@ -127,7 +127,8 @@ class Server:
         return self.data.with_suffix(".log").read_text(errors="replace")
 
     def last_words(self) -> str:
-        return self.log().strip().rpartition("\n")[2]
+        """After a crash, the reason comes before the runtime's report."""
+        return re.split(r"^(?:swift-runtime:|\*\*\* )", self.log(), flags=re.MULTILINE)[0].strip().rpartition("\n")[2]
 
     def ask(self, method: str, path: str, token: str | None = None, body: object = None, headers: dict[str, str] | None = None) -> Response:
         """Sends a body as JSON, unless it is bytes."""
