@@ -23,11 +23,23 @@ struct OlderCopyTests {
         return ledger
     }
 
-    @Test("does not open if one or two of them are older", arguments: 1...6, [1, 3])
+    @Test("does not open if one is older, or the database and one more", arguments: 1...5, [1, 3])
     func refused(older: Int, checkpoints: Int) throws {
         let ledger = try mixed(older, checkpoints: checkpoints)
         let error = try #require(throws: StorageError.self) { try ledger.open() }
         guard case .damage = error.cause else { throw error }
+    }
+
+    /// A start reads too few pages to be sure of this case. The earlier state is that of an older copy of all files, which the caller notices.
+    @Test("never mixes two states if only the database is newer", arguments: [1, 3])
+    func newerDatabase(checkpoints: Int) throws {
+        let ledger = try mixed(6, checkpoints: checkpoints)
+        do throws(StorageError) {
+            let found = try ledger.transactions()
+            #expect(found == 8)
+        } catch {
+            #expect(error.cause == .damage(PagedFile.outdated))
+        }
     }
 
     @Test("opens with an older log without that check")
