@@ -55,9 +55,10 @@ struct OutdatedViewTests {
                 let type = route.options.isForPrograms ? "application/json" : "text/html; charset=utf-8"
                 #expect(reply.headers["retry-after"] == "1" && reply.headers["content-type"] == type, name)
             }
-            for path in ["/livez", "/metrics", "/cluster", "/v1/cluster", "/v1/spaces", "/worker.js"] {
+            for path in ["/livez", "/metrics", "/cluster", "/v1/cluster", "/worker.js"] {
                 #expect(try await client.get(path).status == 200, "\(path)")
             }
+            #expect(try await client.json("/v1/spaces/blog/count", #"{"template":[null,null,null]}"#).status == 200)
             store.fault = nil
             try await eventually("it is ready") { try await client.get("/readyz").status == 200 }
             #expect(try await app.ask("GET", "/api/v1/statuses/\(id)").status == 404)

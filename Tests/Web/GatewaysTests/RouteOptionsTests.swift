@@ -24,6 +24,7 @@ struct RouteOptionsTests {
         livez json none nothing
         readyz json none nothing
         writez json none nothing
+        stopz json none nothing
         health json none nothing
         metrics json none nothing
         openapi.json json none nothing
