@@ -37,10 +37,9 @@ struct OperatorSignalTests {
     @Test("a full memory shows in all signals")
     func fullMemory() async throws {
         try await withCluster(servers: 1, ["--memory-mebibytes", "4"]) { cluster in
-            let tuple = "[\"\(String(repeating: "x", count: 40_000))\"]"
-            try await eventually("a write is refused") {
-                try await cluster.run(["tuple", "write", "jobs", tuple]).code != 0
-            }
+            let write = "write [\"\(String(repeating: "x", count: 100_000))\"]\n"
+            let filled = try await cluster.run(["tuple", "shell", "jobs"], input: String(repeating: write, count: 80))
+            #expect(filled.errors.contains("limit-reached"))
             try await expectSignals(cluster, "memory-full", text: "the memory is full", metric: "starling_memory_full")
             #expect(try await cluster.run(["tuple", "take-all", "jobs", "[null]"]).code == 0)
             try await cluster.waitUntil("a", says: "the memory has room again")
