@@ -1,4 +1,5 @@
 import Foundation
+import Synchronization
 import Testing
 import TupleSpace
 
@@ -17,13 +18,14 @@ struct IrreversibleJobTests {
 
     @Test("A clock that jumps a month ahead ends no suspension, but a later one lasts no longer than it should")
     func clockAhead() async throws {
-        let clock = ClusterClock()
+        let time = Mutex(ClusterClock().now)
+        let clock = ClusterClock { time.withLock { $0 } }
         try await TestMicroblog.use(clock: clock) { test in
             let (blog, runner) = (test.microblog, IrreversibleJobs(test.microblog).runner)
             for (name, days) in [("bob", 31), ("carol", 4)] as [(AccountName, UInt64)] {
                 try await blog.decisions.decide(Measure(.suspension, days: 3), about: name, by: .operator("a test"))
                 #expect(await runner.permit() != nil)
-                clock.set(now: clock.now + days * Self.day, ClockCorrections())
+                time.withLock { $0 += days * Self.day }
             }
             try await blog.decisions.endDecisions(try #require(await runner.permit()))
             await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }

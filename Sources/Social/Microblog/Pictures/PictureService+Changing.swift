@@ -38,15 +38,17 @@ extension PictureService {
     package func removePicture(_ id: TupleID, as user: SignedInUser) async throws {
         try await database.check(user)
         guard try await image(id)?.owner == user.name else { throw Self.noPicture }
+        let inUse = BlogError(.invalid, "This picture is in use: in a post, a scheduled post or your profile.")
+        // The mark of a new post needs no index, but it expires. So an index that lags for longer must not decide.
+        let mark = Template(exactly: PictureUse.shown.layout.fields(.name(user.name), .id(id.rawValue)))
+        guard try await server.count(mark, in: BlogSpaces.own, consistency: .local).count == 0 else { throw inUse }
         try await database.confirmView()
         let isShown = index.read { state in
             state.isPosted(picture: id.rawValue, of: user.name)
                 || state.isShown(picture: id.rawValue, of: user.name, to: nil)
                 || state.isScheduled(picture: id, by: user.name)
         }
-        guard !isShown, try await claimRemoval(of: id, by: user.name) else {
-            throw BlogError(.invalid, "This picture is in use: in a post, a scheduled post or your profile.")
-        }
+        guard !isShown, try await claimRemoval(of: id, by: user.name) else { throw inUse }
         _ = try await server.take(id, from: BlogSpaces.media)
     }
 
