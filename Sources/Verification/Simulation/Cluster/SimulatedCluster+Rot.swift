@@ -8,8 +8,9 @@ extension SimulatedCluster {
     /// Inverts some bits of a log segment, a snapshot or a tuple file. It chooses only places where this can be distinguished from a write that a crash has torn.
     /// At most a minority of any set of voters may have a damaged log, because no system survives more.
     func rot(_ server: SimulatedServer) {
-        if faults.contains(.tupleFiles), mayRelyOnState(of: server), faultRandom.chance(percent: 50) {
-            return rotTupleFiles(sparing: server)
+        if faults.contains(.tupleFiles), faultRandom.chance(percent: 75) {
+            if mayRelyOnState(of: server) { rotTupleFiles(sparing: server) }
+            return
         }
         guard server.hasStarted, !server.isRotten, !server.isDamaged, mayLose(server), membersRest else { return }
         let isInLog = faultRandom.chance(percent: 70)
@@ -47,7 +48,7 @@ extension SimulatedCluster {
 
     /// Inverts a bit in the tuple files of all other members. They meet it at once, but one may meet it only when it is asked for its state.
     private func rotTupleFiles(sparing sound: SimulatedServer) {
-        let unaware = faultRandom.pick(members)
+        let unaware = faultRandom.chance(percent: 50) ? faultRandom.pick(members) : nil
         for server in members where server !== sound {
             let places = positionsInTupleFiles(server)
             guard !places.isEmpty else { continue }

@@ -98,6 +98,8 @@ extension SimulatedCluster {
     private func tidy(_ server: SimulatedServer, _ process: ServerProcess, marks: Bool) {
         if marks {
             _ = try? process.log.compact(before: process.keepFrom)
+            // A log that reaches back to its first entry would repair every tuple file without a peer.
+            if faults.contains([.tupleFiles, .rot]) { try? process.log.endSegment() }
             try? process.states.prune(
                 keeping: process.replica.snapshotsBeingSent, marked: server.durable.snapshot.index)
         }
