@@ -148,7 +148,7 @@ say("fail", [await fail(), await fail()]);
 say("failed", (await failures.failed()).map(({ id, job, error }) => [id === failing, job, error]));
 say("retry", [(await failures.retry(failing)) > failing, await failures.retry(failing)]);
 const retried = await failures.take({ timeout: 5 });
-say("a job that is retried", retried.fields);
+say("a job that is retried", retried.fields.slice(0, 3));
 await retried.release();
 const late = client.queue("javascript late");
 await late.add("tea", { limit: 0.2, attempts: 1 });

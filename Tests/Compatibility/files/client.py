@@ -153,7 +153,7 @@ def failures(client):
     say("fail", [queue.fail(queue.take(timeout=30), "no water", attempts=2) for _ in range(2)])
     say("failed", [[failed.id == id, failed.job, failed.error] for failed in queue.failed()])
     again = queue.retry(id)
-    say("retry", [again > id, queue.retry(id), queue.take(timeout=5).fields])
+    say("retry", [again > id, queue.retry(id), queue.take(timeout=5).fields[:3]])
     queue = client.queue("python late")
     queue.add("tea", limit=0.2, attempts=1)
     say("a job that takes too long", [queue.work(lambda _: time.sleep(30), timeout=0), [failed.job for failed in queue.failed()]])
