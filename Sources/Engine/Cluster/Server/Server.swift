@@ -152,6 +152,11 @@ public final class Server: Sendable {
             settings: configuration.settings, now: .current, seed: .random(in: 1 ... .max))
         (replica.newestSnapshotBytes, replica.screen) = (recovery.snapshotBytes, configuration.screenOfClients)
         configuration.derivedFile?.attach(to: &replica, recovered: recovery.recovered, in: directory, localClient.feeds)
+        if !replica.mayVote, replica.configuration.members.map(\.id) == [node] {
+            warn(
+                "this server's log is damaged, and it knows no peers that could repair it, so it cannot serve. "
+                    + "Stop it, and save all that is readable with `starling operator salvage`")
+        }
         // Do this now. Otherwise the first request would be told that there are no other servers.
         ownBlobs.update(BlobMembers(of: replica))
         try start(
