@@ -115,15 +115,17 @@ import Waiting
         }
     }
 
-    @Test("A salvage saves the other tuples, the log and the accounts, and changes no damaged file")
-    func salvage() async throws {
+    @Test(
+        "A salvage saves the other tuples, the log and the accounts, and changes no damaged file",
+        arguments: [false, true])
+    func salvage(hasAccount: Bool) async throws {
         try await withCluster(servers: 1, Self.small) { cluster in
             try await fill(cluster)
             let salvage = ["operator", "salvage", "--data", "data-a", "--to", "saved", "--out", "new"]
             let early = try await Program.run(salvage, in: cluster.directory)
             #expect(early.code == 1 && early.errors.contains("stop its server first"), "\(early)")
             let create = ["admin", "user", "create", "ann", "--role", "admin"]
-            try #require(try await cluster.run(create, input: "wet paper boats 77\n").code == 0)
+            if hasAccount { try #require(try await cluster.run(create, input: "wet paper boats 77\n").code == 0) }
             cluster.kill("a")
             try damage("a", cluster)
             func contents() throws -> [Data?] {
@@ -143,7 +145,11 @@ import Waiting
 
             try cluster.start("a", Self.small + ["--data", "saved", "--plan", "new/a.plan.json"])
             try await cluster.waitUntilReady("a")
-            #expect(cluster.log("a").contains("\(Self.count - lost) of the tuples are in the tuple file"))
+            // The first account clears the space of these tuples, because anybody could have written them.
+            guard hasAccount else {
+                #expect(cluster.log("a").contains("\(Self.count - lost) of the tuples are in the tuple file"))
+                return
+            }
             // A restore would keep the site closed.
             try await eventually("the site is open") {
                 Ports.ask("/api/v1/accounts/lookup?acct=ann", port: try cluster.httpPort("a")).contains(
