@@ -81,7 +81,13 @@ struct Service: ServerService {
 
     /// Stops the service, also for later starts of the machine.
     func disable() async throws {
-        try await servers().first?.killIfNeeded()
+        for server in try await servers() { try await server.killIfNeeded() }
+        try disableUnit()
+    }
+
+    /// Swift 6.3.1 has crashed in release builds with this code inside the async function.
+    @inline(never)
+    private func disableUnit() throws {
         let result = try systemctl.run(["disable", "--quiet", "--now", unit.name])
         guard result.code == 0 else {
             throw CLIError(

@@ -43,7 +43,7 @@ struct RunningServer {
     }
 
     /// Call this before anything sends SIGTERM.
-    func killIfNeeded() async throws(CLIError) {
+    func killIfNeeded() async throws {
         guard mustBeKilled else { return }
         Terminal.progress("killing server \(name), because a clean stop of release 0.3.0 can delete old posts\n")
         // If the hand-over fails, the others elect a leader.
