@@ -245,7 +245,9 @@ package struct KnownMutation: Sendable {
             "evictedTuplesAreFree", .evictedTuplesAreFree, .tupleFiles.noting("No run reaches the limit of the disk.")),
         .init("movesBeforeSnapshot", 0, .movesBeforeSnapshot, .tupleFiles.from(20)),
         .init("lostStateCostsLog", 0, .lostStateCostsLog, .rottenTupleFiles),
-        .init("readsBelowFloor", 0, .readsBelowFloor, .powerLoss),
+        .init(
+            "readsBelowFloor", 0, .readsBelowFloor,
+            .powerLoss.noting("It needs a local read between a start and the next leader.")),
         .init("movesIgnoreReaders", 0, .movesIgnoreReaders, .calmTupleFiles),
         .init(
             "anyTupleFileFits", 0, .anyTupleFileFits,
