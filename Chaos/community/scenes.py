@@ -159,13 +159,20 @@ class Scenes:
             self.read(server, post)
             return "starling operator salvage" in server.log()
 
+        def has_repaired_itself() -> bool:
+            """An earlier full snapshot that still fits the log has all posts."""
+            return "takes its place" in server.log() and self.read(server, post)
+
         self.withdraw()
         self.damage(server, post)
         self.fault.arm()
         server.start()
         self.read_during_fault()
         server.is_faulty, ends = True, server.ends
-        self.watch.until(f"{server.name} refuses to start", lambda: names_remedy() or server.ends > ends + 3)
+        self.watch.until(f"{server.name} refuses to start", lambda: names_remedy() or has_repaired_itself() or server.ends > ends + 3)
+        if has_repaired_itself():
+            server.is_faulty = False
+            return
         if not names_remedy():
             self.watch.report(f"{server.name} does not name `starling operator salvage`: {server.last_words()}")
         server.kill()
