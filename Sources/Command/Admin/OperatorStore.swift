@@ -37,6 +37,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
             guard let level = status.featureLevel, level < FeatureLevels.highest,
                 level < FeatureLevels.released || status.members.allSatisfy({ $0.version == Version.number })
             else { break }
+            // A server renews its status only at this interval.
             try await Task.sleep(for: ClusterStatus.renewedEvery)
             status = try await client.clusterStatus()
         }

@@ -7,7 +7,7 @@ import ZeroMQ
 /// Collects the voters' reports for a `StopVerdict`, at their client ports. It works with servers of all releases.
 struct StopInquiry: Sendable {
     /// The time that a voter gets to answer, and to apply the entries that were committed before the question.
-    private static let patienceMilliseconds: UInt64 = 2_000
+    private static let timeoutMilliseconds: UInt64 = 2_000
 
     let isEncrypted: Bool
     /// Asks any server for its status.
@@ -24,6 +24,7 @@ struct StopInquiry: Sendable {
             if latest.mayStop || ContinuousClock.now >= deadline { return latest }
             if latest != shown { Terminal.progress("waiting, because \(latest.text)\n") }
             shown = latest
+            // No server announces that it has become sound.
             try await Task.sleep(for: .milliseconds(500))
         }
     }
@@ -45,7 +46,7 @@ struct StopInquiry: Sendable {
         if voter.name == status.server { return await Self.report(since: status, ask) }
         var settings = ClientSettings()
         settings.cluster = status.id.rawValue
-        settings.operationTimeout = Self.patienceMilliseconds
+        settings.operationTimeout = Self.timeoutMilliseconds
         settings.prefersLeader = false
         let key = isEncrypted ? CurvePublicKey(z85: voter.publicKey) : nil
         guard let endpoint = ServerEndpoint(voter.clientAddress, publicKey: key),
@@ -60,7 +61,7 @@ struct StopInquiry: Sendable {
     private static func report(since status: ClusterStatus, _ ask: () async throws -> ClusterStatus) async
         -> ClusterStatus?
     {
-        let deadline = ContinuousClock.now + .milliseconds(patienceMilliseconds)
+        let deadline = ContinuousClock.now + .milliseconds(timeoutMilliseconds)
         while let report = try? await ask() {
             guard report.isBehind(status), ContinuousClock.now < deadline,
                 await Task.pause(for: ClusterStatus.renewedEvery)

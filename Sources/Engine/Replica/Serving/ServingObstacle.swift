@@ -15,7 +15,7 @@ struct UnfitLeader: Sendable {
     var successor: NodeID?
 
     /// Each start leaves a server behind for a moment, and a transfer delays writes.
-    static let patience: UInt64 = 1_000_000_000
+    static let timeout: UInt64 = 1_000_000_000
 }
 
 /// A server that cannot serve still stands for election, because it may have the longest log. It then brings a voter that can serve up to date, and
@@ -52,11 +52,11 @@ extension Replica {
         let unfit = unfitLeader ?? UnfitLeader(since: now)
         unfitLeader = unfit
         let waited = now.since(unfit.since)
-        guard transferee == nil, raft.leaderIsCurrent, lacksState || waited >= UnfitLeader.patience else { return }
+        guard transferee == nil, raft.leaderIsCurrent, lacksState || waited >= UnfitLeader.timeout else { return }
         var successors = electableVoters.filter {
             lacksState ? obstacle(of: $0) != .lacksState : obstacle(of: $0) == nil
         }
-        if successors.isEmpty, stateRepair?.hasStrandedFollower == true, waited >= 3 * UnfitLeader.patience {
+        if successors.isEmpty, stateRepair?.hasStrandedFollower == true, waited >= 3 * UnfitLeader.timeout {
             // The follower may have the only sound state, and another voter's log may reach back far enough for it.
             successors = electableVoters
         }
