@@ -87,10 +87,10 @@ final class TransferPool: Sendable {
         var lastUse = ContinuousClock.now
         while true {
             takeOrders(pool, &running)
-            if !running.isEmpty {
-                advance(pool, &running)
-                lastUse = .now
-            }
+            let isInUse = !running.isEmpty
+            // libcurl may have work without a transfer: newer versions finish a TLS shutdown later. Until then, each wait would return at once.
+            advance(pool, &running)
+            if isInUse { lastUse = .now }
             if running.isEmpty, retire(isIdle: .now - lastUse >= .seconds(Self.idleSeconds)) { return }
             starling_http_wait(pool, Int32(Self.idleSeconds * 1_000))
         }

@@ -76,6 +76,25 @@ struct LeakTests {
         }
     }
 
+    /// libcurl 8.14 still watches the socket then, but 7.88 does not. packaging/check_libraries.py runs this test with the newer one.
+    @Test("do not spin after a host has closed a TLS connection later than the client")
+    func lateClose() async {
+        await #expect(processExitsWith: .success) {
+            let authority = try TestAuthority()
+            let mayClose = DispatchSemaphore(value: 0)
+            let listener = try LoopbackListener(tls: authority.issue(for: "a.example")) { connection in
+                _ = connection.readRequest()
+                connection.write("HTTP/1.1 500 Failure\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
+                mayClose.wait()
+            }
+            let client = try OutgoingHTTP.pinned(to: listener.port, trusting: authority)
+            #expect(try await client.ask().status == 500)
+            mayClose.signal()
+            await ProcessUsage.expectRest("after the host has closed the connection")
+            withExtendedLifetime((client, listener)) {}
+        }
+    }
+
     @Test("do not spin while they wait for a mail server")
     func waitingMail() async {
         await #expect(processExitsWith: .success) {
