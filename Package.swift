@@ -42,6 +42,7 @@ let base = folder(
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CStarlingOpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CStarlingExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
         .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CChecksum"),
         .target(name: "CDescriptorGuard"),
@@ -185,7 +186,7 @@ let web = folder(
             "LegacyClients",
             [
                 "Localization", "Timeouts", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", "HTTPMessages",
-                "ServerLogging", "StarlingSockets",
+                "ServerLogging", "StarlingSockets", "CStarlingExpat",
             ]),
         module(
             "LinkPreviews",

@@ -33,14 +33,14 @@ struct Library: Sendable {
         Library("Swift", .atStart, "libswift", "libFoundation", "lib_Foundation", "libdispatch.", "libBlocksRuntime.") {
             "\(_SwiftStdlibVersion.current)"
         },
-        Library("RE2", .atStart, "libre2."),
+        Library("RE2", .atStart, "libre2.", "libabsl_"),
         Library("OpenSSL", .atStart, "libssl.", "libcrypto.") { String(cString: starling_openssl_version()) },
         Library("libuv", .atStart, "libuv.") { String(cString: starling_libuv_version()) },
         Library("ZeroMQ", .atStart, "libzmq.", version: zeroMQVersion),
         Library("libsodium", .atStart, "libsodium.") { text(of: "sodium_version_string") },
         Library("SQLite", .atStart, "libsqlite3.") { text(of: "sqlite3_libversion") },
         Library("zlib", .atStart, "libz.") { text(of: "zlibVersion") },
-        Library("libxml2", .atStart, "libxml2."),
+        Library("Expat", .atStart, "libexpat.") { text(of: "XML_ExpatVersion")?.replacing("expat_", with: "") },
         Library("md4c", .atStart, "libmd4c."),
         Library("libyaml", .atStart, "libyaml-") { YAMLLibrary.version },
         Library("libqrencode", .atStart, "libqrencode.") { text(of: "QRcode_APIVersionString") },

@@ -16,6 +16,8 @@ struct XMLRPCTests {
         "reads every supported type in its valid spellings, and writes it back",
         arguments: [
             ("<value>plain &lt;text&gt;</value>", .string("plain <text>")), ("<value/>", .string("")),
+            ("<value>é&#x1F426;<!-- c -->\r\n&#13;</value>", .string("é\u{1F426}\n\r")),
+            ("<value>é<![CDATA[é\r\n]&]]>\r\n</value>", .string("éé\r\n]&\n")),
             ("<value><string> s </string></value>", .string(" s ")),
             ("<value><string><![CDATA[<a>]]></string></value>", .string("<a>")),
             ("<value>\n <int> -5 </int>\n</value>", .int(-5)), ("<value><i4>+7</i4></value>", .int(7)),
@@ -84,6 +86,26 @@ struct XMLRPCTests {
         let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(Array(text.utf8)) }
         #expect(problem?.description.contains(reason) ?? false, "\(problem?.description ?? "")")
         #expect(problem?.description.contains("Code=") == false)
+    }
+
+    @Test(
+        "names the line and the mistake in a document that is not well-formed",
+        arguments: [
+            ("{}", "there is no element"), ("<a>", "an element does not end"), ("<a", "it ends too early"),
+            ("<a></b>", "an element ends with another name"),
+            ("<a>b & c</a>", "& begins an entity"), ("<a>&nbsp;</a>", "& begins an entity"),
+            ("<a>1 < 2</a>", "< begins no element"), ("<a><b</a>", "an element's tag does not end"),
+            ("<a>\u{7}</a>", "XML cannot carry"), ("<a>&#7;</a>", "XML cannot carry"),
+            ("<a b=c/>", "the value of an attribute"), ("<a b='<'/>", "< in an attribute"),
+        ] as [(String, String)])
+    func mistakes(_ text: String, _ reason: String) {
+        let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(Array("\n\(text)".utf8)) }
+        #expect(problem?.description.hasPrefix("not XML, in line 2: \(reason)") == true, "\(problem as Any)")
+    }
+
+    @Test("ignores text after the call")
+    func trailingText() throws {
+        #expect(try XMLRPCCall(Array("<methodCall><methodName>m</methodName></methodCall>x<b/>".utf8)).method == "m")
     }
 
     @Test("refuses invalid UTF-8, and UTF-16 without a byte order mark")

@@ -1,5 +1,4 @@
 import Foundation
-import FoundationXML
 
 /// An element of an XML document of limited size, as far as XML-RPC needs it. Attributes, comments and processing instructions are left out.
 struct XMLElement: Equatable {
@@ -26,32 +25,8 @@ extension XMLElement {
     /// read files, or repeat text without limit. So the result is not larger than the document, whose size the caller must limit.
     static func parse(_ document: [UInt8]) throws(MalformedXML) -> XMLElement {
         try checkBeforeParsing(document)
-        let parser = XMLParser(data: Data(document))
-        parser.shouldResolveExternalEntities = false
-        let reader = TreeReader()
-        parser.delegate = reader
-        let isDone = parser.parse()
-        if let problem = reader.problem { throw problem }
-        guard isDone, let root = reader.root else {
-            let reason = parser.parserError.map { reasons[($0 as NSError).code] ?? "it is not well-formed" }
-            throw MalformedXML(description: "not XML, in line \(parser.lineNumber): \(reason ?? "it ends too early")")
-        }
-        return root
+        return try XMLTreeReader.read(document)
     }
-
-    /// Sentences for the usual errors, by libxml2's numbers in xmlerror.h.
-    private static let reasons: [Int: String] = {
-        let entity = "& begins an entity that XML does not have; & itself is written &amp;"
-        let attribute = "the value of an attribute must be in quotes"
-        return [
-            4: "there is no element", 5: "unexpected text after the end of the document",
-            9: "XML cannot carry one of its characters", 22: entity, 23: entity, 26: entity,
-            38: "< in an attribute is written &lt;",
-            39: attribute, 41: attribute, 64: "the declaration <?xml is not at the very beginning",
-            68: "< begins no element; < itself is written &lt;", 73: "an element's tag does not end with >",
-            76: "an element ends with another name than it began with", 77: "an element does not end",
-        ]
-    }()
 
     private static func checkBeforeParsing(_ document: [UInt8]) throws(MalformedXML) {
         guard String(validating: document, as: UTF8.self) != nil, !document.contains(0) else {
@@ -86,46 +61,5 @@ extension XMLElement {
             $0 == "\"" || $0 == "'"
         }
         return parts.count == 3 ? String(parts[1]) : nil
-    }
-}
-
-/// Builds the tree. It lives for one call of `parse`, on one thread.
-private final class TreeReader: NSObject, XMLParserDelegate {
-    private(set) var root: XMLElement?
-    private(set) var problem: MalformedXML?
-    private var open: [XMLElement] = []
-    private var count = 0
-
-    func parser(
-        _ parser: XMLParser, didStartElement name: String, namespaceURI: String?, qualifiedName: String?,
-        attributes: [String: String]
-    ) {
-        count += 1
-        if open.count >= XMLElement.depth {
-            refuse("elements are nested deeper than \(XMLElement.depth)", parser)
-        } else if count > XMLElement.count {
-            refuse("there are more than \(XMLElement.count) elements", parser)
-        } else {
-            open.append(XMLElement(name: name))
-        }
-    }
-
-    func parser(_ parser: XMLParser, didEndElement name: String, namespaceURI: String?, qualifiedName: String?) {
-        guard problem == nil, let element = open.popLast() else { return }
-        if open.isEmpty { root = element } else { open[open.count - 1].children.append(element) }
-    }
-
-    func parser(_ parser: XMLParser, foundCharacters characters: String) { add(characters) }
-
-    func parser(_ parser: XMLParser, foundCDATA block: Data) { add(String(decoding: block, as: UTF8.self)) }
-
-    private func add(_ text: String) {
-        guard problem == nil, !open.isEmpty else { return }
-        open[open.count - 1].text += text
-    }
-
-    private func refuse(_ reason: String, _ parser: XMLParser) {
-        if problem == nil { problem = MalformedXML(description: "\(reason), in line \(parser.lineNumber)") }
-        parser.abortParsing()
     }
 }
