@@ -11,7 +11,7 @@ package enum GatewayLimits {
     /// Reads and takes that wait for a tuple at the same time.
     package static let waitingRequests = 16_384
     /// Connections of one address: half of all. IPv6 addresses count by /64 network.
-    package static let addressConnections = connections / 2
+    package static func addressConnections(of all: Int) -> Int { max(1, all / 2) }
     /// In this many seconds, a client must send this many bytes of a request's body or read this many of a response, or
     /// else all that are left.
     package static let leastBytes = 12_000

@@ -116,7 +116,7 @@ struct ManualLimitTests {
         "its headers": GatewayLimits.headerFields,
         "bytes of its target, or of one header": GatewayLimits.headerFieldBytes,
         "connections": GatewayLimits.connections,
-        "connections from one address": GatewayLimits.addressConnections,
+        "connections from one address": GatewayLimits.addressConnections(of: GatewayLimits.connections),
         "pending requests from one address": GatewayLimits.waitingReads,
         "bytes of unread responses to one address": GatewayLimits.unreadBytes,
         "event streams, including WebSockets": GatewayLimits.streams,

@@ -70,7 +70,7 @@ package final class OpenConnections: Sendable {
         unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> ConnectionTime = { .now }
     ) {
         self.limit = limit
-        self.share = share ?? max(1, limit / 2)
+        self.share = share ?? GatewayLimits.addressConnections(of: limit)
         self.proxies = proxies
         self.unreadBytes = unreadBytes
         self.now = now
