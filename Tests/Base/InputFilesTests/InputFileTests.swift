@@ -75,14 +75,17 @@ final class InputFileTests {
         #expect(problem(directory + "/link").contains("it is a link to gone, which is not there"))
         #expect(problem("").contains("is not a file name"))
         #expect(!problem(directory + "/a\nstarling: all is well").contains("\n"))
-        // Root may read everything.
-        if geteuid() != 0 {
-            let path = try put([1], "secret")
-            #expect(chmod(path, 0) == 0)
-            #expect(problem(path).contains("you have no permission; its owner can give it with chmod"))
-        }
         #expect(throws: InputError.self) { try InputFile.check("/dev/fd/999") }
         try InputFile.check(put([1]))
+    }
+
+    @Test(
+        "that the user may not read are reported with the remedy",
+        .enabled(if: geteuid() != 0, "root may read every file"))
+    func forbidden() throws {
+        let path = try put([1], "secret")
+        #expect(chmod(path, 0) == 0)
+        #expect(problem(path).contains("you have no permission; its owner can give it with chmod"))
     }
 
     @Test("are refused unread if they exceed the size limit, and the error gives the size and the limit")

@@ -171,10 +171,13 @@ func areEqual(_ left: [UInt8], _ right: [UInt8]) -> Bool {
     left.count == right.count && memcmp(left, right, left.count) == 0
 }
 
-let hasIPv6Loopback = {
-    guard let address = SocketAddress(ip: "::1", port: 0), let socket = try? ListeningSocket(at: address) else {
-        return false
+/// Asks the kernel directly, so that a fault in our sockets cannot make their tests skip.
+let hasIPv6Loopback: Bool = {
+    var address = sockaddr_in6()
+    (address.sin6_family, address.sin6_addr) = (sa_family_t(AF_INET6), in6addr_loopback)
+    let descriptor = socket(AF_INET6, Int32(SOCK_STREAM.rawValue), 0)
+    defer { close(descriptor) }
+    return withUnsafeBytes(of: address) {
+        bind(descriptor, $0.assumingMemoryBound(to: sockaddr.self).baseAddress, socklen_t($0.count)) == 0
     }
-    close(socket.descriptor)
-    return true
 }()

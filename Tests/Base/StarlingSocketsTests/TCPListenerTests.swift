@@ -45,7 +45,7 @@ struct TCPListenerTests {
         #expect(try await port.next().peer == client.use { $0.localAddress })
     }
 
-    @Test("accepts IPv4 at an IPv6 socket", .enabled(if: hasIPv6Loopback))
+    @Test("accepts IPv4 at an IPv6 socket", .enabled(if: hasIPv6Loopback, "the loopback has no IPv6 address"))
     func dualStack() async throws {
         let port = try Port(ip: "::ffff:127.0.0.1")
         let client = DeafClient()

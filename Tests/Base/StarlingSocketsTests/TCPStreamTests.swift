@@ -163,7 +163,7 @@ struct TCPStreamTests {
         }
     }
 
-    @Test("works over IPv6", .enabled(if: hasIPv6Loopback))
+    @Test("works over IPv6", .enabled(if: hasIPv6Loopback, "the loopback has no IPv6 address"))
     func version6() async throws {
         try await withPair(isSecure: true, ip: "::1") { client, server in
             try await client.use { $0.write([6]) }

@@ -1,3 +1,4 @@
+import Glibc
 import Testing
 import ZeroMQ
 
@@ -75,10 +76,19 @@ struct EndpointTests {
 
     @Test(
         "Sockets reach each other by the addresses at which they listen",
-        arguments: ["127.0.0.1", "localhost", "::1", "::", "*"])
+        arguments: ["127.0.0.1", "localhost", "*"])
     func sockets(host: String) throws {
-        // A machine may do without IPv6.
-        guard !Endpoint(host: host, port: 0).isVersion6 || Self.hasVersion6 else { return }
+        try connectSockets(listeningAt: host)
+    }
+
+    @Test(
+        "Sockets reach each other by IPv6", .enabled(if: hasVersion6, "the loopback has no IPv6 address"),
+        arguments: ["::1", "::"])
+    func socketsByVersion6(host: String) throws {
+        try connectSockets(listeningAt: host)
+    }
+
+    private func connectSockets(listeningAt host: String) throws {
         let context = try Context()
         let router = try Socket(.router, in: context)
         try router.bind(to: Endpoint(host: host, port: 0))
@@ -96,8 +106,14 @@ struct EndpointTests {
         }
     }
 
+    /// Asks the kernel directly, so that a fault in our sockets cannot make their tests skip.
     private static let hasVersion6: Bool = {
-        let socket = try? Socket(.router, in: Context())
-        return (try? socket?.bind(to: Endpoint(host: "::1", port: 0))) != nil
+        var address = sockaddr_in6()
+        (address.sin6_family, address.sin6_addr) = (sa_family_t(AF_INET6), in6addr_loopback)
+        let descriptor = socket(AF_INET6, Int32(SOCK_STREAM.rawValue), 0)
+        defer { close(descriptor) }
+        return withUnsafeBytes(of: address) {
+            bind(descriptor, $0.assumingMemoryBound(to: sockaddr.self).baseAddress, socklen_t($0.count)) == 0
+        }
     }()
 }

@@ -15,7 +15,8 @@ struct SpamCommandTests {
             let rules = try await run(
                 "spam", "rules", "--words-from", "-", "--link", "https://Spam.example/", input: "\u{FEFF}pills\r\n")
             #expect(rules.output == "word: pills\nlink: spam.example\nmentions: no limit\nhold: off\n", "\(rules)")
-            #expect(try await run("spam", "rules", "--remove", "other").code != 0)
+            let unknown = try await run("spam", "rules", "--remove", "other")
+            #expect(unknown.code != 0 && unknown.errors.contains("'other' is not refused"), "\(unknown)")
             let token = try await run("token", "create", "--user", "bob").output
             try token.write(toFile: "\(cluster.directory.path)/token", atomically: true, encoding: .utf8)
             for (text, isRefused) in [("cheap pills", true), ("tea", false)] {

@@ -7,7 +7,6 @@ import Waiting
 @Suite(.serialized) struct PythonExampleTests {
     private static let python = "/usr/bin/python3"
     private static let folder = Repository.url("Examples/python").path
-    private static let isAvailable = system("\(python) -c 'import zmq' 2> /dev/null") == 0
 
     private struct Server: Decodable {
         var client: String
@@ -70,9 +69,7 @@ import Waiting
         """
 
     @Test(
-        "The Python client uses leases, take by id, take-all, patterns, paging and transactions",
-        .enabled(if: isAvailable)
-    )
+        "The Python client uses leases, take by id, take-all, patterns, paging and transactions")
     func operationsOfTheSpecification() async throws {
         try await withSharedCluster { cluster in
             let server = try #require(try servers(cluster).first)
@@ -83,7 +80,7 @@ import Waiting
         }
     }
 
-    @Test("Workers do each job once, although the leader and one worker die", .enabled(if: isAvailable))
+    @Test("Workers do each job once, although the leader and one worker die")
     func deaths() async throws {
         try await withCluster(servers: 3) { cluster in
             let count = 600

@@ -130,7 +130,7 @@ struct BackupPlaceTests {
         let directory = try TemporaryDirectory()
         let files = try Self.names.prefix(2).map { try directory.write("half", to: $0 + ".tmp") }
         let next = "starling-2026-12-22-120000.snapshot"
-        await #expect(throws: (any Error).self) {
+        await #expect(throws: CLIError.self) {
             try await BackupFolder(path: directory.path).save(directory.path + "/none", as: next)
         }
         #expect(files.map { FileManager.default.fileExists(atPath: $0) } == [false, true])

@@ -8,7 +8,9 @@ import Testing
     private static let hasVersion6 =
         (try? String(contentsOfFile: "/proc/net/if_inet6", encoding: .utf8))?.contains(" lo") == true
 
-    @Test("A server at an IPv6 address serves commands and browsers there", .enabled(if: hasVersion6))
+    @Test(
+        "A server at an IPv6 address serves commands and browsers there",
+        .enabled(if: hasVersion6, "the loopback has no IPv6 address"))
     func version6() async throws {
         let cluster = try await TestCluster(servers: 1, host: "[::1]")
         defer { cluster.end() }

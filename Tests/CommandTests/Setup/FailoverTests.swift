@@ -43,7 +43,8 @@ import ZeroMQ
             ["--dns-failover", "--floating-address", "192.0.2.10"], ["--dns-failover", "--no-failover"],
             ["--reset", "--dns-failover"], ["--reset", "--no-failover"],
         ] {
-            #expect(throws: (any Error).self, "\(flags)") { try SetupCommand.parse(flags) }
+            let reason = flags.contains("--reset") ? "--reset can be combined only with" : "a site has one failover"
+            #expect(refusal { _ = try SetupCommand.parse(flags) }.contains(reason), "\(flags)")
         }
         for text in ["192.0.2.10/24", "starling.example", "192.0.2.10\n}"] {
             let said = refusal { _ = try SetupCommand.parse(["--floating-address", text]).failover(after: nil) }

@@ -69,6 +69,7 @@ import Testing
         let listed = try await Program.run(["version", "--libraries", "--json"], in: directory).json(Output.self)
             .libraries
         let found = try await find()
+        #expect(![found.needed, found.opened, found.included].contains([]), "\(found)")
         let unlisted = Set(found.needed + found.opened + found.packaged).subtracting(listed.flatMap(\.files))
         #expect(unlisted.isEmpty, "add these to Library.all")
         for folder in found.included {

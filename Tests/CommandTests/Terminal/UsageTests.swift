@@ -97,7 +97,9 @@ import Testing
 
     @Test(
         "Version names the commit that the program was built from",
-        .enabled(if: FileManager.default.fileExists(atPath: Repository.url(".git/logs/HEAD").path)))
+        .enabled(
+            if: FileManager.default.fileExists(atPath: Repository.url(".git/logs/HEAD").path),
+            "the sources are not a git clone"))
     func versionNamesTheCommit() async throws {
         let result = try await Program.run(["version"], in: try TemporaryDirectory())
         let commit = result.output.split(separator: "(").last?.prefix { $0.isHexDigit } ?? ""

@@ -62,7 +62,7 @@ import Testing
             let asked = try await queue("clear")
             #expect(asked.code != 0 && asked.errors.contains("0 waiting, 1 delayed and 0 failed jobs"), "\(asked)")
             #expect(try await queue("clear", "--yes").output == "deleted 1 job\n")
-            #expect(try await queue("job", owl).code != 0)
+            #expect(try await queue("job", owl).code == 3)
             #expect(try await queue("add", "owl.png", "--unique", "owl").output != "\(owl)\n")
 
             #expect(try await queue("grant", "--user", "photo-worker").code == 0)

@@ -27,7 +27,8 @@ struct TransportConformanceTests {
         (try? Socket(.router, in: Context()).bind(to: Endpoint(host: "::1", port: 0))) != nil
 
     @Test(
-        "delivers by IPv6", .enabled(if: hasVersion6), arguments: WorldKind.allCases.filter { $0 != .lossyMemory })
+        "delivers by IPv6", .enabled(if: hasVersion6, "the loopback has no IPv6 address"),
+        arguments: WorldKind.allCases.filter { $0 != .lossyMemory })
     func version6(_ kind: WorldKind) throws {
         let world = try kind.make()
         let a = try Station(Identity(1), in: world, at: "[::1]:0")
@@ -261,10 +262,9 @@ struct TransportConformanceTests {
 
     @Test(
         "a connection ends with the key that it was made with, wherever the member is now",
-        arguments: WorldKind.allCases)
+        arguments: [WorldKind.lossyMemory, .curveZeroMQ, .secureHTTP])
     func formerKey(_ kind: WorldKind) throws {
         let world = try kind.make()
-        guard world.isSecure else { return }
         let (a, b, c) = (
             try Station(Identity(1), in: world), try Station(Identity(2), in: world),
             try Station(Identity(3), in: world)

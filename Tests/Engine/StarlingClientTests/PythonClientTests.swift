@@ -11,12 +11,6 @@ struct PythonClientTests {
     private static let python = "/usr/bin/python3"
     private static let folder = Repository.url("Examples/python")
 
-    /// True where Python has pyzmq.
-    private static let isAvailable: Bool = {
-        FileManager.default.isExecutableFile(atPath: python)
-            && ((try? run(["-c", "import zmq"]))?.status == 0)
-    }()
-
     private static func run(_ arguments: [String]) throws -> (status: Int32, output: String) {
         let process = Process()
         let pipe = Pipe()
@@ -43,7 +37,7 @@ struct PythonClientTests {
 
         """
 
-    @Test("runs its example with and without encryption", .enabled(if: isAvailable), arguments: [false, true])
+    @Test("runs its example with and without encryption", arguments: [false, true])
     func example(_ encrypted: Bool) async throws {
         let keys = encrypted ? try CurveKeyPair.generate() : nil
         let cluster = try TestCluster(servers: 2, keys: keys)
@@ -62,7 +56,7 @@ struct PythonClientTests {
         #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count <= 212)
     }
 
-    @Test("continues paging after a page without matches, in both directions", .enabled(if: isAvailable))
+    @Test("continues paging after a page without matches, in both directions")
     func readsOn() async throws {
         let script = """
             from starling_client import *
@@ -80,7 +74,7 @@ struct PythonClientTests {
         #expect(result.status == 0, "\(result.output)")
     }
 
-    @Test("finds the servers and their keys in the file that the demo saved", .enabled(if: isAvailable))
+    @Test("finds the servers and their keys in the file that the demo saved")
     func demo() async throws {
         let keys = try CurveKeyPair.generate()
         let cluster = try TestCluster(servers: 1, keys: keys)
@@ -101,7 +95,7 @@ struct PythonClientTests {
         #expect(result.output == "0\n")
     }
 
-    @Test("keeps its session alive", .enabled(if: isAvailable))
+    @Test("keeps its session alive")
     func keepAlive() async throws {
         let cluster = try TestCluster(servers: 1)
         defer { cluster.stop() }
@@ -113,7 +107,7 @@ struct PythonClientTests {
         #expect(result.status == 0, "\(result.output)")
     }
 
-    @Test("keeps its session while it waits for a job, even if its server restarts", .enabled(if: isAvailable))
+    @Test("keeps its session while it waits for a job, even if its server restarts")
     func waits() async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }
@@ -144,7 +138,7 @@ struct PythonClientTests {
         #expect(try await result.output == "['job']\n")
     }
 
-    @Test("waits for a large reply over a slow link", .enabled(if: isAvailable))
+    @Test("waits for a large reply over a slow link")
     func slowLink() async throws {
         let cluster = try TestCluster(servers: 1)
         defer { cluster.stop() }
@@ -170,7 +164,7 @@ struct PythonClientTests {
         #expect(result.output == "800000 0\n")
     }
 
-    @Test("does everything once though much is lost, and gives back what it did not finish", .enabled(if: isAvailable))
+    @Test("does everything once though much is lost, and gives back what it did not finish")
     func losses() async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

@@ -34,11 +34,12 @@ struct StateStoreTests {
         var tuples = SnapshotTuples(of: "blog")
         let error = #expect(throws: (any Error).self) { try tuples.consume(thin) { _ in } }
         #expect("\(error!)".contains("starling operator snapshot save"))
-        #expect(throws: (any Error).self) {
+        let refusal = #expect(throws: MalformedBytes.self) {
             var restorer = StateMachine.Restorer()
             try thin.withUnsafeBytes { try restorer.consume($0) }
             _ = try restorer.finish()
         }
+        #expect(String(describing: refusal).contains("starling operator snapshot save"))
 
         _ = try site.snapshot(needsFull: true)
         try site.store.full(place).verify(place) { full += $0 }

@@ -98,14 +98,17 @@ struct MemoryTests {
         var test = test()
         _ = fill(&test, as: "mallory")
         let kept = test.write("kept", as: "ann")
-        _ = test.reserve(for: 100_000, as: "mallory")
+        let own = Operation.reserve(
+            space: "s", template: Template(.any, .any), timeout: .none, reservationMilliseconds: 100_000)
+        _ = test.send(own, as: "mallory")
+        #expect(test.machine.reservationCount == 1)
         #expect(test.send(.clear(user: "mallory"), as: "ann")?.failure?.code == .notAllowed)
         guard case .count(let count)? = test.send(.clear(user: "mallory"), as: "!") else { return #expect(Bool(false)) }
         #expect(count >= 40)
         #expect(test.send(.clear(user: "mallory"), as: "!") == .count(0))
         #expect(memory(test, of: "mallory") == [0])
-        #expect(test.machine.reservationCount == 0 || test.machine.heldCount == 1)
-        #expect(test.machine.tuples.isVisible(kept.rawValue, in: "s") || test.machine.heldCount == 1)
+        #expect(test.machine.reservationCount == 0)
+        #expect(test.machine.tuples.isVisible(kept.rawValue, in: "s"))
     }
 
     @Test("Waiting requests use limited memory, and other users can still wait when one user's share is full")

@@ -28,7 +28,7 @@ struct RestorePiecesTests {
     func cut(_ pieceBytes: Int) {
         let bytes = encoded(machine())
         for end in [0, 1, 19, 20, 24, 25, 26, 70_000, bytes.count - 1] {
-            #expect(throws: (any Error).self) { try restore(Array(bytes.prefix(end)), pieceBytes: pieceBytes) }
+            #expect(throws: MalformedBytes.self) { try restore(Array(bytes.prefix(end)), pieceBytes: pieceBytes) }
         }
     }
 

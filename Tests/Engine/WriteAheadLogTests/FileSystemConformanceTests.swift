@@ -23,20 +23,27 @@ struct FileSystemConformanceTests {
         }
     }
 
-    @Test("The real file system tolerates unsyncable or unreadable directories, and a lock file on a full device")
+    @Test("The real file system tolerates unsyncable directories, and a lock file on a full device")
     func unfriendly() throws {
         let files = PosixFileSystem()
         // It cannot be synced, as nothing of it is on a disk.
         try files.createDirectory("/proc/self")
         try files.syncDirectory("/proc")
+        // Has no room for who holds it.
+        try files.lock("/dev/full", holder: "pid 1").close()
+    }
+
+    @Test(
+        "The real file system tolerates an unreadable parent directory",
+        .enabled(if: geteuid() != 0, "root may read every file"))
+    func unreadableParent() throws {
+        let files = PosixFileSystem()
         try withTemporaryDirectory { path in
             try files.createDirectory(path + "/closed/data")
             chmod(path + "/closed", 0o311)
             try files.createDirectory(path + "/closed/data")
             chmod(path + "/closed", 0o755)
         }
-        // Has no room for who holds it.
-        try files.lock("/dev/full", holder: "pid 1").close()
     }
 
     private func conformance(_ files: some FileSystem, _ path: String) throws {

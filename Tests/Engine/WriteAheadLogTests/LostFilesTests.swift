@@ -127,7 +127,8 @@ struct LostFilesTests {
         for step in 0..<(model.files.changeCount - first) {
             let server = try damaged(UInt64(step) + 1)
             server.files.endProcess(after: step)
-            #expect(throws: (any Error).self) { try server.open() }
+            let error = #expect(throws: (any Error).self) { try server.open() }
+            #expect(String(describing: error).contains("the process has ended"), "step \(step)")
             let recovered = try server.restart(.some).recovered
             #expect(!recovered.mayVote && recovered.snapshot.index == LogIndex(60), "step \(step)")
             #expect(recovered.hardState.term == Term(4), "step \(step)")

@@ -143,7 +143,8 @@ struct RepairTests {
             for loss in SimulatedFileSystem.CrashLoss.allCases {
                 let server = try damaged(UInt64(step) + 1)
                 server.files.endProcess(after: step)
-                #expect(throws: (any Error).self) { try server.open() }
+                let error = #expect(throws: (any Error).self) { try server.open() }
+                #expect(String(describing: error).contains("the process has ended"), "step \(step)")
                 let (_, recovered, report) = try server.restart(loss)
                 check(recovered, report, "step \(step)")
                 let again = try server.restart(.everything)

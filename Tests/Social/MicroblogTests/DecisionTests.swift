@@ -178,7 +178,11 @@ struct DecisionTests {
                 }
             }
             let any = Template.strings(nil, nil, nil)
-            #expect(((try? await test.raw("bob").readAllPages(any, from: BlogSpaces.reports)) ?? []).isEmpty)
+            #expect(try await test.raw("starling-server").count(any, in: BlogSpaces.reports).count > 0)
+            let found = try await unlessForbidden {
+                try await test.raw("bob").readAllPages(any, from: BlogSpaces.reports)
+            }
+            #expect(found?.isEmpty ?? true)
 
             #expect(try await test.microblog.export(of: bob.account).personal.decisions.map(\.id) == [id])
             try await test.microblog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)

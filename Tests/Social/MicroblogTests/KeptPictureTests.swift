@@ -193,7 +193,7 @@ struct KeptPictureTests {
 
     @Test(
         "a processed JPEG or WebP photo is upright, and no longer names the camera",
-        .enabled { await processor.abilities()?.hasSizes ?? false }, arguments: ["photo.jpg", "photo.webp"])
+        arguments: ["photo.jpg", "photo.webp"])
     func untold(name: String) async throws {
         try await TestMicroblog.use {
             $0.pictures = Self.processor
@@ -209,8 +209,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "a photo is stored upright and in two sizes, which a post that only claims it does not reveal",
-        .enabled { await processor.abilities()?.hasSizes ?? false })
+        "a photo is stored upright and in two sizes, which a post that only claims it does not reveal")
     func sizes() async throws {
         try await TestMicroblog.use {
             $0.pictures = Self.processor
@@ -232,8 +231,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "an avatar that an earlier release stored unprocessed is cropped to a square, and keeps its id",
-        .enabled { await processor.abilities()?.hasSizes ?? false })
+        "an avatar that an earlier release stored unprocessed is cropped to a square, and keeps its id")
     func profilePictures() async throws {
         let blobs = BlobsInMemory()
         try await TestMicroblog.use {
@@ -268,8 +266,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "forms offer a phone's HEIC where it can be read",
-        .enabled { await processor.abilities()?.formats.contains(.heic) ?? false })
+        "forms offer a phone's HEIC where it can be read")
     func offered() async throws {
         try await TestMicroblog.use {
             $0.pictures = Self.processor

@@ -110,7 +110,7 @@ struct ModerationTests {
                 if case .statement = operation { isSuspended.withLock { $0 = true } }
                 return nil
             }
-            await #expect(throws: (any Error).self) {
+            await #expect(throws: Failure(.noLeader, "the server has crashed")) {
                 _ = try await other.decisions.decide(
                     Measure(.suspension), about: "bob", by: .user(alice), resolvingReports: true)
             }

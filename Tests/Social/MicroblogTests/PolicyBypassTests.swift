@@ -14,23 +14,50 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody writes anything without an account")
+    @Test("nobody writes or takes any kind of record without an account")
     func anonymous() async throws {
         try await TestMicroblog.use { test in
-            let nobody = test.raw(nil)
-            for space in [
-                "blog", "relations", "own", "accounts", "credentials", "sessions", "settings", "topics", "media",
-                "anything",
-            ] {
-                await expectRefused("\(space)") {
-                    _ = try await nobody.write(Tuple([.string(""), .string(""), .string("")]), to: space, key: nil)
+            let admin = test.store.acting(as: .operator)
+            let fallback = try await admin.policy(of: nil).policy
+            try await expectClosed(Tuple([.string("")]), in: "anything", under: fallback)
+            for shape in Records.all {
+                let policy = try await admin.policy(of: shape.space).policy ?? fallback
+                // A policy might mistake the empty name for that of an anonymous caller.
+                for name in ["", "alice"] {
+                    try await expectClosed(sample(of: shape, filledWith: name), in: shape.space, under: policy)
                 }
-                // A policy that depends on the tuple lets no tuple match.
-                let taken = try? await nobody.takeAll(Template([.any, .any, .any]), from: space, page: Page(limit: 9))
-                    .tuples
-                #expect(taken?.isEmpty ?? true, "\(space)")
             }
         }
+    }
+
+    /// Expects that the same anonymous write and take succeed without the policy, and fail with it.
+    private func expectClosed(_ tuple: Tuple, in space: String, under policy: Policy?) async throws {
+        let store = InMemoryTupleStore()
+        let nobody = store.acting(as: .anonymous)
+        let comment: Comment = "\(tuple.fields) in \(space)"
+        let template = Template(tuple.fields.map { .literal($0) })
+        func write() async throws { _ = try await nobody.write(tuple, to: space, key: nil) }
+        func take() async throws -> Int {
+            try await nobody.takeAll(template, from: space, page: Page(limit: 9)).tuples.count
+        }
+        try await write()
+        #expect(try await take() == 1, comment)
+
+        try await write()
+        _ = try await store.acting(as: .operator).setPolicy(policy, of: space)
+        await expectRefused(comment, write)
+        #expect(try await unlessForbidden(take) ?? 0 == 0, comment)
+    }
+
+    private func sample(of shape: RecordShape, filledWith text: String) -> Tuple {
+        Tuple(
+            shape.fields.map { field -> Value in
+                switch field {
+                case .tag(let tag): .string(tag)
+                case .prefix(let prefix): .string(prefix + "1")
+                case .column: .string(text)
+                }
+            })
     }
 
     @Test("nobody can read secrets: passwords, sessions, the cluster's secret, others' bookmarks")
@@ -56,8 +83,11 @@ struct PolicyBypassTests {
                 #expect(try await test.raw("starling-server").count(any, in: space).count > 0, "\(space) is empty")
                 for reader in [nil, "mallory"] as [AccountName?] {
                     let store = test.raw(reader?.text)
-                    let found = (try? await store.readAll(any, from: space, page: Page(limit: 100)).tuples) ?? []
-                    let count = (try? await store.count(any, in: space).count) ?? 0
+                    let found =
+                        try await unlessForbidden {
+                            try await store.readAll(any, from: space, page: Page(limit: 100)).tuples
+                        } ?? []
+                    let count = try await unlessForbidden { try await store.count(any, in: space).count } ?? 0
                     #expect(found.isEmpty && count == 0, "\(reader ?? "nobody") in \(space)")
                 }
             }
@@ -80,9 +110,11 @@ struct PolicyBypassTests {
                             .always, [.write(space: "blog", .init(forged.fields.map { .value($0) }), lease: .forever)])
                     ]))
             }
-            #expect((try? await mallory.take(id, from: "blog").tuple) == nil)
-            #expect((try? await mallory.replace(id, in: "blog", with: forged)) == nil)
-            #expect((try? await mallory.renew(id, in: "blog", lease: .milliseconds(1)).isPresent) != true)
+            #expect(try await unlessForbidden { try await mallory.take(id, from: "blog") }?.tuple == nil)
+            await expectRefused("a change") { _ = try await mallory.replace(id, in: "blog", with: forged) }
+            #expect(
+                try await unlessForbidden { try await mallory.renew(id, in: "blog", lease: .milliseconds(1)) }?
+                    .isPresent != true)
             await expectRefused("a follow") {
                 _ = try await mallory.write(
                     Tuple([.string("follow"), .string("bob"), .string("mallory")]), to: "relations", key: nil)
@@ -97,11 +129,9 @@ struct PolicyBypassTests {
             let mallory = test.raw("mallory")
             let account = Tuple([.string("mallory"), .string("mallory"), .string("admin"), .string("active"), .map([])])
             await expectRefused("a role") { _ = try await mallory.write(account, to: "accounts", key: nil) }
-            #expect(
-                (try? await mallory.takeAll(
-                    Template([.literal(.string("mallory")), .any, .any, .any, .any]), from: "accounts",
-                    page: Page(limit: 1)
-                ).tuples)?.isEmpty ?? true)
+            let own = Template([.literal(.string("mallory")), .any, .any, .any, .any])
+            _ = try await unlessForbidden { try await mallory.takeAll(own, from: "accounts", page: Page(limit: 1)) }
+            #expect(try await test.raw("starling-server").count(own, in: "accounts").count == 1)
             let session = ["0123", "alice", "browser", "", "read write", ""].map { Value.string($0) }
             await expectRefused("a session") { _ = try await mallory.write(Tuple(session), to: "sessions", key: nil) }
             await expectRefused("a topic") {
@@ -124,7 +154,7 @@ struct PolicyBypassTests {
             for topic in ["news", "board"] { try await blog.site.change(topic, .poster("bob", true), by: "alice") }
             let news = try await blog.posts.post(.init(message: "extra", topic: "news"), as: bob)
             let secret = try await blog.posts.post(.init(message: "between us", topic: "board"), as: bob)
-            await #expect(throws: (any Error).self) {
+            await expectRefused("a post") {
                 _ = try await blog.posts.post(.init(message: "x", topic: "news"), as: carol)
             }
             await expectRefused("raw") {

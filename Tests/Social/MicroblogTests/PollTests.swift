@@ -96,9 +96,12 @@ struct PollTests {
             #expect(try await results(test, id).votes(at: 0) == [0, 1])
 
             let votes = Template([.literal(.string("vote")), .any, .any, .any, .any])
+            #expect(try await test.raw("starling-server").count(votes, in: BlogSpaces.relations).count >= 3)
             for reader in [nil, "alice", "carol"] as [AccountName?] {
-                let found = try? await test.raw(reader?.text).readAll(
-                    votes, from: BlogSpaces.relations, page: Page(limit: 9))
+                let found = try await unlessForbidden {
+                    try await test.raw(reader?.text).readAll(
+                        votes, from: BlogSpaces.relations, page: Page(limit: 9))
+                }
                 #expect(found?.tuples.allSatisfy { $0.tuple.fields[1] == .name(reader ?? "") } ?? true)
             }
         }

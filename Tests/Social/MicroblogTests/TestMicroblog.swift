@@ -89,6 +89,18 @@ extension TimelineService {
     }
 }
 
+/// Returns nil if a policy refuses the request, and throws any other error.
+///
+/// A policy that depends on the tuple does not refuse a read or take: it lets no tuple match. So callers must also show
+/// that their template matches a tuple.
+func unlessForbidden<Result>(_ request: () async throws -> Result) async throws -> Result? {
+    do {
+        return try await request()
+    } catch let failure as Failure where failure.code == .notAllowed {
+        return nil
+    }
+}
+
 /// Expects that something is refused with this kind of error.
 func expectProblem(
     _ kind: BlogError.Kind, _ comment: Comment? = nil, sourceLocation: SourceLocation = #_sourceLocation,

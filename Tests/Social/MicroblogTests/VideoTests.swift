@@ -1,5 +1,6 @@
 import Blobs
 import Federation
+import Foundation
 import InputFiles
 import Pictures
 import Repository
@@ -81,16 +82,32 @@ struct VideoTests {
 
     @Test("a graceful shutdown does not use up a conversion attempt")
     func restart() async throws {
+        // This launcher runs ffprobe, but sleeps instead of running ffmpeg, so the conversion cannot finish.
+        let launcher = FileManager.default.temporaryDirectory.appending(path: "launcher-\(UUID())").path
+        let script = """
+            #!/bin/sh
+            until [ "$1" = -- ]; do shift; done
+            shift
+            case $1 in */ffmpeg) : > "$0.started"; exec /bin/sleep 120 ;; esac
+            exec "$@"
+            """
+        try #require(
+            FileManager.default.createFile(
+                atPath: launcher, contents: Data(script.utf8), attributes: [.posixPermissions: 0o700]))
+        defer { for path in [launcher, launcher + ".started"] { unlink(path) } }
         try await withUpload { _, pictures, _, draft in
             let id = draft.details.images[0].id
             let before = try await pictures.image(id)
-            let converter = VideoConverter(pictures: pictures, videos: try #require(pictures.videos))
+            let converter = VideoConverter(pictures: pictures, videos: try #require(VideoProcessor(launcher: launcher)))
             let running = Task { await converter.run() }
-            try await eventually("the attempt is counted") { try await pictures.image(id) != before }
+            defer { running.cancel() }
+            try await eventually("the conversion runs") {
+                FileManager.default.fileExists(atPath: launcher + ".started")
+            }
+            #expect(try await pictures.image(id) != before, "the attempt is counted")
             running.cancel()
             await running.value
-            let after = try await pictures.image(id)
-            #expect(after == before || after?.isReady == true)
+            #expect(try await pictures.image(id) == before)
         }
     }
 

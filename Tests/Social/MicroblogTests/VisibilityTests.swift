@@ -134,7 +134,10 @@ struct VisibilityTests {
                     .tuples
                 #expect(posts.map(\.id) == [scene.posts[.public]])
                 let any = Template(Array(repeating: .any, count: 5))
-                let found = try? await raw.readAll(any, from: "limited", page: Page(limit: 10)).tuples
+                #expect(try await scene.test.raw("starling-server").count(any, in: "limited").count > 0)
+                let found = try await unlessForbidden {
+                    try await raw.readAll(any, from: "limited", page: Page(limit: 10)).tuples
+                }
                 #expect(found?.isEmpty ?? true, "\(reader ?? "nobody")")
                 let forged = Tuple([.string("bob"), .string("x"), .string("never said"), .int(0), .map([])])
                 let failure = await #expect(throws: Failure.self) {

@@ -8,10 +8,11 @@ import Testing
 struct DamagedPictureTests {
     private static let shown: [Sample] = [.photo, .progressive, .printed, .web, .transparent, .moving]
 
+    init() throws { try #require(VipsImage.isPresent, "libvips is missing: run script/bootstrap") }
+
     /// Whether libvips can decode the whole picture.
     private func decodes(_ picture: PictureVersion) throws -> Bool {
-        guard VipsImage.isPresent else { return true }
-        return try picture.bytes.withUnsafeBytes { bytes in
+        try picture.bytes.withUnsafeBytes { bytes in
             let header = try VipsImage(bytes)
             let image = try? header.thumbnail(
                 bytes, width: picture.width, height: picture.height, failingOn: .truncated)
@@ -73,7 +74,7 @@ struct DamagedPictureTests {
 
     /// The decoders of HEIC and AVIF only get files that were cut: they may crash, for which `PictureProcessor` has processes.
     @Test(
-        "any output that libvips produces from a damaged file can be decoded", .enabled(if: VipsImage.isPresent),
+        "any output that libvips produces from a damaged file can be decoded",
         arguments: Sample.allCases.filter { $0 != .large })
     func damagedWithLibrary(sample: Sample) throws {
         let file = try sample.bytes

@@ -4,9 +4,10 @@ import Testing
 
 @testable import Pictures
 
-/// These tests need libvips.
-@Suite("Processing a picture", .enabled(if: VipsImage.isPresent))
+@Suite("Processing a picture")
 struct PictureWorkTests {
+    init() throws { try #require(VipsImage.isPresent, "libvips is missing: run script/bootstrap") }
+
     private func make(_ sample: Sample, _ request: PictureRequest = PictureRequest(.post)) throws -> ProcessedPicture {
         try PictureWork.run(sample.bytes, request)
     }
@@ -29,7 +30,7 @@ struct PictureWorkTests {
         for file in [made, better] { #expect(try PictureWork.run(file, PictureRequest(.post)).full.bytes == file) }
     }
 
-    @Test("a phone's HEIC becomes a JPEG, which browsers show", .enabled(if: VipsImage.formats.contains(.heic)))
+    @Test("a phone's HEIC becomes a JPEG, which browsers show")
     func heic() throws {
         let full = try make(.phone).full
         #expect((full.format, full.width, full.height) == (.jpeg, 64, 48))
@@ -39,11 +40,6 @@ struct PictureWorkTests {
     @Test(
         "a phone's sticker stays transparent, in a format that browsers show", arguments: [Sample.sticker, .webSticker])
     func sticker(sample: Sample) throws {
-        let format = try #require(PictureFile.convertedFormat(beginning: try sample.bytes))
-        guard VipsImage.formats.contains(format) else {
-            #expect(throws: PictureError.unsupported(format)) { try make(sample) }
-            return
-        }
         for request in PictureRequest.Use.allCases.map({ PictureRequest($0) }) {
             let full = try make(sample, request).full
             #expect(try [.webp, .png].contains(full.format) && !isOpaque(full), "\(request)")

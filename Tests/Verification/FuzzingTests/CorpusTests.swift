@@ -103,7 +103,7 @@ struct CorpusTests {
         #expect(try Corpus.unpack(Corpus.pack(inputs.reversed() + [[1]])) == inputs)
         let tooMuch = inputs + [[UInt8](repeating: 8, count: 41_000)]
         #expect(Corpus.pack(tooMuch) == Corpus.pack(inputs))
-        #expect(throws: (any Error).self) { try Corpus.unpack(Array(Corpus.pack(inputs).dropLast())) }
+        #expect(throws: MalformedBytes.self) { try Corpus.unpack(Array(Corpus.pack(inputs).dropLast())) }
     }
 
     @Test("would show a planted finding")

@@ -47,7 +47,9 @@ struct MutexTests {
 }
 
 /// script/sanitize runs each of these alone, and fails unless the sanitizer reports it.
-@Suite("Planted faults", .enabled(if: ProcessInfo.processInfo.environment["STARLING_PLANTED_FAULTS"] != nil))
+@Suite(
+    "Planted faults",
+    .enabled(if: ProcessInfo.processInfo.environment["STARLING_PLANTED_FAULTS"] != nil, "script/sanitize runs this"))
 struct PlantedFaults {
     private let limits = starling_http_limits(field_bytes: 100, head_bytes: 100, fields: 1)
 

@@ -1,3 +1,4 @@
+import Foundation
 import Glibc
 import HTTPMessages
 import Testing
@@ -26,7 +27,8 @@ struct HandlerTests {
     /// With one core, the global executor has no second thread for the other handlers.
     @Test(
         "one that computes or blocks does not delay the requests of other connections", .serialized,
-        .enabled(if: (try? ServerLoop.all.get().count) ?? 0 > 1), arguments: [false, true])
+        .enabled(if: ProcessInfo.processInfo.activeProcessorCount > 1, "this machine has only one core"),
+        arguments: [false, true])
     func slow(blocks: Bool) async throws {
         try await withListener { request, _ in
             guard request.uri.path == "/slow" else { return .text("quick\n") }

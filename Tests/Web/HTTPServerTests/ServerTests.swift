@@ -67,8 +67,8 @@ struct ServerTests {
     @Test("refuses heads that are too large, and goes on")
     func largeHeads() async throws {
         try await withServer { client in
-            let reply = try? await client.get("/livez", headers: ["X-Large": String(repeating: "x", count: 64 << 10)])
-            #expect(reply == nil || reply?.status == 400)
+            let reply = try await client.get("/livez", headers: ["X-Large": String(repeating: "x", count: 64 << 10)])
+            #expect(reply.status == 400 && reply.body.contains("head has at most"), "\(reply)")
             let after = try await client.get("/livez")
             #expect(after.status == 200)
         }

@@ -72,8 +72,7 @@ struct PictureUploadTests {
     private static let plainProcessor = PictureProcessor(.thisProcess(withVips: false))
 
     @Test(
-        "a photo is served in two sizes, and its metadata in the API matches them",
-        .enabled { await processor.abilities()?.hasSizes ?? false })
+        "a photo is served in two sizes, and its metadata in the API matches them")
     func photo() async throws {
         try await withApplication(Self.processor) { app in
             let sent = try await send(samplePicture("large.png"), app)
@@ -96,7 +95,7 @@ struct PictureUploadTests {
             #expect(try await app.ask("GET", "/api/v1/media/\(id)").status == 404)
 
             let instance = try await app.client.get("/api/v2/instance").body
-            for format in await Self.processor.abilities()?.formats ?? [] {
+            for format in PictureFormat.allCases {
                 #expect(format.types.allSatisfy { instance.contains("\"\($0)\"") }, "\(format)")
             }
             #expect(instance.contains(#""image_size_limit":16777216"#) && instance.contains("134217728"), "\(instance)")

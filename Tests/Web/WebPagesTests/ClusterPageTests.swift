@@ -79,15 +79,18 @@ struct ClusterPageTests {
     @Test("A problem with the object store is on the page for operators, and the server still gets requests")
     func pictureStore() async throws {
         var cluster = FakeCluster(reachable: [true, true, true])
-        for (problem, words) in [
-            (PictureStoreProblem.outOfOrder("correct object-store-key"), "Pictures cannot be stored"),
-            (.shared(marks: ["starling-cluster-c2"]), "Another cluster uses the same bucket"),
+        for (problem, words, detail) in [
+            (
+                PictureStoreProblem.outOfOrder("correct object-store-key"), "Pictures cannot be stored",
+                "correct object-store-key"
+            ),
+            (.shared(marks: ["starling-cluster-c2"]), "Another cluster uses the same bucket", "starling-cluster-c2"),
         ] {
             cluster.pictureStoreProblem = problem
             try await withServer(cluster: cluster) { client in
                 let page = try await client.get("/cluster").body
                 #expect(page.contains(words))
-                #expect(page.contains("correct object-store-key") || page.contains("starling-cluster-c2"), "\(page)")
+                #expect(page.contains(detail), "\(page)")
                 let ready = try await client.get("/readyz?verbose")
                 #expect(
                     ready.status == 200 && ready.body.contains("[!]object-store: ") && ready.body.hasSuffix("\nok\n"))

@@ -209,10 +209,11 @@ struct ComposerTests {
             #expect(try await alice.get(Asset.styleFile.url).body.contains(".dock{"))
             #expect(!visitor.contains(".dock{"))
             let packed = try await alice.get(Asset.composerScript.url).body
-            for module in PageScript.composerModules {
-                let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)
-                for text in source.matches(of: #/say\("[^"]+"/#).map(\.0) { #expect(packed.contains(text), "\(text)") }
-            }
+            let source = PageScript.composerModules.map { String(decoding: Resource.bytes("\($0).js"), as: UTF8.self) }
+                .joined()
+            let texts = source.matches(of: #/say\("[^"]+"/#).map(\.0)
+            #expect(!texts.isEmpty)
+            for text in texts { #expect(packed.contains(text), "\(text)") }
         }
     }
 

@@ -211,9 +211,9 @@ struct LivePageTests {
     @Test("no text for people loses its spaces when the script is packed")
     func scriptTexts() {
         let packed = String(decoding: Asset.script.bytes, as: UTF8.self)
-        for module in PageScript.modules {
-            let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)
-            for text in source.matches(of: #/say\("[^"]+"/#).map(\.0) { #expect(packed.contains(text), "\(text)") }
-        }
+        let source = PageScript.modules.map { String(decoding: Resource.bytes("\($0).js"), as: UTF8.self) }.joined()
+        let texts = source.matches(of: #/say\("[^"]+"/#).map(\.0)
+        #expect(!texts.isEmpty)
+        for text in texts { #expect(packed.contains(text), "\(text)") }
     }
 }

@@ -36,7 +36,7 @@ struct MailTests {
     func signingIn() async throws {
         try await MailingSite.use { site in
             let fields = [("name", "Bob@example.org"), password]
-            #expect(try await site.visitor.send("/login", fields).status != 303)
+            #expect(try await site.visitor.send("/login", fields).body.contains("the password is wrong"))
             try await site.addAddress(of: site.bob)
             #expect(try await site.visitor.send("/login", fields).headers["location"] == "/home")
         }

@@ -352,7 +352,7 @@ struct PeoplePageTests {
             let revoked = try await alice.send("/admin/invitations/\(id)/take-back", [token])
             #expect(revoked.body.contains("Revoked. Nobody can sign up"))
             let late = [("name", "carl"), ("password", TestBrowser.password), ("invitation", String(code))]
-            #expect(try await TestBrowser(bob.client, "carl").send("/signup", late).status != 303)
+            #expect(try await TestBrowser(bob.client, "carl").send("/signup", late).status == 403)
             // A moderator is no admin.
             for path in ["/admin", "/spaces", "/spaces/blog"] {
                 #expect(try await bob.get(path).status == 403, "\(path)")

@@ -82,7 +82,7 @@ struct SearchPageTests {
                 #expect(reply.status == 303 && reply.headers["location"] == "/search?q=\(query)")
             }
             let plain = try await alice.get("/search?q=tea&from=&topic=&newer=&older=")
-            #expect(plain.status != 303)
+            #expect(plain.status == 200)
         }
     }
 

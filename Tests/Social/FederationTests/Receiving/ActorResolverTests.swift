@@ -88,7 +88,10 @@ struct ActorResolverTests {
         web.pages["https://b.example/@bea"] = document
         #expect(
             run(ActorResolver(id: "https://b.example/@bea", now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
-        guard case .found(let json, _) = document else { return }
+        guard case .found(let json, _) = document else {
+            Issue.record("the test web lacks the document")
+            return
+        }
         var redirected = web
         redirected.pages[Self.bea.id] = .found(json, url: "https://c.example/file")
         #expect(run(ActorResolver(id: Self.bea.id, now: 1), &redirected) == .nobody)

@@ -113,7 +113,8 @@ struct StoredTableTests {
                 (process, model) = (try Process(disk), saved)
             case 1:
                 disk.failWrite(after: 3)
-                #expect(throws: (any Error).self) { try process.save() }
+                let error = #expect(throws: (any Error).self) { try process.save() }
+                #expect(String(describing: error).contains("the simulated disk fails"))
             default:
                 try process.save()
                 saved = model
@@ -198,7 +199,8 @@ struct StoredTableTests {
         try process.save()
         disk.setCapacity(1)
         process.fill(200..<400, with: 2)
-        #expect(throws: (any Error).self) { try process.save() }
+        let error = #expect(throws: (any Error).self) { try process.save() }
+        #expect(String(describing: error).contains("the simulated disk is full"))
         #expect(try await process.readOrEnd().get().count == 400)
         disk.setCapacity(.max)
         try process.save()

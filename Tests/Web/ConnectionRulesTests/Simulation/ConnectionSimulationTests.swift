@@ -59,7 +59,9 @@ struct ConnectionSimulationTests {
         for seed in UInt64(0)..<5 { #expect(history(of: seed) == history(of: seed)) }
     }
 
-    @Test("the seed in STARLING_SEED breaks no rule", .enabled(if: replayedSeed != nil))
+    @Test(
+        "the seed in STARLING_SEED breaks no rule",
+        .enabled(if: replayedSeed != nil, "STARLING_SEED names no seed to replay"))
     func replay() throws {
         let seed = try #require(Self.replayedSeed)
         let fault = try Self.environment["STARLING_FAULT"].map { try #require(PlantedFault(rawValue: $0)) }
