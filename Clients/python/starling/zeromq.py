@@ -297,7 +297,10 @@ class Link:
             elif kind == 131 and (pong := self.pongs.get(frame.u64())) and not pong.done():
                 pong.set_result(None)
             elif kind == 255:
-                return self.break_off(frame.failure())
+                refusal = frame.failure()
+                # A server forgets a connection that was silent for a minute, and then asks for a new hello.
+                is_forgotten = self.welcome.done() and refusal.code == "not-allowed"
+                return self.break_off(Unreachable("it has forgotten the connection") if is_forgotten else refusal)
             while kind == 130 and not frame.is_at_end:
                 id, answer, position, payload = frame.varint(), frame.byte(), f"{frame.varint()}.{frame.varint()}", frame.sized()
                 if answers := self.answers.get(id):

@@ -28,6 +28,7 @@ class ZeroMQTests(MachineTests):
         await super().asyncSetUp()
         self.enterContext(mock.patch.dict(os.environ, STARLING_CURVE="no"))
         context, self.port, self.code = zmq.asyncio.Context(), "*", "not-allowed"
+        self.greeted = set()
         self.addCleanup(context.destroy, 0)
         for machine in self.machines:
             router = context.socket(zmq.ROUTER)
@@ -42,6 +43,9 @@ class ZeroMQTests(MachineTests):
                 continue
             if frame[0] == 1:
                 answer = b"\x81" + bytes(34)
+                self.greeted.add(peer)
+            elif peer not in self.greeted:
+                answer = bytes([255, CODES.index("not-allowed")]) + text("the first frame of a connection must be a hello")
             elif frame[0] == 3:
                 answer = b"\x83" + frame[1:]
             else:
@@ -64,6 +68,13 @@ class ZeroMQTests(MachineTests):
                 await space.count(str)
             self.assertLess(time.monotonic() - began, 5)
         self.assertEqual(self.log, self.ips[1:])
+
+    async def test_a_client_that_the_server_has_forgotten_says_hello_again(self):
+        space, self.code = self.space(self.ips[0]), "malformed"
+        for _ in range(2):
+            with self.assertRaisesRegex(StarlingError, "malformed"):
+                await space.count(str)
+            self.greeted.clear()
 
     async def test_pauses_grow_after_busy(self):
         self.code = "busy"
