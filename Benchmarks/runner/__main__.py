@@ -44,6 +44,7 @@ from peer_nats import NATS
 from peer_starling import Starling
 from processes import Processes, Say
 from report import MatrixPage
+from servers import Failed
 
 SYSTEMS: tuple[type[Peer], ...] = (Starling, Etcd, EncryptedEtcd, Bare, work_queue.EtcdSpread, NATS)
 PEERS = {peer.name: peer for peer in SYSTEMS}
@@ -161,7 +162,7 @@ def main() -> int:
     except Misuse as problem:
         print(f"script/bench: {problem}", file=sys.stderr)
         return 2
-    except Failure as problem:
+    except (Failure, Failed) as problem:
         print(f"script/bench: {problem}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:

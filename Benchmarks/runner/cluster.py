@@ -12,10 +12,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar
 
-from failure import Failure
-from peer_starling import CLIENT_OFFSET, HTTP_OFFSET, NAMES
-from processes import Process, Processes, Say, free_ports, tail
+import servers
+from processes import Process, Processes, Say
 from processes import http as get
+from servers import CLIENT_OFFSET, HTTP_OFFSET, NAMES
 
 T = TypeVar("T")
 
@@ -24,27 +24,15 @@ class Cluster:
     """Data directories lie in `place`, plan files and logs in `directory`."""
 
     def __init__(
-        self,
-        program: str,
-        processes: Processes,
-        directory: Path,
-        say: Say,
-        curve: Sequence[str] = (),
-        names: Sequence[str] = NAMES,
-        planned_at: int | None = None,
+        self, program: str, processes: Processes, directory: Path, say: Say, curve: Sequence[str] = (), names: Sequence[str] = NAMES
     ) -> None:
-        """`planned_at` is the first port of a cluster whose plan is in the directory already."""
+        """Uses the plan that is in the directory, or makes one."""
         self.program, self.processes, self.directory, self.say = program, processes, directory, say
         self.curve = list(curve)
         self.servers: dict[str, Process] = {}
         self.place = directory
-        base = planned_at or free_ports([offset + i for offset in (0, CLIENT_OFFSET, HTTP_OFFSET) for i in range(len(names))])
-        self.ports = {name: base + i for i, name in enumerate(names)}
-        if planned_at:
-            return
-        plan = ",".join(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items())
-        directory.mkdir(parents=True, exist_ok=True)
-        processes.run([program, "cluster", "plan", "--servers", plan, "--out", str(directory)], 30)
+        self.planned = servers.Cluster(servers.Program(program, directory), directory, names, plan=directory)
+        self.ports = {name: server.peer_port for name, server in self.planned.servers.items()}
 
     # ---- Servers
 
@@ -61,27 +49,9 @@ class Cluster:
         """Starts servers; the time of `time.monotonic()` just before."""
         began = time.monotonic()
         for name in names:
-            self.servers[name] = self.processes.start_stamped(
-                [
-                    self.program,
-                    "serve",
-                    "--data",
-                    str(self.data(name)),
-                    "--name",
-                    name,
-                    "--plan",
-                    f"{self.directory}/{name}.plan.json",
-                    "--peer",
-                    f"127.0.0.1:{self.ports[name]}",
-                    "--client",
-                    self.client_addresses([name])[0],
-                    "--http",
-                    f"127.0.0.1:{self.http_port(name)}",
-                    *self.curve,
-                    *flags,
-                ],
-                self.directory / f"{name}.log",
-            )
+            server = self.planned.servers[name]
+            server.data = self.data(name)
+            self.servers[name] = self.processes.start_stamped(server.command(*self.curve, *flags), server.log)
         return began
 
     def kill(self, names: Sequence[str] = NAMES) -> None:
@@ -104,26 +74,21 @@ class Cluster:
         os.kill(self.servers[name].pid, number)
 
     def check(self) -> None:
-        for name, process in self.servers.items():
-            if process.poll() is not None:
-                raise Failure(f"server {name} exited {process.returncode}; it said: {tail(process.log)}")
+        for process in self.servers.values():
+            process.require_alive()
 
     def wait(self, holds: Callable[[], T | None], what: str, seconds: float = 60, pause: float = 0.05) -> T:
         """Asks until `holds()` is true of something, and returns that."""
-        deadline = time.monotonic() + seconds
-        while not (found := holds()):
-            self.check()
-            if time.monotonic() > deadline:
-                raise Failure(f"{what}: not so after {seconds} seconds")
-            time.sleep(pause)
-        return found
+
+        def look() -> T | None:
+            if not (found := holds()):
+                self.check()
+            return found
+
+        return servers.wait_until(look, what, seconds, pause)
 
     def wait_ready(self, seconds: float = 60) -> None:
-        self.wait(
-            lambda: all(get(f"http://127.0.0.1:{self.http_port(name)}/readyz") is not None for name in self.servers),
-            "all servers become ready",
-            seconds,
-        )
+        self.wait(lambda: all(self.planned.servers[name].is_ready() for name in self.servers), "all servers become ready", seconds)
 
     def said(self, name: str, pattern: str, since: float = 0) -> tuple[float, re.Match[str]] | None:
         """The first line of a server after `since` that matches: (when, match), or None."""

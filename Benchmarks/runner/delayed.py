@@ -13,8 +13,9 @@ from cluster import Cluster, Progress
 from failure import Failure
 from microblog import ask
 from options import positive
-from processes import Processes, Say, tail
+from processes import Processes, Say
 from samples import Samples
+from servers import tail
 
 DESCRIPTION = """Fills a queue of three servers with delayed jobs. Then counts them over HTTP, and runs `starling queue list` and
 `starling queue show`, while another client writes 200 tuples a second. The times of commands include the program's start, which

@@ -17,9 +17,10 @@ from cluster import Cluster
 from failover_plot import Event, Page, plot
 from failure import Failure
 from options import add_usual, positive
-from peer_starling import NAMES, Starling
-from processes import Process, Processes, Say, die_with_parent
+from peer_starling import Starling
+from processes import Processes, Say
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from servers import NAMES
 
 DESCRIPTION = """Measures how long writers wait: after kill -9 of the leader, during a planned hand-over of leadership, and
 during a rolling restart of all three servers. Eight writers write without pause through StarlingClient, which goes to another
@@ -47,17 +48,9 @@ class Pulse:
 
     def __init__(self, options: argparse.Namespace, processes: Processes, cluster: Cluster) -> None:
         self.path = cluster.directory / "pulse"
-        with self.path.open("wb") as output:
-            self.process = Process(
-                [options.clients, "pulse", "--client-file", f"{cluster.directory}/client.json"],
-                stdin=subprocess.PIPE,
-                stdout=output,
-                stderr=subprocess.DEVNULL,
-                start_new_session=True,
-                preexec_fn=die_with_parent,
-            )
-        processes.running.append(self.process)
-        self.process.log = self.path
+        self.path.write_text("")
+        command = [options.clients, "pulse", "--client-file", f"{cluster.directory}/client.json"]
+        self.process = processes.start(command, self.path, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
 
     def end(self) -> "Writes":
         """Sorted ends of the writes that succeeded as (ended, began), in seconds; and the begins of those that failed."""

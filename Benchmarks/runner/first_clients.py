@@ -18,8 +18,9 @@ import wrk
 from cluster import Cluster
 from failure import Failure
 from options import add_usual, positive
-from processes import Process, Processes, Say, free_ports, wait_until
+from processes import Process, Processes, Say, wait_until
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from servers import free_ports
 
 DESCRIPTION = """Measures calls by XML-RPC: a tuple written and taken again, by turns, through an adaptor of three Starling servers and
 through one in Ruby before a Rinda tuplespace, in turn; and what a blocked `_in` costs in memory. Takes about two minutes."""
@@ -98,7 +99,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     cluster = Cluster(options.starling, processes, work / "starling", say)
     cluster.start()
     cluster.wait_ready()
-    port = free_ports([60, 61, 62, 63]) + 60
+    port = free_ports()
     adaptor = adaptor_of(options, processes, cluster, port)
     started, ports = rubies(processes, work, port + 1)
     ports = {"starling": port, **ports}

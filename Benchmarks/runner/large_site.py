@@ -15,7 +15,7 @@ from failure import Failure
 from large_steps import BLOCK, PEOPLE
 from microblog import account, ask
 from mix_steps import count
-from processes import Processes, Say, running_seconds
+from processes import Processes, Say
 
 NAME = "a"
 # The first post of each so many blocks is remembered, to be read again later.
@@ -27,7 +27,6 @@ RESTING = 0.1
 class Contents(TypedDict):
     """What `site.json` says about the data beside it."""
 
-    port: int
     token: str  # of alice, who reads and posts as an app does
     importer: str  # a token in the name of the servers, because only they may write accounts, pictures and remote posts
     posts: int
@@ -38,8 +37,8 @@ class LargeSite:
     def __init__(self, options: argparse.Namespace, processes: Processes, directory: Path, say: Say) -> None:
         self.options, self.say, self.note = options, say, directory / "site.json"
         known: Contents | None = json.loads(self.note.read_text()) if self.note.exists() else None
-        self.cluster = Cluster(options.starling, processes, directory, say, names=[NAME], planned_at=known["port"] if known else None)
-        self.contents: Contents = known or {"port": self.cluster.ports[NAME], "token": "", "importer": "", "posts": 0, "samples": []}
+        self.cluster = Cluster(options.starling, processes, directory, say, names=[NAME])
+        self.contents: Contents = known or {"token": "", "importer": "", "posts": 0, "samples": []}
         self.port = self.cluster.http_port(NAME)
         self.url = f"http://127.0.0.1:{self.port}"
         self.limits = mix_site.Site(mebibytes=options.memory_limit)
@@ -58,10 +57,10 @@ class LargeSite:
         """Waits until the index, the search and the move to disk have nothing to do. Returns the seconds."""
         began, server = time.monotonic(), self.cluster.servers[NAME]
         while time.monotonic() < began + self.options.patience:
-            used = running_seconds(server)
+            used = server.processor_seconds()
             time.sleep(3)
             self.cluster.check()
-            if running_seconds(server) - used < 3 * RESTING:
+            if server.processor_seconds() - used < 3 * RESTING:
                 return time.monotonic() - began
         self.say(f"warning: the server is still busy after {self.options.patience} s")
         return time.monotonic() - began

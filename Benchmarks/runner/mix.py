@@ -24,10 +24,10 @@ from mix_site import Site
 from mix_steps import PEOPLE, RICH_SHARES, SHARES, STEPS, TEXT, Step, accounts, block, blocks, elsewhere, rich_block, with_pictures
 from options import add_usual, positive
 from paired import fingerprint
-from peer_starling import NAMES
 from processes import Processes, Say
 from processes import http as get
 from report import footer, table, write_files
+from servers import NAMES
 from storage_restart import WRITE
 
 DESCRIPTION = """Fills three servers with posts of 150 bytes by 1,000 people. For each post there are 0.8 details, 0.4 answers, 1.5 likes,

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import peer_driver
 from matrix import Window
-from processes import Processes, free_ports, http, wait_until
+from processes import Processes, http, wait_until
+from servers import free_ports
 
 
 class Etcd:
@@ -27,7 +28,7 @@ class Etcd:
         return {"etcd": etcd[0].split()[-1], "etcd driver": f"clientv3 of the same package, {peer_driver.go_version(self.processes)}"}
 
     def start(self) -> None:
-        base = free_ports(range(6))
+        base = free_ports()
         peers = [f"{self.scheme}://127.0.0.1:{base + i}" for i in range(3)]
         self.addresses = [f"127.0.0.1:{base + 3 + i}" for i in range(3)]
         cluster = ",".join(f"n{i}={peer}" for i, peer in enumerate(peers))

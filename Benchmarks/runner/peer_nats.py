@@ -5,7 +5,8 @@ from pathlib import Path
 
 import peer_driver
 from matrix import Window
-from processes import Processes, free_ports, http, wait_until
+from processes import Processes, http, wait_until
+from servers import free_ports
 
 PROGRAM = "/usr/sbin/nats-server"  # not everybody has this folder in PATH
 
@@ -25,7 +26,7 @@ class NATS:
         return {"NATS": server, "NATS driver": f"nats.go, {peer_driver.go_version(self.processes)}"}
 
     def start(self) -> None:
-        base = free_ports(range(9))
+        base = free_ports()
         routes = ",".join(f"nats://127.0.0.1:{base + i}" for i in range(3))
         self.addresses = [f"127.0.0.1:{base + 3 + i}" for i in range(3)]
         monitors = [f"http://127.0.0.1:{base + 6 + i}" for i in range(3)]

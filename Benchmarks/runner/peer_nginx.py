@@ -3,7 +3,8 @@
 import socket
 from pathlib import Path
 
-from processes import Process, Processes, free_ports, wait_until
+from processes import Process, Processes, wait_until
+from servers import free_ports
 
 PROGRAM = "/usr/sbin/nginx"
 CONFIGURATION = """
@@ -39,7 +40,7 @@ def start(processes: Processes, place: Path, home: bytes = b"") -> tuple[Process
     """Returns the process and its base URL. It sends `home` as the home timeline."""
     folder = (place / "nginx").resolve()
     folder.mkdir()
-    port = free_ports([90]) + 90
+    port = free_ports()
     (folder / "home.json").write_bytes(home)
     (folder / "nginx.conf").write_text(CONFIGURATION.format(port=port))
     process = processes.start([PROGRAM, "-p", f"{folder}/", "-c", "nginx.conf", "-e", "stderr"], place / "nginx.log")

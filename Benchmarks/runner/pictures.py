@@ -21,10 +21,10 @@ from failure import Failure
 from first_clients import private_bytes
 from microblog import account
 from options import add_usual, positive
-from peer_starling import NAMES
 from processes import Processes, Say
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
 from samples import Samples
+from servers import NAMES
 
 DESCRIPTION = """Uploads animated GIFs of nearly 16 MiB, each different, to three servers in turn, while somebody writes tuples over HTTP
 at a steady pace. Compares each server's private memory and the time of those writes with before. The disk needs three times as much room

@@ -5,7 +5,6 @@ import ctypes
 import os
 import resource
 import signal
-import socket
 import ssl
 import subprocess
 import threading
@@ -14,7 +13,9 @@ import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
+from typing import Any
 
+import servers
 from failure import Failure
 
 PR_SET_PDEATHSIG = 1
@@ -26,49 +27,24 @@ def die_with_parent() -> None:
     libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-class Process(subprocess.Popen[str]):
-    log: Path  # with what it says
-    lines: list[tuple[float, str]]  # the same with the seconds of `time.monotonic()`, if `start_stamped` has started it
-
-    def close_input(self) -> None:
-        """Has it read to the end."""
-        if self.stdin:
-            self.stdin.close()
+class Process(servers.Process):
+    lines: list[tuple[float, str]]  # its output with the seconds of `time.monotonic()`, if `start_stamped` has started it
 
 
 class Processes:
     def __init__(self) -> None:
         self.running: list[Process] = []
 
-    def start(self, command: Sequence[str], log: Path) -> Process:
-        """Starts a server whose output goes to the file `log`."""
-        with log.open("ab") as output:
-            process = Process(
-                command,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=subprocess.STDOUT,
-                start_new_session=True,
-                preexec_fn=die_with_parent,
-            )
-        process.log = log
+    def start(self, command: Sequence[str], log: Path, **how: Any) -> Process:
+        """Starts a server whose output goes to the file `log`. `how` has options of `Popen`."""
+        process = Process(command, log, start_new_session=True, preexec_fn=die_with_parent, **how)
         self.running.append(process)
         return process
 
     def start_stamped(self, command: Sequence[str], log: Path) -> Process:
         """Like `start`; `lines` of the process collects what it says."""
-        process = Process(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-            start_new_session=True,
-            preexec_fn=die_with_parent,
-        )
-        process.log, process.lines = log, []
-
+        process = self.start(command, log, stdout=subprocess.PIPE)
+        process.lines = []
         output = process.stdout
         assert output is not None, "a pipe was asked for"
 
@@ -80,7 +56,6 @@ class Processes:
                     file.flush()
 
         threading.Thread(target=listen, daemon=True).start()
-        self.running.append(process)
         return process
 
     def build(self, product: str) -> None:
@@ -96,18 +71,8 @@ class Processes:
         tick: Callable[[], None] | None = None,
     ) -> str:
         """Runs a command to its end and returns its output; a failure carries what it said. `tick` is called each second."""
-        process = Process(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-            start_new_session=True,
-            preexec_fn=die_with_parent,
-            cwd=directory,
-            env={**os.environ, **(environment or {})},
-        )
-        self.running.append(process)
+        variables = {**os.environ, **(environment or {})}
+        process = self.start(command, Path(os.devnull), stdout=subprocess.PIPE, stderr=subprocess.PIPE, cwd=directory, env=variables)
         try:
             output, errors = communicate(process, timeout, tick)
         except subprocess.TimeoutExpired:
@@ -121,21 +86,13 @@ class Processes:
     def core_seconds(self) -> float:
         """The processor time of everything started here and of this process itself."""
         ended = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
-        return sum(usage.ru_utime + usage.ru_stime for usage in ended) + sum(map(running_seconds, self.running))
+        return sum(usage.ru_utime + usage.ru_stime for usage in ended) + sum(map(Process.processor_seconds, self.running))
 
     def stop(self, processes: Iterable[Process] | None = None) -> None:
         """Ends the given processes, or all, politely at first."""
         ending = list(self.running if processes is None else processes)
+        servers.stop_all(ending, 5)
         for process in ending:
-            if process.poll() is None:
-                process.terminate()
-        deadline = time.monotonic() + 5
-        for process in ending:
-            try:
-                process.wait(max(0, deadline - time.monotonic()))
-            except subprocess.TimeoutExpired:
-                process.kill()
-                process.wait()
             self.running.remove(process)
 
 
@@ -156,26 +113,15 @@ def communicate(process: Process, timeout: float, tick: Callable[[], None] | Non
             tick()
 
 
-def running_seconds(process: Process) -> float:
-    """Processor time of a server that has not been waited for."""
-    fields = Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def wait_until(holds: Callable[[], bool], processes: Sequence[Process], what: str, seconds: float = 30) -> None:
     """Asks until `holds()`; fails when time is up or one of the servers has ended."""
-    deadline = time.monotonic() + seconds
-    while not holds():
+
+    def look() -> bool:
         for process in processes:
-            if process.poll() is not None:
-                raise Failure(f"{what}: a server exited {process.returncode}; it said: {tail(process.log)}")
-        if time.monotonic() > deadline:
-            raise Failure(f"{what}: not so after {seconds} seconds; a server said: {tail(processes[0].log)}")
-        time.sleep(0.1)
+            process.require_alive()
+        return holds()
 
-
-def tail(path: Path, characters: int = 1500) -> str:
-    return path.read_bytes()[-characters:].decode(errors="replace").strip() or "nothing"
+    processes[0].wait_until(look, what, seconds)
 
 
 def http(url: str, body: bytes | None = None, timeout: float = 2, authority: str | None = None) -> bytes | None:
@@ -186,21 +132,3 @@ def http(url: str, body: bytes | None = None, timeout: float = 2, authority: str
             return answer.read() if answer.status == 200 else None
     except (urllib.error.URLError, OSError):
         return None
-
-
-def free_ports(offsets: Sequence[int], first: int = 21000, last: int = 29000, step: int = 100) -> int:
-    """A base such that base + offset is free on loopback for every offset. They lie below the ports that the kernel
-    gives to outgoing connections, so no connection takes one before the server does."""
-    for base in range(first + os.getpid() % 50 * step, last, step):
-        if all(is_free(base + offset) for offset in offsets):
-            return base
-    raise Failure("no free ports on 127.0.0.1")
-
-
-def is_free(port: int) -> bool:
-    with socket.socket() as probe:
-        try:
-            probe.bind(("127.0.0.1", port))
-        except OSError:
-            return False
-    return True

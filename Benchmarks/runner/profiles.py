@@ -12,8 +12,9 @@ import mix
 import timelines
 from failure import Failure
 from options import add_usual, positive
-from processes import Processes, Say, tail
+from processes import Processes, Say
 from report import table
+from servers import tail
 
 DESCRIPTION = """Samples the leader with perf while it is idle as in `script/bench idle`, and under the loads of `script/bench timelines`.
 Prints the shares of its threads and of the code that they run. With --keep, `perf report -i FILE` shows the functions. The kernel must

@@ -14,9 +14,10 @@ import storage_report
 import storage_restart
 import storage_snapshot
 from cluster import Cluster
-from peer_starling import NAMES, Starling
+from peer_starling import Starling
 from processes import Processes, Say
 from report import exit_status
+from servers import NAMES
 from storage_plot import Page, Results
 from storage_restart import FIRST
 

@@ -13,9 +13,9 @@ from typing import Literal, TypedDict
 
 from cluster import Cluster, Progress
 from failure import Failure
-from peer_starling import NAMES
 from processes import Processes, Say
 from samples import Samples
+from servers import NAMES
 
 WARM_UP, BEFORE, AFTER, SETTLE, AGAIN, STEP = 3.0, 15.0, 15.0, 3.0, 15.0, 0.5  # seconds
 KEEP_ALL = ["--trailing-entries", "1000000000", "--trailing-mebibytes", "1000000"]

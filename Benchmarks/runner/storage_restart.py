@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from typing import TypedDict
 
 from cluster import Cluster, Requests
-from peer_starling import NAMES
 from processes import Say
+from servers import NAMES
 
 FIRST = 1 << 20  # of the numbers that tuples of `starling bench` have
 READ = "/v1/spaces/bench/read?consistency=linearizable"

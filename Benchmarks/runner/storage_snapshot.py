@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Literal, TypedDict
 
 from cluster import Cluster
-from peer_starling import NAMES
 from processes import Say
 from samples import Samples
+from servers import NAMES
 
 WARM_UP, BEFORE, PAUSE = 3.0, 6.0, 2.0  # seconds
 FIRST = 1 << 25

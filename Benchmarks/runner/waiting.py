@@ -19,8 +19,9 @@ from failure import Failure
 from matrix import MEASURES
 from options import add_usual, names, positive, windows
 from peer_starling import Starling
-from processes import Process, Processes, Say, die_with_parent, tail
+from processes import Processes, Say
 from report import exit_status, footer, table, write_files
+from servers import tail
 
 DESCRIPTION = """Measures writes to a cluster on which ten thousand takes, reads or subscribers wait for something that nobody
 writes, in pairs with writes while nobody waits. Takes about five minutes."""
@@ -84,18 +85,8 @@ class Waiting:
 
     def __init__(self, options: argparse.Namespace, processes: Processes, cluster: Cluster, kind: str) -> None:
         self.processes, self.cluster, self.kind = processes, cluster, kind
-        log = cluster.directory / "waiting.log"
-        with log.open("ab") as output:
-            self.process = Process(
-                [options.clients, "wait", "--client-file", f"{cluster.directory}/client.json", f"--{kind}", str(options.waiting)],
-                stdin=subprocess.PIPE,
-                stdout=output,
-                stderr=output,
-                start_new_session=True,
-                preexec_fn=die_with_parent,
-            )
-        self.process.log = log
-        processes.running.append(self.process)
+        command = [options.clients, "wait", "--client-file", f"{cluster.directory}/client.json", f"--{kind}", str(options.waiting)]
+        self.process = processes.start(command, cluster.directory / "waiting.log", stdin=subprocess.PIPE)
         cluster.wait(lambda: self.count() == options.waiting, f"{options.waiting:,} {kind} wait")
 
     def count(self) -> float:

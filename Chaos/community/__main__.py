@@ -15,14 +15,16 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 from disk import build_library
-from points import ACTIONS, POINTS, QUICK, Plan, choose
-from server_process import Program
+from points import ACTIONS, POINTS, QUICK, Plan, choose, part_of, unlike_quick
+from server_process import Build
+from servers import finish
 from sites import Sites
 from trial import Outcome, run_trial
 from watch import interrupted
 
 COMMAND = "script/chaos --community"
 SHOWN_VIOLATIONS = 6
+PARTS = sorted({part_of(point) for point in POINTS.values()})
 
 
 def positive(word: str) -> int:
@@ -38,11 +40,13 @@ def options() -> argparse.Namespace:
     parser.add_argument("--program", default=".build/release/starling", help="the starling to test; without it, a release is built")
     amount = parser.add_mutually_exclusive_group()
     amount.add_argument("--seeds", type=positive, metavar="COUNT", help="the number of trials; 10, or 1 with --seed")
-    amount.add_argument("--all", action="store_true", help="one trial for each point")
+    amount.add_argument("--all", action="store_true", help="one trial for each point, other than those of --quick")
     amount.add_argument("--quick", action="store_true", help="the fixed trials of script/test")
     amount.add_argument("--list", action="store_true", help="only print the points")
     parser.add_argument("--seed", type=int, help="the first seed; random unless given")
     parser.add_argument("--point", default="*", metavar="SCENE:OPERATION:FILE", help="only these points, such as 'start:read:*'")
+    parser.add_argument("--part", choices=PARTS, help="only the points of this part")
+    parser.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
     parser.add_argument("--action", choices=ACTIONS, help="only this action")
     parser.add_argument("--servers", type=int, choices=(1, 3), help="only sites of this size")
     parser.add_argument("--jobs", type=positive, default=2, metavar="COUNT", help="trials at the same time; 2 unless given")
@@ -53,6 +57,7 @@ def options() -> argparse.Namespace:
 
 def plans(chosen: argparse.Namespace) -> list[Plan]:
     points = [point for name, point in POINTS.items() if fnmatch(name, chosen.point) and chosen.servers in (None, *point.sizes)]
+    points = [point for point in points if chosen.part in (None, part_of(point))]
     if chosen.quick:
         return [
             plan for plan in QUICK if plan.point in points and chosen.servers in (None, plan.size) and chosen.action in (None, plan.action)
@@ -60,7 +65,8 @@ def plans(chosen: argparse.Namespace) -> list[Plan]:
     first = random.SystemRandom().randrange(1_000_000) if chosen.seed is None else chosen.seed
     count = chosen.seeds or (10 if chosen.seed is None else 1)
     choices = [[point] for point in points] if chosen.all or chosen.list else [points] * count
-    return [choose(seed, among, chosen.action, chosen.servers) for seed, among in enumerate(choices, first) if among]
+    planned = [choose(seed, among, chosen.action, chosen.servers) for seed, among in enumerate(choices, first) if among]
+    return list(map(unlike_quick, planned)) if chosen.all and not chosen.action else planned
 
 
 def summary(violations: list[str]) -> list[str]:
@@ -73,12 +79,12 @@ def summary(violations: list[str]) -> list[str]:
 
 
 def run(chosen: argparse.Namespace, planned: list[Plan], folder: Path) -> list[Outcome]:
-    program = Program(Path(chosen.program).resolve(), build_library(folder / "shared"))
+    build = Build(Path(chosen.program).resolve(), build_library(folder / "shared"))
     # Preparing a site takes longer than a trial, so a few trials rather wait for the same one.
     free: dict[int, queue.LifoQueue[Sites]] = {size: queue.LifoQueue() for size in (1, 3)}
     for size in free:
-        for job in range(min(chosen.jobs, 1 + sum(plan.size == size for plan in planned) // 6)):
-            free[size].put(Sites(program, folder / "shared" / f"{size}-{job}", size))
+        for job in range(min(chosen.jobs, 1 + sum(plan.size == size for plan in planned) // 10)):
+            free[size].put(Sites(build, folder / "shared" / f"{size}-{job}", size))
 
     def attempt(plan: Plan) -> Outcome:
         if interrupted.is_set():
@@ -105,6 +111,9 @@ def run(chosen: argparse.Namespace, planned: list[Plan], folder: Path) -> list[O
 
 def main() -> None:
     chosen = options()
+    if chosen.list_parts:
+        print("\n".join(PARTS))
+        return
     if not (planned := plans(chosen)):
         sys.exit(f"{COMMAND}: no point fits these options. --list prints the points, also for --servers 1")
     if chosen.list:
@@ -131,7 +140,7 @@ def main() -> None:
         f"community: {failed} of {len(planned)} trials failed, {len(fired)} of {len({plan.point for plan in planned})} points fired; "
         f"{sum(one.changes for one in outcomes):,} changes, {sum(one.reads for one in outcomes):,} reads, {time.monotonic() - began:.0f} s"
     )
-    sys.exit(1 if failed else 0)
+    finish(len(planned) - failed, failed)
 
 
 main()

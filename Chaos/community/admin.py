@@ -5,7 +5,8 @@ import re
 from urllib.parse import urlencode
 
 from community import ADMIN, PASSWORD, Community
-from server_process import Response, Server
+from server_process import Server
+from servers import Response
 
 BALLAST = "." * (128 << 10)
 # So much ballast exceeds the 2 MiB of posts that a server keeps in memory.

@@ -2,22 +2,19 @@
 
 from pathlib import Path
 
-from server_process import Program, Server
+import servers
+from server_process import Build, Server
 from watch import Watch
-
-HTTP_OFFSET = 40
 
 
 class Cluster:
     """Runs the servers within a `with` block."""
 
-    def __init__(self, program: Program, folder: Path, size: int, host: str, watch: Watch, port: int = 9440) -> None:
-        self.program, self.folder, self.host, self.port, self.watch = program, folder, host, port, watch
-        folder.mkdir(parents=True, exist_ok=True)
-        ports = dict(zip("abc", range(port, port + size), strict=False))
-        if not (folder / "plan").exists():
-            program.run(folder, "cluster", "plan", "--servers", ",".join(f"{name}={host}:{ports[name]}" for name in ports), "--out", "plan")
-        self.servers = [Server(program, folder / name, host, ports[name] + HTTP_OFFSET, watch) for name in ports]
+    def __init__(self, build: Build, folder: Path, size: int, host: str, watch: Watch, port: int = 9440) -> None:
+        self.build, self.folder, self.host, self.port, self.watch = build, folder, host, port, watch
+        addresses = {name: (host, number) for number, name in enumerate(servers.NAMES[:size], port)}
+        self.plain = servers.Cluster(servers.Program(build.program, folder), folder, addresses=addresses)
+        self.servers = [Server(server, build.library, watch) for server in self.plain.servers.values()]
 
     def __enter__(self) -> "Cluster":
         for server in self.servers:
@@ -52,7 +49,3 @@ class Cluster:
 
     def others(self, server: Server) -> list[Server]:
         return [other for other in self.servers if other is not server]
-
-    def operate(self, *words: str, text: str = "") -> None:
-        keys = ["--client-file", "plan/client.json", "--operator-file", "plan/operator.json", "--request-timeout", "60"]
-        self.program.run(self.folder, *words, *keys, text=text)

@@ -9,6 +9,7 @@ from community import Community
 from model import Floor, Violation
 from readers import Readers
 from server_process import Server
+from servers import Failed
 
 
 def check_state_without_peers(server: Server) -> None:
@@ -19,9 +20,9 @@ def check_state_without_peers(server: Server) -> None:
     # A full snapshot would hide a lost tuple file. The mark of a tuple file only asks the next start to check it.
     shutil.copytree(server.data, folder / "data", ignore=shutil.ignore_patterns("backups", "full-snapshot-*", "tuples-*.damaged"))
     try:
-        server.program.run(folder, "operator", "snapshot", "save", "data", "--out", "state.snapshot")
-    except Violation as violation:
-        raise Violation(f"the data of {server.name} is incomplete without its peers: {violation}") from None
+        server.plain.program.must("operator", "snapshot", "save", folder / "data", "--out", folder / "state.snapshot")
+    except Failed as problem:
+        raise Violation(f"the data of {server.name} is incomplete without its peers: {problem}") from None
     shutil.rmtree(folder)
 
 
@@ -42,9 +43,9 @@ def check_backups(cluster: Cluster, server: Server, community: Community, floor:
     if not (backups := sorted(server.data.glob("backups/*.snapshot"))):
         raise Violation(f"{server.name} has no backup left")
     for backup in backups:
-        restored = Cluster(cluster.program, cluster.folder / backup.stem, 1, cluster.host, cluster.watch, cluster.port + 10)
+        restored = Cluster(cluster.build, cluster.folder / backup.stem, 1, cluster.host, cluster.watch, cluster.port + 10)
         places = ["--data", "a", "--plan", "plan/a.plan.json", "--former", str(server.data)]
-        cluster.program.run(restored.folder, "operator", "snapshot", "restore", backup, *places)
+        restored.plain.program.must("operator", "snapshot", "restore", backup, *places)
         # A restore combines the backup with later deletions, so the site stands at no single position.
         known = dataclasses.replace(community, floors={"a": floor}, ids={})
         readers = Readers(known, cluster.watch, is_restored=True)

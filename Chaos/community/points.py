@@ -1,7 +1,8 @@
 """The points at which faults are injected, and how a seed chooses one."""
 
+import math
 import random
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 # Patterns of paths in a data directory: see docs/formats/write-ahead-log.md.
 FILES = {
@@ -145,3 +146,18 @@ QUICK = [
     Plan(3, POINTS["lone-start:read:log"], "kill", 3),
     Plan(4, POINTS["rebuild:sync:new-index"], "delay", 3),
 ]
+
+PART_SIZE = 9
+
+
+def part_of(point: Point) -> str:
+    """Parts take the points in turn, so that each gets its share of the slow scenes."""
+    return str(1 + list(POINTS).index(str(point)) % math.ceil(len(POINTS) / PART_SIZE))
+
+
+def unlike_quick(plan: Plan) -> Plan:
+    """Changes the action of a trial that would repeat one of `QUICK`."""
+    taken = {quick.action for quick in QUICK if (quick.point, quick.size) == (plan.point, plan.size)}
+    if plan.action not in taken:
+        return plan
+    return replace(plan, action=plan.dice("action").choice([action for action in ACTIONS if action not in taken]))

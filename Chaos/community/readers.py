@@ -13,7 +13,8 @@ from typing import Any
 
 from community import SESSIONS, Community
 from model import AUTHORS, FOLLOWER, Floor, Post, Violation
-from server_process import Response, Server
+from server_process import Server
+from servers import Response
 from watch import Watch
 
 

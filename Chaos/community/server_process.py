@@ -1,19 +1,16 @@
 """A real server on the loopback interface, which is restarted as systemd would."""
 
-import http.client
-import json
-import os
 import re
 import signal
-import subprocess
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
+import servers
 from disk import Disk
 from model import Violation
+from servers import BROKEN, Response
 from watch import Watch
 
 # With little memory and a short log, half a MiB causes a snapshot and a move, and leaves a paused follower behind.
@@ -24,38 +21,19 @@ FAILED_STARTS = 4
 
 
 @dataclass(frozen=True)
-class Program:
-    path: Path
+class Build:
+    """The program under test, and the library that intercepts its file operations."""
+
+    program: Path
     library: Path
-
-    @staticmethod
-    def environment(home: Path) -> dict[str, str]:
-        return {name: value for name, value in os.environ.items() if not name.startswith(("STARLING_", "XDG_"))} | {"HOME": str(home)}
-
-    def run(self, folder: Path, *words: str | Path, text: str = "") -> None:
-        done = subprocess.run(
-            [self.path, *words], input=text, capture_output=True, text=True, cwd=folder, env=self.environment(folder), timeout=300
-        )
-        if done.returncode != 0:
-            raise Violation(f"`starling {' '.join(map(str, words))}` failed: {done.stderr.strip()}")
-
-
-@dataclass(frozen=True)
-class Response:
-    # 0 if the server did not respond.
-    status: int = 0
-    body: bytes = b""
-    headers: http.client.HTTPMessage = field(default_factory=http.client.HTTPMessage)
-
-    def json(self) -> Any:
-        return json.loads(self.body)
 
 
 class Server:
-    def __init__(self, program: Program, data: Path, host: str, port: int, watch: Watch) -> None:
-        self.program, self.data, self.name, self.host, self.port, self.watch = program, data, data.name, host, port, watch
-        self.disk = Disk(data, program.library)
-        self.process: subprocess.Popen[bytes] | None = None
+    def __init__(self, plain: servers.Server, library: Path, watch: Watch) -> None:
+        self.plain, self.data, self.name, self.watch = plain, plain.data, plain.name, watch
+        self.disk = Disk(self.data, library)
+        # None while the server is meant to be down.
+        self.process: servers.Process | None = None
         self.lock = threading.RLock()
         self.is_paused = False
         # A server may end by itself once it has met a fault. It must start again once the fault is over.
@@ -67,21 +45,13 @@ class Server:
         self.after_end: Callable[[], None] = lambda: None
 
     def start(self) -> None:
-        folder = self.data.parent
-        words = [str(self.program.path), "serve", "--name", self.name, "--data", str(self.data), "--plan", f"plan/{self.name}.plan.json"]
-        with self.lock, self.data.with_suffix(".log").open("ab") as log:
-            if self.process or self.watch.is_over.is_set():
-                return
-            environment = self.program.environment(folder) | self.disk.environment
-            self.process = subprocess.Popen(
-                [*words, *SETTINGS, "--log-format", "text"], cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log
-            )
+        with self.lock:
+            if not self.process and not self.watch.is_over.is_set():
+                self.process = self.plain.start(*SETTINGS, "--log-format", "text", more=self.disk.environment)
 
     def kill(self) -> None:
         with self.lock:
-            if self.process:
-                self.process.kill()
-                self.process.wait()
+            self.plain.kill()
             self.process = None
 
     def restart_cleanly(self, meanwhile: Callable[[Callable[[], bool]], None] = lambda _: None) -> None:
@@ -124,29 +94,22 @@ class Server:
         return any(self.data.glob("snapshot-*.tmp"))
 
     def log(self) -> str:
-        return self.data.with_suffix(".log").read_text(errors="replace")
+        return self.plain.output()
 
     def last_words(self) -> str:
         """After a crash, the reason comes before the runtime's report."""
         return re.split(r"^(?:swift-runtime:|\*\*\* )", self.log(), flags=re.MULTILINE)[0].strip().rpartition("\n")[2]
 
     def ask(self, method: str, path: str, token: str | None = None, body: object = None, headers: dict[str, str] | None = None) -> Response:
-        """Sends a body as JSON, unless it is bytes."""
+        """Sends a body as JSON, unless it is bytes. The status is 0 if the server did not respond."""
         headers = (headers or {}) | ({"Authorization": f"Bearer {token}"} if token else {})
-        if body is not None and not isinstance(body, bytes):
-            body, headers["Content-Type"] = json.dumps(body).encode(), "application/json"
-        connection = http.client.HTTPConnection(self.host, self.port, timeout=30)
         try:
-            connection.request(method, path, body, headers)
-            response = connection.getresponse()
-            return Response(response.status, response.read(), response.headers)
-        except (OSError, http.client.HTTPException):
-            return Response()
-        finally:
-            connection.close()
+            return self.plain.request(method, path, body, headers, timeout=30)
+        except BROKEN:
+            return Response(0)
 
     def is_ready(self) -> bool:
-        return not self.is_paused and self.ask("GET", "/readyz").status == 200
+        return not self.is_paused and self.plain.is_ready()
 
     def metric(self, name: str) -> float:
         found = re.search(rf"^starling_{name} (\S+)$", self.ask("GET", "/metrics").body.decode(), re.MULTILINE)

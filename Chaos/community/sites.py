@@ -11,7 +11,7 @@ from cluster import Cluster
 from community import ADMIN, PASSWORD, SESSIONS, Community
 from model import AUTHORS, FOLLOWER
 from readers import Readers
-from server_process import Program
+from server_process import Build
 from watch import Watch
 from writers import VISIBILITIES, Writers
 
@@ -21,8 +21,8 @@ POSTS = 30
 class Sites:
     """All copies have the same addresses, so only one can run at a time."""
 
-    def __init__(self, program: Program, folder: Path, size: int) -> None:
-        self.program, self.folder, self.size = program, folder, size
+    def __init__(self, build: Build, folder: Path, size: int) -> None:
+        self.build, self.folder, self.size = build, folder, size
         # With a loopback address of their own, stopped servers cannot lose their ports to other tests.
         self.host = "127." + ".".join(str(random.SystemRandom().randrange(1, 255)) for _ in range(3))
         self.prepared: dict[Path, Community] = {}
@@ -33,7 +33,7 @@ class Sites:
             if has_tuple_file:
                 cluster, community = self.copy(False, folder, watch)
             else:
-                cluster, community = Cluster(self.program, folder, self.size, self.host, watch), Community()
+                cluster, community = Cluster(self.build, folder, self.size, self.host, watch), Community()
             with cluster:
                 cluster.await_ready()
                 (age if has_tuple_file else populate)(cluster, community)
@@ -41,7 +41,7 @@ class Sites:
             folder.rename(original)
             self.prepared[original] = community
         shutil.copytree(original, folder, ignore=shutil.ignore_patterns("*.log"))
-        return Cluster(self.program, folder, self.size, self.host, watch), copy.deepcopy(self.prepared[original])
+        return Cluster(self.build, folder, self.size, self.host, watch), copy.deepcopy(self.prepared[original])
 
 
 def create_members(cluster: Cluster, community: Community) -> None:
@@ -60,7 +60,7 @@ def create_members(cluster: Cluster, community: Community) -> None:
         return server.ask("POST", f"/api/v1/accounts/{community.accounts[author]}/follow", community.token(member), {}).status == 200
 
     for member in (*AUTHORS, FOLLOWER):
-        cluster.operate("admin", "user", "create", member, "--role", "admin" if member == ADMIN else "user", text=PASSWORD + "\n")
+        cluster.plain.operate("admin", "user", "create", member, "--role", "admin" if member == ADMIN else "user", given=PASSWORD + "\n")
     for session, member in SESSIONS.items():
         until(f"{member} signs in", partial(sign_in, session, member))
     for member in (*AUTHORS, FOLLOWER):

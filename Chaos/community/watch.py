@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from model import Violation
+from servers import Failed
 
 PATIENCE_AFTER_VIOLATION = 15
 # Set when the whole run must end.
@@ -38,7 +39,7 @@ class Watch:
         except Abandoned:
             pass
         except Exception as error:
-            self.report(str(error) if isinstance(error, Violation) else traceback.format_exc())
+            self.report(str(error) if isinstance(error, Violation | Failed) else traceback.format_exc())
             self.is_over.set()
 
     def spawn(self, work: Callable[[], object]) -> None:

@@ -12,7 +12,8 @@ from cluster import Cluster
 from community import Picture, text
 from model import AUTHORS, FOLLOWER, Floor, Kind, Post
 from readers import Readers
-from server_process import Response, Server
+from server_process import Server
+from servers import Response
 
 VISIBILITIES = ("public", "private", "direct")
 

@@ -16,9 +16,10 @@ from typing import Any
 
 import faults
 from lasting import LastingFaults
+from machines import GUEST, Servers
 from network import Network
 from recovery import RecoveryCheck
-from servers import GUEST, Servers
+from servers import finish
 
 NAMES = ["a", "b", "c"]
 
@@ -208,7 +209,7 @@ def main() -> None:
             shutil.rmtree(directory, ignore_errors=True)
         else:
             say(f"logs and history are in {directory}; seed {chosen.seed}")
-    sys.exit(0 if isGood else 1)
+    finish(int(isGood), int(not isGood))
 
 
 main()

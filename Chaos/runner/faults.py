@@ -5,8 +5,8 @@ import time
 from abc import ABC, abstractmethod
 from random import Random
 
+from machines import GUEST, Servers
 from recovery import LIMIT, SteadyLoad
-from servers import GUEST, Servers
 
 
 class Fault(ABC):

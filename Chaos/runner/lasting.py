@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Literal
 from urllib.parse import urlsplit
 
+from machines import Servers
 from recovery import SteadyLoad
-from servers import Servers
 
 # Every write that begins this many seconds after the leader's link became slow must succeed.
 HANDOVER_SECONDS = 10.0

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Literal, Self
 
-PREFIX = f"starling{os.getpid() % 100_000}"
-BRIDGE = f"sb{os.getpid() % 100_000}"
+# Process ids repeat in other PID namespaces, which may share /run/netns with this one.
+PREFIX = f"starling-{os.urandom(4).hex()}"
+BRIDGE = "bridge0"
 
 
 def run(*words: str | Path, check: bool = True) -> subprocess.CompletedProcess[str]:

@@ -1,7 +1,6 @@
 """Measures how soon a steady load succeeds again after an overload."""
 
 import json
-import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -9,7 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
 
-from servers import Servers
+from machines import Servers
+from servers import Process
 
 # Every write that begins this many seconds after an overload must succeed.
 LIMIT = 5.0
@@ -34,7 +34,7 @@ class SteadyLoad:
         self.servers, self.size, self.names, self.rate = servers, size, names or servers.names, rate
         self.token = token
         self.log = servers.path("steady.jsonl")
-        self.writers: list[subprocess.Popen[bytes]] = []
+        self.writers: list[Process] = []
 
     def __enter__(self) -> Self:
         self.log.write_bytes(b"")
@@ -51,8 +51,7 @@ class SteadyLoad:
         network = self.servers.network
         words: list[str | Path] = ["env", f"TOKEN={token}", sys.executable, Path(__file__).with_name("steady_load.py")]
         words.append(f"{network.address(name)}:7480")
-        with log.open("ab") as output:
-            writer = subprocess.Popen(network.words(name, [*words, *map(str, numbers)]), stdin=subprocess.DEVNULL, stdout=output)
+        writer = Process(network.words(name, [*words, *map(str, numbers)]), log, stderr=None)
         self.writers.append(writer)
         self.servers.writers.append(writer)
 

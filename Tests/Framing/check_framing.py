@@ -25,6 +25,8 @@ def main() -> int:
         print(failure)
     if failures:
         print(f"{len(failures)} failures. To repeat one seed, add --start SEED --seeds 1.")
+    else:
+        print("1 check passed")
     return 1 if failures else 0
 
 

@@ -14,6 +14,8 @@ from pathlib import Path
 from cases import HOST
 from server import TIMEOUT, running
 
+from servers import Process
+
 MANUAL = Path(__file__).resolve().parents[2] / "docs/administration/proxies-and-tls.md"
 
 
@@ -48,8 +50,12 @@ class Proxy:
         recipe = MANUAL.read_text().partition(f"```{self.name}\n")[2].partition("```")[0]
         command = self.configure(replaced(recipe, r"127\.0\.0\.1:748\d", f"127.0.0.1:{server_port}"))
         environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder)}
-        with running(command, self.folder / "proxy.log", lambda: self.connect("127.0.0.1").close(), environment):
+        with running(Process(command, self.folder / "proxy.log", cwd=self.folder, env=environment), self.is_ready):
             yield
+
+    def is_ready(self) -> bool:
+        with self.connect("127.0.0.1"):
+            return True
 
     def connect(self, source: str) -> ssl.SSLSocket:
         return self.tls.wrap_socket(socket.create_connection(("127.0.0.1", 443), TIMEOUT, (source, 0)), server_hostname=HOST)

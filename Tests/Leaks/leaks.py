@@ -142,10 +142,10 @@ class LeakCheck:
             self.judge(f"{process.name}, timeouts", growth, BURST_TOLERANCE)
 
     def check_idle(self) -> None:
-        before = [(process.processor_seconds(), process.loop_nanoseconds()) for process in self.processes]
+        before = [(process.child.processor_seconds(), process.loop_nanoseconds()) for process in self.processes]
         time.sleep(IDLE_SECONDS)
         for process, (seconds, nanoseconds) in zip(self.processes, before, strict=True):
-            share, loops = (process.processor_seconds() - seconds) / IDLE_SECONDS, process.loop_nanoseconds() - nanoseconds
+            share, loops = (process.child.processor_seconds() - seconds) / IDLE_SECONDS, process.loop_nanoseconds() - nanoseconds
             print(f"{process.name}, idle: {share:.1%} of a core, and {loops} ns in the threads for HTTP", flush=True)
             if share > IDLE_SHARE or loops > 0:
                 self.failures.append(f"{process.name} works while it is idle")

@@ -6,15 +6,15 @@ import os
 import resource
 import ssl
 import tempfile
-from collections.abc import Callable
 from pathlib import Path
 
 from connections import Port, tls_client
 from leaks import check_leaks
 from shortage import check_shortage
-from stages import adaptor_stages, call, fetch, peer_stages, web_stages
+from stages import adaptor_stages, call, peer_stages, web_stages
 
-from processes import run, start_adaptor, start_server, until
+from processes import run, start_adaptor, start_server
+from servers import Program, finish
 
 NETWORK = {
     # Small buffers make a response of some ten KiB wait in the server.
@@ -39,26 +39,15 @@ def prepare() -> None:
     run(*request.split(), "-addext", "subjectAltName=DNS:localhost")
 
 
-def await_ready(port: Port, ask: Callable[[], bytes]) -> None:
-    def is_ready() -> bool:
-        port.process.require_alive()
-        with contextlib.suppress(OSError):
-            return ask().startswith(b"HTTP/1.1 200")
-        return False
-
-    until(f"{port.name} is ready", is_ready)
-
-
-def check(program: str, options: argparse.Namespace, cleanup: contextlib.ExitStack) -> None:
+def check(program: Program, options: argparse.Namespace, cleanup: contextlib.ExitStack) -> None:
     plain = start_server(program, "plain", 7440, "--transport http --no-curve", cleanup)
     secure = start_server(program, "secure", 7540, "--transport http --web-certificate cert.pem --web-certificate-key key.pem", cleanup)
     web, peers = Port("web", plain, 7480), Port("peers", plain, 7440)
     secure_web = Port("web with TLS", secure, 7580, (tls_client(), tls_client(ssl.TLSVersion.TLSv1_2)))
     secure_peers = Port("peers with TLS", secure, 7540, (tls_client(identity="secure/a"),))
-    await_ready(web, lambda: fetch(web, "/readyz"))
-    await_ready(secure_web, lambda: fetch(secure_web, "/readyz"))
     adaptor = Port("adaptor", start_adaptor(program, "plain", 8011, cleanup), 8011)
-    await_ready(adaptor, lambda: adaptor.ask(call("_rdp", ["never"], fields="Connection: close\r\n")))
+    question = call("_rdp", ["never"], fields="Connection: close\r\n")
+    adaptor.process.child.wait_until(lambda: adaptor.ask(question).startswith(b"HTTP/1.1 200"), "the adaptor is ready")
     if options.only != "leaks":
         check_shortage([web, peers], silent=[Port("native clients", plain, 7460)])
         check_shortage([secure_web, secure_peers])
@@ -82,9 +71,9 @@ def main() -> None:
     program = str(options.program.resolve())
     with contextlib.ExitStack() as cleanup:
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
-        os.environ["HOME"] = str(Path.cwd())
         prepare()
-        check(program, options, cleanup)
+        check(Program(program, Path.cwd()), options, cleanup)
+    finish(1 if options.only else 2, 0)
 
 
 main()

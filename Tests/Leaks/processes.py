@@ -1,14 +1,16 @@
 """Starts servers and adaptors in the current folder, and measures them from outside."""
 
 import contextlib
-import os
 import re
 import socket
 import struct
 import subprocess
-import time
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+
+import servers
+from servers import Cluster, Program, wait_until
 
 WAIT_TIMEOUT = 60
 SIZE = struct.Struct("N")
@@ -21,17 +23,13 @@ def run(*command: str) -> str:
 
 
 def until(what: str, holds: Callable[[], object], seconds: float = WAIT_TIMEOUT) -> None:
-    end, pause = time.monotonic() + seconds, 0.002
-    while not holds():
-        assert time.monotonic() < end, f"never came true: {what}"
-        time.sleep(pause)
-        pause = min(pause * 1.5, 0.5)
+    wait_until(holds, what, seconds)
 
 
 class Process:
     """A running program with the heap probe in it."""
 
-    def __init__(self, name: str, command: list[str], cleanup: contextlib.ExitStack) -> None:
+    def __init__(self, name: str, start: Callable[..., servers.Process], cleanup: contextlib.ExitStack) -> None:
         self.name = name
         self.probe, inherited = socket.socketpair()
         self.probe.settimeout(WAIT_TIMEOUT)
@@ -41,14 +39,9 @@ class Process:
             "HEAP_PROBE": str(inherited.fileno()),
             "GLIBC_TUNABLES": "glibc.malloc.tcache_count=0",
         }
-        with inherited, Path(f"{name}.log").open("w") as log:
-            child = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | settings, pass_fds=[inherited.fileno()])
-        self.child = cleanup.enter_context(child)
-        cleanup.callback(child.kill)
-        self.folder = Path(f"/proc/{child.pid}")
-
-    def log(self) -> str:
-        return Path(f"{self.name}.log").read_text()
+        with inherited:
+            self.child = cleanup.enter_context(start(more=settings, pass_fds=[inherited.fileno()]))
+        self.folder = Path(f"/proc/{self.child.pid}")
 
     def heap(self, planted_bytes: int = 0) -> int:
         """The allocated bytes. Until the next call, each accepted connection leaks `planted_bytes`."""
@@ -58,16 +51,9 @@ class Process:
     def resident(self) -> int:
         return int(re.findall(r"RssAnon:\s+(\d+)", (self.folder / "status").read_text())[0]) << 10
 
-    def require_alive(self) -> None:
-        assert self.child.poll() is None, f"{self.name} has ended with status {self.child.returncode}:\n{self.log()}"
-
     def descriptors(self) -> int:
-        self.require_alive()
+        self.child.require_alive()
         return len(list((self.folder / "fd").iterdir()))
-
-    def processor_seconds(self) -> float:
-        fields = (self.folder / "stat").read_text().rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def loop_nanoseconds(self) -> int:
         """The processor time of the threads that serve HTTP connections."""
@@ -80,17 +66,20 @@ class Process:
         return sum(times)
 
 
-def start_server(program: str, name: str, peer_port: int, options: str, cleanup: contextlib.ExitStack) -> Process:
+def start_server(program: Program, name: str, peer_port: int, options: str, cleanup: contextlib.ExitStack) -> Process:
     """Starts a cluster of one server. Its port for native clients is 20 above the peers' port, and its web port is 40 above."""
-    run(program, "cluster", "plan", "--servers", f"a=127.0.0.1:{peer_port}", "--out", name)
-    run(program, "cert", "authority", "--out", name)
-    run(program, "cert", "node", "--authority", name, "--plan", f"{name}/a.plan.json")
-    serve = f"serve --name a --data {name}/data --plan {name}/a.plan.json --no-request-limits {options}"
-    return Process(name, [program, *serve.split()], cleanup)
+    cluster = Cluster(program, name, addresses={"a": ("127.0.0.1", peer_port)}, plan=Path(name))
+    cluster.make_certificates()
+    # An idle server must do nothing, and the PID namespace ends it anyway.
+    cluster.servers["a"].ends_with_check = False
+    process = Process(name, partial(cluster.servers["a"].start, "--no-request-limits", *options.split()), cleanup)
+    cluster.wait()
+    return process
 
 
-def start_adaptor(program: str, server: str, port: int, cleanup: contextlib.ExitStack) -> Process:
+def start_adaptor(program: Program, server: str, port: int, cleanup: contextlib.ExitStack) -> Process:
     """Starts an adaptor for a server that runs with --no-curve."""
     notify = "notify: [{address: 127.0.0.1, port: 54321}]"
     Path("adaptor.yaml").write_text(f"name: ada\nadapter: {{host: 127.0.0.1, port: {port}, max_clients: 4096}}\n{notify}\n")
-    return Process("adaptor", [program, "adaptor", "-c", "adaptor.yaml", "--no-curve", "--client-file", f"{server}/client.json"], cleanup)
+    command = ["adaptor", "-c", "adaptor.yaml", "--no-curve", "--client-file", f"{server}/client.json"]
+    return Process("adaptor", partial(program.start, *command, log=Path("adaptor.log")), cleanup)

@@ -34,10 +34,10 @@ def few_descriptors(process: Process) -> Iterator[None]:
 def check_shortage(ports: list[Port], silent: Sequence[Port] = ()) -> None:
     """The ports belong to one process, and the peers' port is the last. `silent` has its ports of ZeroMQ."""
     process = ports[0].process
-    start = len(process.log())
+    start = len(process.child.output())
 
     def counts(sentence: str) -> list[int]:
-        return [process.log()[start:].count(sentence.format(port.number)) for port in ports]
+        return [process.child.output()[start:].count(sentence.format(port.number)) for port in ports]
 
     complaint, recovery, once = (
         "new connections wait at port {}: Too many open files",
@@ -48,15 +48,15 @@ def check_shortage(ports: list[Port], silent: Sequence[Port] = ()) -> None:
         crowd = [Connection(port) for port in ports for _ in range(CLIENTS)]
         until(f"{process.name} reports the shortage at each port", lambda: all(counts(complaint)))
         native = [Connection(port) for port in silent for _ in range(CLIENTS)]
-        before = process.processor_seconds()
+        before = process.child.processor_seconds()
         # Each client that leaves frees a descriptor for a moment. That is no recovery.
         for connection in crowd[:SHORTAGE_SECONDS]:
             connection.close()
             time.sleep(1)
-        process.require_alive()
-        share = (process.processor_seconds() - before) / SHORTAGE_SECONDS
+        process.child.require_alive()
+        share = (process.child.processor_seconds() - before) / SHORTAGE_SECONDS
         assert share < SHARE, f"{process.name} uses {share:.0%} of a core without descriptors"
-        assert not any(counts(recovery)), process.log()
+        assert not any(counts(recovery)), process.child.output()
         waiting = [Connection(port) for port in ports]
     # The peers' port comes first, because it gives a client only two seconds.
     for connection in reversed(waiting):
@@ -68,5 +68,5 @@ def check_shortage(ports: list[Port], silent: Sequence[Port] = ()) -> None:
     for connection in waiting + crowd + native:
         connection.socket.close()
     until(f"{process.name} reports the recovery at each port", lambda: all(counts(recovery)))
-    assert counts(complaint) == once and counts(recovery) == once, process.log()
+    assert counts(complaint) == once and counts(recovery) == once, process.child.output()
     print(f"{process.name}, without descriptors: {share:.1%} of a core; it said so once at each port, and recovered", flush=True)

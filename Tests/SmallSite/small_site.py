@@ -12,6 +12,8 @@ from pathlib import Path
 
 from memory_limit import MemoryLimit
 
+from servers import Cluster, Failed, Process, Program, finish
+
 PROGRAM = sys.argv[1]
 # Servers refuse the documentation ranges. These addresses exist only on the loopback device of the check's own network.
 HOSTS = {"small.example": "11.0.0.1", "peer.example": "11.0.0.2", "inside.example": "127.0.0.3"}
@@ -27,24 +29,21 @@ FILES = {
 cleanup = contextlib.ExitStack()
 
 
-def run(*command, **options):
-    done = subprocess.run(command, capture_output=True, text=True, check=False, **options)
+def run(*command):
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, (command, done.stderr)
     return done.stdout
 
 
 def start(name, *command):
-    with Path(f"{name}.log").open("a") as log:
-        process = cleanup.enter_context(subprocess.Popen(command, stdout=log, stderr=log))
-    cleanup.callback(process.kill)
-    return process
+    return cleanup.enter_context(Process(command, Path(f"{name}.log")))
 
 
 def until(condition):
     """Repeats the call while it returns nothing or its command fails, for at most five minutes."""
     end = time.monotonic() + 300
     while time.monotonic() < end:
-        with contextlib.suppress(AssertionError):
+        with contextlib.suppress(AssertionError, Failed):
             if found := condition():
                 return found
         time.sleep(0.5)
@@ -53,20 +52,21 @@ def until(condition):
 
 class Site:
     def __init__(self, name, port, *options, prefix=()):
-        self.name, self.url = name, f"https://{name}.example"
-        run(PROGRAM, "cluster", "plan", "--servers", f"a=127.0.0.1:{port}", "--out", name)
-        serve = f"serve --name a --data {name}/data --plan {name}/a.plan.json --open --http {HOSTS[f'{name}.example']}:443"
-        pages = f"--public-address {self.url} --web-certificate cert.pem --web-certificate-key key.pem"
-        self.process = start(name, *prefix, PROGRAM, *serve.split(), *pages.split(), *options)
-        until(lambda: run("curl", "-fsS", f"{self.url}/readyz"))
-        self.admin("user create ada --role admin", input=PASSWORD)
+        self.url = f"https://{name}.example"
+        program = Program(PROGRAM, Path.cwd(), has_video=True)
+        self.cluster = cleanup.enter_context(Cluster(program, name, addresses={"a": ("127.0.0.1", port)}))
+        server = self.cluster.servers["a"]
+        server.prefix, server.host, server.web_port = prefix, HOSTS[f"{name}.example"], 443
+        pages = f"--open --http {server.host}:443 --public-address {self.url} --web-certificate cert.pem --web-certificate-key key.pem"
+        self.process = server.start(*pages.split(), *options)
+        server.wait_until_ready()
+        self.admin("user create ada --role admin", given=PASSWORD)
         key = run("curl", "-fsS", "-F", "name=ada", "-F", f"password={PASSWORD}", f"{self.url}/api/starling/keys")
         self.token = json.loads(key)["token"]
         until(lambda: self.admin("federation on"))
 
-    def admin(self, words, **options):
-        files = {"STARLING_CLIENT_FILE": f"{self.name}/client.json", "STARLING_OPERATOR_FILE": f"{self.name}/operator.json"}
-        return run(PROGRAM, "admin", *words.split(), env=os.environ | files, **options)
+    def admin(self, words, given=""):
+        return self.cluster.operate("admin", *words.split(), given=given)
 
     def api(self, path, *fields):
         form = [word for field in fields for word in ("-F", field)]
@@ -108,18 +108,17 @@ def check_proxy(small, peer):
     small.follow("peer.example")
     peer.follow("small.example")
     assert not small.find("inside.example")
-    proxy.terminate()
-    proxy.wait()
+    proxy.stop()
     targets = {line.split()[-2] for line in Path("proxy.log").read_text().splitlines() if ": CONNECT " in line}
     assert targets == {f"{HOSTS['peer.example']}:443"}, targets
     small.api("v1/statuses", "status=written while the proxy was down")
-    until(lambda: "through the proxy" in Path("small.log").read_text() + small.admin("federation"))
-    assert not peer.api("v1/timelines/home") and "site:secret" not in Path("small.log").read_text()
+    until(lambda: "through the proxy" in small.process.output() + small.admin("federation"))
+    assert not peer.api("v1/timelines/home") and "site:secret" not in small.process.output()
     start("proxy", "tinyproxy", "-d", "-c", "proxy.conf")
 
 
 def check_memory(small, peer, limit):
-    assert "converts no video above" in Path("small.log").read_text()
+    assert "converts no video above" in small.process.output()
     for name, options in FILES.items():
         run("ffmpeg", "-nostdin", "-f", "lavfi", "-i", *options.split(), name)
     assert "Full HD" in small.api("v2/media", "file=@4k.mov")["error"]
@@ -152,3 +151,4 @@ def main():
 
 with cleanup:
     main()
+finish(2, 0)

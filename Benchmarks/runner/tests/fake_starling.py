@@ -15,7 +15,7 @@ def plan():
     out = Path(option("--out"))
     out.mkdir(parents=True, exist_ok=True)
     for server in option("--servers").split(","):
-        (out / f"{server.split('=')[0]}.plan.json").touch()
+        (out / f"{server.split('=')[0]}.plan.json").write_text(server.split(":")[1])
     (out / "client.json").touch()
 
 
@@ -28,11 +28,9 @@ class Ready(http.server.BaseHTTPRequestHandler):
 
 
 def serve():
-    if not Path(option("--plan")).exists():
-        sys.exit("no plan")
-    peer, client, web = (int(option(name).split(":")[1]) for name in ("--peer", "--client", "--http"))
-    if (client - peer, web - peer) != (20, 40):
-        sys.exit("unexpected ports")
+    if "--nonsense" in sys.argv:
+        sys.exit("unknown option")
+    web = int(Path(option("--plan")).read_text()) + 40
     http.server.HTTPServer(("127.0.0.1", web), Ready).serve_forever()
 
 

@@ -9,6 +9,7 @@ from failure import Failure
 from matrix import Matrix, Window
 from peer_starling import Starling
 from processes import Processes
+from servers import Failed
 
 FAKE = str(Path(__file__).resolve().parent / "fake_starling.py")
 
@@ -53,8 +54,8 @@ class Run(unittest.TestCase):
 
     def test_a_server_that_ends_is_a_failure_that_says_why(self):
         peer = self.peer()
-        self.processes.run = lambda command, timeout: ""  # no plan is made
-        with self.assertRaisesRegex(Failure, "no plan"):
+        peer.curve = ["--nonsense"]
+        with self.assertRaisesRegex(Failed, "unknown option"):
             peer.start()
 
     def test_a_missing_program_is_named(self):

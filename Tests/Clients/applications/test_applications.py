@@ -1,51 +1,20 @@
 import contextlib
 import json
 import os
-import shutil
-import socket
-import subprocess
-import sys
-import tempfile
 import time
-import unittest
 import urllib.parse
 import urllib.request
-from pathlib import Path
 
-from promises.cluster import Cluster
-from promises.outage import Outage
+from servers import free_ports
 
-ROOT = Path(__file__).resolve().parents[3]
+from .application import ROOT, SOON, Application
+
 # Debian 12's Python is too old for Django 6. STARLING_DJANGO_PYTHON names another one that has it.
 PYTHON = os.environ.get("STARLING_DJANGO_PYTHON", ROOT / ".build/python/applications/bin/python")
 MANAGE = ROOT / "Examples/django-shop/manage.py"
-SOON = 120
 
 
-class ApplicationTests(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="applications-")))
-        cluster = cls.cluster = cls.enterClassContext(Cluster(os.environ["STARLING_PROGRAM"], cls.folder))
-        paths = os.pathsep.join(map(str, (ROOT / "Clients/python", Path(__file__).parent)))
-        cls.environment = cluster.environment | {"STARLING_CLIENT_FILE": str(cluster.client_file), "PYTHONPATH": paths}
-        # As `npm install` does.
-        shutil.copytree(ROOT / "Examples/node-shop", cls.folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("node_modules"))
-        (cls.folder / "node_modules").mkdir()
-        (cls.folder / "node_modules/starling").symlink_to(ROOT / "Clients/javascript")
-
-    def start(self, *command, **more):
-        environment = self.environment | more
-        process = subprocess.Popen(command, cwd=self.folder, env=environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.addCleanup(process.communicate)
-        self.addCleanup(process.kill)
-        return process
-
-    def output(self, process):
-        output = process.communicate(timeout=SOON)[0]
-        self.assertEqual(process.returncode, 0, output)
-        return output
-
+class ApplicationTests(Application):
     def shop(self, port, worker, done, failed):
         """Places two orders, and follows their receipts."""
 
@@ -67,30 +36,15 @@ class ApplicationTests(unittest.TestCase):
         self.assertRegex(output, "failed in attempt 1, and is not retried: PermanentError: .nobody. is not an address")
 
     def test_the_django_shop(self):
-        port = free_port()
+        port = free_ports()
         self.start(PYTHON, MANAGE, "runserver", "--noreload", f"127.0.0.1:{port}")
         self.shop(port, self.start(PYTHON, MANAGE, "starling_worker"), "SUCCESSFUL", "FAILED")
 
     def test_the_node_shop(self):
-        port = free_port()
+        port = free_ports()
         self.start("node", "server.js", PORT=str(port))
         self.shop(port, self.start("node", "worker.js"), "done", "failed")
         self.assertRegex(self.output(self.start("node", "--test", "receipts.test.js")), "pass 1")
-
-    def test_each_invoice_is_written_once_through_outages_and_killed_workers(self):
-        def run(name, *arguments):
-            return self.start(sys.executable, ROOT / "Examples/invoices" / name, *arguments)
-
-        workers, orders, lines = [run("worker.py") for _ in range(2)], run("orders.py", "1000"), []
-        for count in (100, 300):
-            while len(lines) < count:
-                lines.append(orders.stdout.readline())
-            workers.pop(0).kill()
-            Outage(self.cluster, 1).last(60, meanwhile=lambda: workers.append(run("worker.py")))
-        lines += orders.stdout.readlines()
-        self.assertEqual(lines, [f"invoice {number}: {number + 250} cents\n" for number in range(1000)])
-        self.assertEqual(len(self.cluster.tuples("invoices%20results", 2)), 1000)
-        self.assertEqual([worker.poll() for worker in workers], [None, None])
 
     def test_tasks_have_options_schedules_and_queues_of_their_own(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_options()"))
@@ -126,9 +80,3 @@ class ApplicationTests(unittest.TestCase):
         options = ["--bundle", "--platform=node", "--keep-names", "--minify", "--log-level=error", "--outfile=bundle.cjs"]
         self.output(self.start("esbuild", "computing.js", *options))
         self.assertEqual(self.output(self.start("node", "bundle.cjs")), "done\n")
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]

@@ -3,17 +3,16 @@
 import threading
 import time
 
-from .cluster import NAMES, STARTING
+from servers import PATIENCE
 
 
 class Outage:
     """Every test calls `gather`, and then `last`."""
 
     def __init__(self, cluster, tests):
-        self.cluster = cluster
-        self.ready = threading.Barrier(tests, timeout=STARTING)
-        self.begun = threading.Barrier(tests, self.kill, STARTING)
-        self.over = threading.Barrier(tests, self.start, STARTING)
+        self.ready = threading.Barrier(tests, timeout=PATIENCE)
+        self.begun = threading.Barrier(tests, cluster.kill, PATIENCE)
+        self.over = threading.Barrier(tests, cluster.revive, PATIENCE)
 
     def gather(self):
         """Waits until all tests are prepared."""
@@ -25,14 +24,3 @@ class Outage:
         meanwhile()
         time.sleep(seconds)
         self.over.wait()
-
-    def kill(self):
-        for process in self.cluster.processes.values():
-            process.kill()
-            process.wait()
-
-    def start(self):
-        for name in NAMES:
-            self.cluster.start(name)
-        for name in NAMES:
-            self.cluster.wait_for(name)

@@ -54,7 +54,8 @@ class QueuePromise(Promise):
 
     def wait(self, condition):
         """Until something is so."""
-        deadline = time.monotonic() + FORGOTTEN
-        while not condition() and time.monotonic() < deadline:
-            time.sleep(0.2)
+        began = time.monotonic()
+        while not condition() and (waited := time.monotonic() - began) < FORGOTTEN:
+            # Dozens of tests wait for sessions to expire, and most conditions cost several requests.
+            time.sleep(min(1, max(0.2, waited / 15)))
         self.assertTrue(condition())

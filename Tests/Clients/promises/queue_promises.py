@@ -2,7 +2,6 @@
 
 import signal
 
-from .cluster import NAMES
 from .player import PlayerError
 from .promise import FORGOTTEN, QueuePromise
 from .sleep import Cable, Sleep
@@ -19,7 +18,7 @@ class QueuePromises(QueuePromise):
         sleep = Sleep(self.cluster.folder, self.place)
         victims = {"killed": self.start(), "asleep": self.start(**sleep.environment)}
         # Other libraries learn of the servers' own addresses.
-        cable = None if self.library.kind.is_native else Cable([self.cluster.base + 40 + place for place in range(len(NAMES))])
+        cable = None if self.library.kind.is_native else Cable([server.web_port for server in self.cluster.servers.values()])
         if cable:
             self.addCleanup(cable.close)
             victims["cut off"] = self.start(STARLING_WEB=cable.address)

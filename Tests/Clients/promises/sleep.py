@@ -1,7 +1,6 @@
 """Machines that sleep, and cables that are cut."""
 
 import contextlib
-import shutil
 import signal
 import socket
 import subprocess
@@ -9,18 +8,19 @@ import threading
 import time
 from pathlib import Path
 
+COMPILING = threading.Lock()
+
 
 class Sleep:
-    """Stops a player, whose monotonic clock stands still meanwhile, as on a machine that sleeps. Without a C compiler the clock goes on."""
+    """Stops a player, whose monotonic clock stands still meanwhile, as on a machine that sleeps."""
 
     def __init__(self, folder, name):
-        self.file, library = folder / f"{name}.slept", folder / f"{name}.so"
+        self.file, library = folder / f"{name}.slept", folder / "suspend.so"
         self.file.write_bytes(bytes(8))
-        self.environment = {}
-        if compiler := shutil.which("cc") or shutil.which("clang"):
-            source = Path(__file__).with_name("suspend.c")
-            subprocess.run([compiler, "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
-            self.environment = {"LD_PRELOAD": str(library), "SLEPT": str(self.file)}
+        with COMPILING:
+            if not library.exists():
+                subprocess.run(["clang", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("suspend.c"), "-ldl"], check=True)
+        self.environment = {"LD_PRELOAD": str(library), "SLEPT": str(self.file)}
 
     @contextlib.contextmanager
     def of(self, player):

@@ -5,7 +5,9 @@ import re
 import urllib.parse
 from http.cookies import SimpleCookie
 
-from .cluster import Cluster, Failed
+from servers import Failed
+
+from .cluster import Cluster
 from .filling import PASSWORD
 from .peer import SITE
 

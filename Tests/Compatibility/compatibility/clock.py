@@ -3,8 +3,9 @@
 import subprocess
 import time
 
+from servers import Failed, Program
+
 from . import recorded
-from .cluster import Failed, Program
 
 SOURCE = recorded.HERE.parent / "Support/WrongClock/wrong_clock.c"
 

@@ -5,8 +5,10 @@ import shlex
 import signal
 import time
 
+from servers import Failed, free_ports
+
 from . import recorded
-from .cluster import ANSWERING, Cluster, Failed, free_ports
+from .cluster import ANSWERING, Cluster
 from .comparison import differences
 from .shapes import misfits, shape
 

@@ -7,8 +7,10 @@ import time
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from servers import wait_until
+
 from .clock import Clock
-from .cluster import ANSWERING, Cluster, Failed
+from .cluster import ANSWERING, Cluster
 from .filling import Filling
 from .peer import ACTIVITY, CONTEXT, SITE, Delivery, Document, Peer, actor_id, is_signed
 from .personal import PUSH_KEYS
@@ -24,12 +26,7 @@ Result = TypeVar("Result")
 
 def until(what: str, condition: Callable[[], Result]) -> Result:
     """Waits for the first true result of a condition."""
-    deadline = time.monotonic() + ANSWERING
-    while not (result := condition()):
-        if time.monotonic() > deadline:
-            raise Failed(f"this did not happen within {ANSWERING} s: {what}")
-        time.sleep(0.1)
-    return result
+    return wait_until(condition, what, ANSWERING)
 
 
 def admin(cluster: Cluster, *arguments: str, given: str = "") -> str:

@@ -7,7 +7,9 @@ import base64
 import time
 import urllib.parse
 
-from .cluster import ANSWERING, Failed
+from servers import Failed
+
+from .cluster import ANSWERING
 from .personal import MULTIPART, NO_POLLS, Personal
 from .pictures import form_with_pictures, square
 

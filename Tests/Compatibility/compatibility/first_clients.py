@@ -1,12 +1,14 @@
 """The doors of the platform's first clients: XML-RPC with a user's adaptor and with the names, and what is told by UDP."""
 
 import socket
-import time
 import xmlrpc.client
 
+from servers import free_ports
+
 from . import recorded
-from .cluster import ANSWERING, Cluster, Failed, free_ports
+from .cluster import ANSWERING, Cluster
 from .comparison import differences
+from .once import once
 
 # Which door, which method, and with what. Later ones find what earlier ones did.
 CALLS = (
@@ -30,6 +32,7 @@ CALLS = (
 )
 
 
+@once
 def conversation(program, folder, count=0):
     """Returns the adaptors' responses to all calls, and the notifications that they send.
 
@@ -45,13 +48,12 @@ def conversation(program, folder, count=0):
         adaptor = program.start("adaptor", "-c", file, *doors, *cluster.connection(), log=folder / "adaptor.log")
         try:
             # It says a line of each door.
-            wait_for(lambda: (folder / "adaptor.log").read_text().count("http://") >= len(ports), "an adaptor that starts")
-            wait_for(lambda: call(ports["names"], "_rdp", ["ada", "adapter", None]), "an adaptor that makes its name known")
+            adaptor.wait_until(lambda: adaptor.output().count("http://") >= len(ports), "the adaptor listens")
+            adaptor.wait_until(lambda: call(ports["names"], "_rdp", ["ada", "adapter", None]), "the adaptor has made its name known")
             answers = {f"{door}: {method}{arguments}": call(ports[door], method, *arguments) for door, method, *arguments in CALLS}
             told = hear(heard, count)
         finally:
-            adaptor.terminate()
-            code = adaptor.wait(ANSWERING)
+            code = adaptor.stop()
         places = {f":{number}": f":{name}" for name, number in ports.items()} | {cluster.http["a"]: "SERVER"}
         return placed({"answers": answers, "told": told, "exit": code}, places)
 
@@ -74,15 +76,6 @@ def hear(listener, count):
             found.append(listener.recv(65_507).decode())
     except TimeoutError:
         return sorted(found)
-
-
-def wait_for(condition, what):
-    """Until it holds."""
-    deadline = time.monotonic() + ANSWERING
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failed(f"waited {ANSWERING} s for {what}")
-        time.sleep(0.1)
 
 
 def placed(value, places):

@@ -5,6 +5,7 @@ import json
 
 from . import recorded
 from .comparison import Difference, differences
+from .once import once
 
 
 def commands(program):
@@ -49,9 +50,14 @@ def record(release, program, _):
     recorded.write(f"{release}/help.json", commands(program))
 
 
-def check(release, program, _):
+@once
+def current_commands(program, _):
+    return commands(program)
+
+
+def check(release, program, folder):
     """Yields what a command takes no more, and what it now needs."""
-    was, now = recorded.read(f"{release}/help.json"), commands(program)
+    was, now = recorded.read(f"{release}/help.json"), current_commands(program, folder)
     yield from differences(was, now)
     for name in was.keys() & now.keys():
         for argument in now[name].keys() - was[name].keys():

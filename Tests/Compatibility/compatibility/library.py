@@ -4,10 +4,12 @@ import json
 import re
 import subprocess
 import tempfile
+from functools import cache
 from pathlib import Path
 
+from servers import Failed
+
 from . import recorded
-from .cluster import Failed
 from .comparison import GONE, Difference
 
 MODULE = "StarlingClient"
@@ -18,6 +20,7 @@ USUAL = {"Swift.Copyable", "Swift.Escapable", "Swift.SendableMetatype"}
 SENDABLE = "@Sendable "
 
 
+@cache
 def declarations(modules):
     """A line for each public declaration, for each conformance, and for all that somebody else's type needs to conform to a protocol.
 

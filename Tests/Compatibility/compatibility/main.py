@@ -6,6 +6,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from servers import Failed, Program, finish
+
 from . import (
     commands,
     first_clients,
@@ -21,7 +23,6 @@ from . import (
     unfinished,
     upgrade,
 )
-from .cluster import Failed, Program
 from .ordered import Ordered
 from .runner import Check, Runner
 
@@ -51,14 +52,13 @@ def program_in(folder, path, name="home"):
 
 def data_checks(path):
     """Returns the checks of every set of stored data."""
-    for file in sorted((recorded.HERE / "data").glob("*.json")):
-        if file.stem.endswith(unfinished.SETS):
-            check, sentence = unfinished.check, f"The work that the cluster {file.stem} left is there, and is done once"
+    for file in sorted((recorded.HERE / "data").glob("*.json.xz")):
+        name = file.name.removesuffix(".json.xz")
+        if name.endswith(unfinished.SETS):
+            check, sentence = unfinished.check, f"The work that the cluster {name} left is there, and is done once"
         else:
-            check, sentence = stored.check, f"What the cluster {file.stem} stored is there, whole, and is told as it was"
-        yield Check(
-            sentence, f"data/{file.name}", lambda folder, name=file.stem, check=check: check(name, program_in(folder, path), folder)
-        )
+            check, sentence = stored.check, f"What the cluster {name} stored is there, whole, and is told as it was"
+        yield Check(sentence, f"data/{file.name}", lambda folder, name=name, check=check: check(name, program_in(folder, path), folder))
 
 
 def surface_checks(path, release):
@@ -77,36 +77,54 @@ def existing(path):
     return found
 
 
+def recorded_checks(path, modules):
+    """Returns the checks against all recordings."""
+    releases = recorded.releases()
+    checks = [check for release in releases for check in surface_checks(path, release)]
+    checks += [queue_check(path, release) for release in releases if (recorded.HERE / release / packages.PACKED).exists()]
+    return [*checks, *data_checks(path), *(library_check(modules, release) for release in releases)]
+
+
+def part_of(check):
+    """Returns the name of a check's part. Checks that share an observation of the program belong to the same part."""
+    folder, _, name = check.file.partition("/")
+    if folder == "data":
+        return f"data-{name.partition('-')[0]}"
+    if name in ("commands.json", "routes.json"):
+        return f"{name.removesuffix('.json')}-{folder}"
+    return {"programs.json": "programs", packages.PACKED: "shared-queue", library.FILE: "library"}.get(name, "interfaces")
+
+
 def run():
     """Checks a program."""
+    parts = sorted({part_of(check) for check in recorded_checks(None, None)})
     parser = argparse.ArgumentParser(prog="run", description="Checks what a program owes to the releases before it.")
-    parser.add_argument("program", type=existing, help="the starling program to check")
+    parser.add_argument("program", type=existing, nargs="?", help="the starling program to check")
     parser.add_argument("--modules", type=existing, help="the folder with its built Swift modules: checks the client library, too")
-    parser.add_argument(
-        "--old-program",
-        type=existing,
-        action="append",
-        default=[],
-        help="a released program: its servers are replaced one by one; may be repeated",
-    )
-    parser.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--old-program", type=existing, action="append", help="only a rolling upgrade from this program; may be repeated")
+    choice.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
+    choice.add_argument("--part", choices=parts, metavar="NAME", help="only this part, one check at a time")
+    choice.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
     arguments = parser.parse_args()
+    if arguments.list_parts:
+        print("\n".join(parts))
+        return
+    if not arguments.program:
+        parser.error("name the starling program")
     # A script's background process ignores Ctrl-C, and all programs that are started here would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    releases = recorded.releases()
-    checks = [check for release in releases for check in surface_checks(arguments.program, release)]
-    checks += [queue_check(arguments.program, release) for release in releases if (recorded.HERE / release / packages.PACKED).exists()]
-    checks += data_checks(arguments.program)
-    if arguments.modules:
-        checks += [library_check(arguments.modules, release) for release in releases]
-    checks += [upgrade_check(arguments.program, old) for old in arguments.old_program]
-    chosen = [check for check in checks if arguments.only in check.file]
+    upgrades = [upgrade_check(arguments.program, old) for old in arguments.old_program or []]
+    checks = upgrades or recorded_checks(arguments.program, arguments.modules)
+    chosen = [check for check in checks if arguments.only in check.file and arguments.part in (None, part_of(check))]
     if not chosen:
         parser.error(f"--only: there is no recording with {arguments.only} in its name")
+    if not arguments.modules and "library" in map(part_of, chosen):
+        print("SKIPPED library: it needs --modules")
+        chosen = [check for check in chosen if part_of(check) != "library"]
     runner = Runner(Ordered.read())
-    runner.run(chosen)
-    print(f"{runner.passed} passed, {runner.failed} failed")
-    sys.exit(1 if runner.failed else 0)
+    runner.run(chosen, 1 if arguments.part else 2)
+    finish(runner.passed, runner.failed)
 
 
 def queue_check(path, release):
@@ -151,7 +169,7 @@ def record():
     for name in arguments.only or parts:
         with tempfile.TemporaryDirectory(prefix="recording-", ignore_cleanup_errors=True) as folder:
             try:
-                parts[name](arguments.release, program_in(Path(folder), arguments.program), Path(folder))
+                parts[name](arguments.release, Program(arguments.program, Path(folder, "home"), has_video=True), Path(folder))
             except Failed as problem:
                 sys.exit(f"record: {name}: {problem}")
         print(f"recorded {name}", flush=True)

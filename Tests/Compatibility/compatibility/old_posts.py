@@ -3,7 +3,9 @@
 import time
 from collections.abc import Iterator
 
-from .cluster import STARTING, Cluster, Failed
+from servers import PATIENCE, Failed
+
+from .cluster import Cluster
 from .comparison import Difference, differences
 from .filling import Filling
 
@@ -19,7 +21,7 @@ def move_to_disk(filling: Filling) -> None:
     cluster.start(options=SMALL)
     cluster.wait()
     logs = [cluster.folder / f"{name}.log" for name in cluster.names]
-    deadline = time.monotonic() + STARTING
+    deadline = time.monotonic() + PATIENCE
     # The second move follows a snapshot that needs the file.
     while any(log.read_text().count("to the tuple file in") < 2 for log in logs):
         if time.monotonic() > deadline:

@@ -12,10 +12,13 @@ import shutil
 import subprocess
 import sys
 import tarfile
+from functools import cache
 from pathlib import Path
 
+from servers import Failed
+
 from . import recorded
-from .cluster import ANSWERING, Cluster, Failed
+from .cluster import ANSWERING, Cluster
 from .comparison import GONE, Difference, differences
 
 ROOT = recorded.HERE.parent.parent
@@ -57,6 +60,7 @@ def unpack(release, folder):
 # Their interfaces
 
 
+@cache
 def python_surface(root):
     """Returns the interface of the Python package below a folder, by full names."""
     command = [sys.executable, Path(__file__).with_name("python_surface.py")]
@@ -157,8 +161,8 @@ def compare_declarations(was, now):
 
 
 def environment(root, variables):
-    """The same variables for a process that imports the Python package below a folder, and leaves nothing there."""
-    return {**variables, "PYTHONPATH": str(root / "Clients/python"), "PYTHONDONTWRITEBYTECODE": "1"}
+    """The same variables for a process that imports the Python package below a folder."""
+    return {**variables, "PYTHONPATH": str(root / "Clients/python")}
 
 
 def results(language, programs, packages, cluster):

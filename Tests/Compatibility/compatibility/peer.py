@@ -16,8 +16,10 @@ from pathlib import Path
 from typing import Any, NamedTuple, Self
 from urllib.parse import parse_qs, urlsplit
 
+from servers import Failed
+
 from .clock import Clock
-from .cluster import Cluster, Failed
+from .cluster import Cluster
 
 SITE = "https://blog.example"
 HOSTS = ("b.example", "c.example", "relay.example", "lists.example", "push.example")

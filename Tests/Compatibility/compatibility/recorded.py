@@ -35,12 +35,15 @@ def write(path, value):
     """Puts the value into a file below this folder, and makes the folders that it needs."""
     file = HERE / path
     file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(text(value) + "\n", encoding="utf-8")
+    content = (text(value) + "\n").encode()
+    # The format xz stores no time or name, so the same value gives the same bytes.
+    file.write_bytes(lzma.compress(content) if file.suffix == ".xz" else content)
 
 
 def read(path):
     """The value of a file below this folder."""
-    return json.loads((HERE / path).read_text(encoding="utf-8"))
+    file = HERE / path
+    return json.loads(lzma.decompress(file.read_bytes()) if file.suffix == ".xz" else file.read_bytes())
 
 
 def write_lines(path, lines):

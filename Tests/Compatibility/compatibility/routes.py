@@ -6,6 +6,7 @@ import urllib.parse
 from . import recorded
 from .cluster import Cluster
 from .comparison import differences, without
+from .once import once
 from .shapes import misfits, shape
 
 PASSWORD = "a long password"
@@ -59,7 +60,8 @@ class Visitor:
 def visits(program, folder, routes):
     """Goes through all routes, and those last that sign out."""
     with Cluster(folder, program) as cluster:
-        cluster.run()
+        # Each refused sign-in costs a hash.
+        cluster.run("--password-rounds", "10")
         visitor = Visitor(cluster)
         for route in sorted(routes, key=lambda route: (route.endswith(("/logout", "DELETE /api/starling/keys", "/revoke")), route)):
             yield route, visitor.visit(route)
@@ -80,6 +82,7 @@ def check(release, program, folder):
 # The description of the API, for programs that make programs from it.
 
 
+@once
 def description(program, folder):
     """OpenAPI without what it says for people."""
     with Cluster(folder, program) as cluster:

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
-from .cluster import Failed
+from servers import Failed
 
 # Seconds after which a check that has found something looks no further: of a program that does not answer, each question takes long.
 TIME_LIMIT = 90
@@ -32,9 +32,9 @@ class Runner:
         self.ordered, self.passed, self.failed = ordered, 0, 0
         self.speaking = threading.Lock()
 
-    def run(self, checks):
-        """Runs two at once: they begin in this order."""
-        with ThreadPoolExecutor(2) as pool:
+    def run(self, checks, at_once=1):
+        """The checks begin in this order."""
+        with ThreadPoolExecutor(at_once) as pool:
             list(pool.map(self.check, checks))
 
     def check(self, check):

@@ -6,15 +6,15 @@ import signal
 import tarfile
 import time
 
+from servers import RECORDED_PORTS, Failed
+
 from . import old_posts, recorded
-from .cluster import Cluster, Failed
+from .cluster import Cluster
 from .comparison import differences, without
 from .filling import Filling
 from .ordered import Ordered
 
 SETS = ("stopped", "killed", "first-second")
-# Each set has a hundred ports of its own, because the stored configuration names them. So two sets can be checked at the same time.
-PORTS = range(20_000, 25_000, 100)
 # Members with the number of a notification. These are smaller than in aa2d04d7, whose numbers stay valid.
 NUMBERS = {"id", "group_key", "most_recent_notification_id", "page_max_id", "page_min_id"}
 # Spaces to which a server adds what dc5fc9c did not keep there, some seconds after its start.
@@ -121,13 +121,13 @@ def reopen(cluster, options=()):
 
 def check_answers(name, cluster):
     """Yields the answers that differ from the recorded ones, and damaged files."""
-    known, ordered = recorded.read(f"data/{name}.json"), Ordered.read()
+    known, ordered = recorded.read(f"data/{name}.json.xz"), Ordered.read()
     for number, question in enumerate(known["questions"]):
         settled = time.monotonic() + SETTLING
         while True:
             now = answer(cluster, question, known["keys"], number)
             found = list(differences(told(name, question["answer"]), told(name, now), question["name"]))
-            if ordered.are_exactly(f"data/{name}.json", question["name"], found) or time.monotonic() > settled:
+            if ordered.are_exactly(f"data/{name}.json.xz", question["name"], found) or time.monotonic() > settled:
                 break
             time.sleep(0.2)
         yield from found
@@ -148,7 +148,7 @@ def record(release, kind, program, folder):
             cluster.kill()
         if make is filled:
             old_posts.require_files(cluster)
-    recorded.write(f"data/{release}-{kind}.json", {"keys": keys, "questions": questions})
+    recorded.write(f"data/{release}-{kind}.json.xz", {"keys": keys, "questions": questions})
     pack(f"{release}-{kind}", folder)
 
 
@@ -184,9 +184,9 @@ def without_sentence(found):
 
 
 def unused_port():
-    """The first of a hundred ports that no recorded set has."""
+    """The first of a hundred ports that no recorded set has. A set names its ports, and two sets may be checked at once."""
     used = {first_port(file) for file in (recorded.HERE / "data").glob("*.tar.xz")}
-    return next(port for port in PORTS if port not in used)
+    return next(port for port in RECORDED_PORTS if port not in used)
 
 
 def first_port(file):

@@ -8,9 +8,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from servers import Program
+
 from . import community, federating, queues, recorded, stored
 from .clock import Clock
-from .cluster import Cluster, Program
+from .cluster import Cluster
 from .comparison import Difference, differences
 from .filling import Filling
 from .mail_server import MailServer
@@ -33,12 +35,12 @@ def record(release: str, kind: str, program: Program, folder: Path) -> None:
     stored.pack(name, folder)
     again = folder / "again"
     with restarted(name, known, Program(program.path, again / "home"), again) as (peer, mail):
-        recorded.write(f"data/{name}.json", known | {"after the start": resume(name, known, peer, mail)})
+        recorded.write(f"data/{name}.json.xz", known | {"after the start": resume(name, known, peer, mail)})
 
 
 def check(name: str, program: Program, folder: Path) -> Iterator[Difference]:
     """Yields the answers that differ from those of the set's own program, and the work that is done differently."""
-    known = recorded.read(f"data/{name}.json")
+    known = recorded.read(f"data/{name}.json.xz")
     with restarted(name, known, program, folder) as (peer, mail):
         yield from stored.check_answers(name, peer.cluster)
         yield from differences(known["after the start"], resume(name, known, peer, mail), "after the start")
@@ -48,6 +50,7 @@ def check(name: str, program: Program, folder: Path) -> Iterator[Difference]:
 def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) -> Iterator[tuple[Peer, MailServer]]:
     """Runs a program on a copy of a set, beside the mocks of the other hosts."""
     recorded.unpack(f"data/{name}.tar.xz", folder)
+    program.has_video = name.endswith("community")
     clock = Clock(program)
     clock.move(known["time"] + DOWNTIME - clock.now())
     cluster = Cluster(folder, program)

@@ -82,7 +82,8 @@ def replace_servers(cluster, clients, program):
         # The leader last.
         for name in reversed(cluster.names):
             cluster.stop(name)
-            cluster.start(name, program=program)
+            cluster.servers[name].program = program
+            cluster.start(name)
             cluster.wait(name)
             clients.read()
     finally:

@@ -6,12 +6,13 @@ import json
 import unittest
 
 from compatibility import help, recorded
-from compatibility.cluster import Failed
 from compatibility.comparison import GONE, Difference, differences
 from compatibility.metrics import series
 from compatibility.ordered import Ordered
 from compatibility.runner import Check, Runner
 from compatibility.stored import first_port, formerly, told, unused_port, without_sentence
+
+from servers import Failed
 
 
 def ran(check, ordered=()):

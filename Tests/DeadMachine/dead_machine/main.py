@@ -2,13 +2,14 @@
 
 import argparse
 import subprocess
-import sys
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from playwright.sync_api import Error as BrowserError
+
+from servers import Failed, finish
 
 from . import chromium, firefox, programs
 from .site import Site
@@ -51,7 +52,7 @@ def check(case: Case, site: Site) -> list[str]:
         site.choose_victim(role)
         try:
             seconds = case.measure(site)
-        except (AssertionError, TimeoutError, BrowserError, subprocess.TimeoutExpired) as error:
+        except (AssertionError, Failed, TimeoutError, BrowserError, subprocess.TimeoutExpired) as error:
             cells.append("failed")
             problems.append(f"{case.name} ({role}): {error}")
             continue
@@ -79,7 +80,9 @@ def main() -> None:
     site = Site(arguments.program.resolve())
     print_row("the dead machine is a", *ROLES, "limit")
     problems = [problem for case in cases for problem in check(case, site)]
-    sys.exit("\n".join(problems) or None)
+    for problem in problems:
+        print(problem)
+    finish(len(cases) * len(ROLES) - len(problems), len(problems))
 
 
 main()

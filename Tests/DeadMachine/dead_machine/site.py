@@ -3,13 +3,13 @@
 import ctypes
 import os
 import subprocess
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import requests
 
+import servers
 from browsing import PASSWORD
 from network import Network, run
 
@@ -25,11 +25,8 @@ PATIENCE = int(os.environ.get("PATIENCE", "30"))
 
 
 def wait_until(condition: Callable[[], object], what: str, seconds: float = 90) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited {seconds} s until {what}")
-        time.sleep(0.05)
+    """The pause is fixed, because some of these waits are measured."""
+    servers.wait_until(condition, what, seconds, pause=0.05)
 
 
 class Site:
@@ -46,9 +43,7 @@ class Site:
         self.become_visitor()
         self.names = NameServer(NAME)
         self.start_servers()
-        files = {"STARLING_CLIENT_FILE": f"{FOLDER}/plan/client.json", "STARLING_OPERATOR_FILE": f"{FOLDER}/plan/operator.json"}
-        create = [str(program), "admin", "user", "create", "ada", "--role", "admin"]
-        subprocess.run(create, input=PASSWORD + "\n", text=True, env=os.environ | files, check=True, stdout=subprocess.DEVNULL)
+        self.cluster.operate("admin", "user", "create", "ada", "--role", "admin", given=PASSWORD + "\n")
         self.token: str = self.ask("a", "/api/starling/keys", {"name": "ada", "password": PASSWORD}).json()["token"]
 
     def become_visitor(self) -> None:
@@ -69,13 +64,12 @@ class Site:
         run(*request.split(), "-addext", f"subjectAltName={names}", "-keyout", KEY, "-out", CERTIFICATE)
         # The command line trusts only the system's authorities. No other process sees this mount.
         run("mount", "--bind", CERTIFICATE, "/etc/ssl/certs/ca-certificates.crt")
-        servers = ",".join(f"{machine}={self.network.address(machine)}:7440" for machine in MACHINES)
-        run(self.program, "cluster", "plan", "--servers", servers, "--out", FOLDER / "plan")
-        for machine in MACHINES:
-            options = f"--name {machine} --data {FOLDER}/{machine} --plan {FOLDER}/plan/{machine}.plan.json --open --password-rounds 10"
-            options += f" --http *:443 --public-address {ADDRESS} --web-certificate {CERTIFICATE} --web-certificate-key {KEY}"
-            with (FOLDER / f"{machine}.log").open("w") as log:
-                subprocess.Popen(self.network.words(machine, [self.program, "serve", *options.split()]), stdout=log, stderr=log)
+        addresses = {machine: (self.network.address(machine), 7440) for machine in MACHINES}
+        self.cluster = servers.Cluster(servers.Program(self.program, FOLDER), FOLDER, addresses=addresses)
+        options = f"--open --password-rounds 10 --http *:443 --public-address {ADDRESS}"
+        for machine, server in self.cluster.servers.items():
+            server.prefix = self.network.words(machine, [])
+            server.start(*options.split(), "--web-certificate", CERTIFICATE, "--web-certificate-key", KEY)
         wait_until(self.leader, "the servers are ready")
 
     def ask(self, machine: str, path: str, form: dict[str, str] | None = None, **headers: str) -> requests.Response:
@@ -95,10 +89,7 @@ class Site:
     def choose_victim(self, role: str) -> None:
         """Revives the last victim. The next one gets the first A record, so that clients use it, and try it first after its death."""
         self.filter("ACCEPT")
-        deadline = time.monotonic() + 90
-        while not (leader := self.leader()):
-            assert time.monotonic() < deadline, "the cluster does not recover"
-            time.sleep(0.2)
+        leader = servers.wait_until(self.leader, "the cluster has recovered", 90, pause=0.2)
         self.victim = next(machine for machine in MACHINES if (machine == leader) == (role == "leader"))
         self.names.addresses = [self.network.address(machine) for machine in (self.victim, *self.survivors)]
 

@@ -1,10 +1,10 @@
 """The table of settings, held against the program."""
 
 import json
-import os
 import re
-import subprocess
 import tempfile
+
+from servers import Program
 
 from .pages import ROOT
 
@@ -18,11 +18,7 @@ WITHOUT_FLAG = ("token", "setup-secret", "cluster-secret", "former-cluster-secre
 def differences(program):
     """Yields what the page says otherwise than the program."""
     with tempfile.TemporaryDirectory() as home:
-        environment = {key: value for key, value in os.environ.items() if not key.startswith(("STARLING_", "XDG_"))} | {"HOME": home}
-
-        def said(*arguments):
-            return subprocess.run([program, *arguments], env=environment, capture_output=True, text=True, check=True).stdout
-
+        said = Program(program, home).must
         there = {setting["setting"]: setting["value"] or "" for setting in json.loads(said("config", "show", "--json"))["settings"]}
         flags = set(re.findall(r"--(?:no-)?([a-z-]+)", "".join(said(command, "--help") for command in TAKERS)))
     told = dict(re.findall(r"^\| `([a-z-]+)` \| (.*?) ?\| ", PAGE.read_text(encoding="utf-8"), re.MULTILINE))

@@ -2,14 +2,14 @@
 
 import contextlib
 import os
-import random
 import re
-import signal
-import socket
 import subprocess
 import sys
-import time
+import tempfile
+from functools import cache
 from pathlib import Path
+
+from servers import Failed, Ports, Process, Program, start_demo, tail
 
 from .pages import ROOT, blocks, wrong_outputs
 
@@ -17,9 +17,8 @@ from .pages import ROOT, blocks, wrong_outputs
 STARTING, RUNNING, STOPPING = 180, 600, 15
 # The seconds in which a silent command may still fail.
 QUIET = 2
-HOSTS = ("127.0.0.1", *(f"127.0.1.{number}" for number in range(1, 5)))
-# The lowest of the ports that the manual names.
-FIRST = 7440
+# The lowest of the ports that the manual names, and the number of hundreds that they span.
+FIRST, BLOCKS = 7440, 6
 
 BEGIN = r"""
 set -euo pipefail
@@ -31,75 +30,54 @@ started() { # LOG SECONDS: waits until what was just started says something, so 
 """
 
 
-class Trial:
-    """A home directory, ports and a demo for one page."""
+class Trial(contextlib.ExitStack):
+    """A home directory, ports and a demo for one page. They last until the end of a `with` block."""
 
-    def __init__(self, program, folder):
-        self.program, self.folder, self.home = Path(program).resolve(), Path(folder), Path(folder) / "home"
-        self.port = free_ports()
+    def __init__(self, program):
+        super().__init__()
+        self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="manual-", ignore_cleanup_errors=True)))
+        self.program = Program(program, self.folder / "home")
+        self.port = self.enter_context(Ports(blocks=BLOCKS)).first
         tools, work = self.folder / "bin", self.folder / "work"
-        for new in (self.home, tools, work):
+        for new in (tools, work):
             new.mkdir()
         # As in a checkout.
         (work / "Examples").symlink_to(ROOT / "Examples")
         # As `npm install` of a checkout leaves it.
         (work / "node_modules").mkdir()
         (work / "node_modules/starling").symlink_to(ROOT)
-        (tools / "starling").symlink_to(self.program)
+        (tools / "starling").symlink_to(self.program.path)
         # One that has pyzmq, whichever runs this.
         (tools / "python3").symlink_to(python())
-        kept = {key: value for key, value in os.environ.items() if not key.startswith(("STARLING_", "XDG_"))}
-        self.environment = kept | {
-            "HOME": str(self.home),
+        self.program.environment |= {
             "PATH": f"{tools}:{os.environ['PATH']}",
             "PYTHONPATH": f"{ROOT / 'Clients/python'}:{ROOT / 'Examples/python'}",
             "PYTHONUNBUFFERED": "1",
-            "PYTHONDONTWRITEBYTECODE": "1",
-            "LC_ALL": "C.UTF-8",
             "STARLING_REQUEST_TIMEOUT": "60",
         }
 
-    def start(self, *command, log):
-        """In a group of processes of its own, which ends as one."""
-        with Path(log).open("wb") as file:
-            return subprocess.Popen(
-                command,
-                env=self.environment,
-                cwd=self.folder / "work",
-                stdin=subprocess.DEVNULL,
-                stdout=file,
-                stderr=subprocess.STDOUT,
-                start_new_session=True,
-            )
+    def start_demo(self):
+        return self.enter_context(start_demo(self.program, self.port, self.folder / "demo.log"))
 
     def run(self, page):
         """Returns what went wrong, or nothing."""
-        log = self.folder / "demo.log"
-        demo = self.start("starling", "demo", "--no-load", "--port-base", str(self.port), log=log)
         try:
-            # The demo saves how to reach it once all of its servers are ready.
-            saved, deadline = self.home / ".config/starling/context.json", time.monotonic() + STARTING
-            while not saved.exists():
-                if demo.poll() is not None:
-                    return f"the demo did not start: {tail(log)}"
-                if time.monotonic() > deadline:
-                    return f"[timed out] the demo did not start: {tail(log)}"
-                time.sleep(0.1)
-            return self.play(page)
-        finally:
-            end(demo)
+            self.start_demo()
+        except Failed as problem:
+            return str(problem)
+        return self.play(page)
 
     def play(self, page):
         """Runs the page's blocks as one script."""
         script, log = self.folder / "script", self.folder / "page.log"
         script.write_text(BEGIN + "".join(self.piece(block) for block in blocks(page) if block.runs), encoding="utf-8")
-        process = self.start("bash", str(script), log=log)
+        process = Process(["bash", script], log, env=self.program.environment, cwd=self.folder / "work", start_new_session=True)
         try:
             status = process.wait(RUNNING)
         except subprocess.TimeoutExpired:
             return f"not done after {RUNNING} s: {tail(log)}"
         finally:
-            end(process)
+            process.stop_group(STOPPING)
         answers = log.read_text(errors="replace").split("\n== ")
         if status:
             return f"exit code {status} at {answers[-1].splitlines()[0]}: {tail(log)}"
@@ -132,7 +110,7 @@ class Trial:
         """The program beside ours that was built of just this text."""
         for source in (ROOT / "Examples").glob("*/main.swift"):
             if source.read_text(encoding="utf-8") == text:
-                return self.program.parent / source.parent.name
+                return self.program.path.parent / source.parent.name
         return "echo 'no main.swift in Examples is this program' && exit 1"
 
     def here(self, text):
@@ -141,46 +119,10 @@ class Trial:
         return re.sub(r"(: ?)(7[45]\d\d|80[01]\d)\b", lambda found: f"{found[1]}{int(found[2]) - FIRST + self.port}", text)
 
 
-def end(process):
-    """With all that it started."""
-    deadline = time.monotonic() + STOPPING
-    with contextlib.suppress(ProcessLookupError):
-        os.killpg(process.pid, signal.SIGTERM)
-        while time.monotonic() < deadline:
-            process.poll()
-            os.killpg(process.pid, 0)
-            time.sleep(0.05)
-        os.killpg(process.pid, signal.SIGKILL)
-    process.wait()
-
-
-def tail(log):
-    """The end of what was said."""
-    return "\n".join(log.read_text(errors="replace").strip().splitlines()[-25:])
-
-
+@cache
 def python():
     """One that can speak with servers natively."""
     for path in dict.fromkeys((sys.executable, "/usr/bin/python3")):
         if not subprocess.run([path, "-c", "import zmq"], capture_output=True).returncode:
             return path
     sys.exit("pyzmq is missing: script/bootstrap test installs it")
-
-
-def free_ports():
-    """The first of a thousand ports, of which those that clusters need are free."""
-    for first in random.sample(range(20_000, 31_000, 1_000), 11):
-        if all(is_free(host, first + place) for host in HOSTS for place in (*range(50), *range(100, 150), 561, 562, 571)):
-            return first
-    sys.exit("no ports are free")
-
-
-def is_free(host, port):
-    """Whether one could listen there."""
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind((host, port))
-        except OSError:
-            return False
-        return True

@@ -9,8 +9,10 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from servers import Server, wait_until
+
 from .certificates import Identity, authority, issue
-from .programs import HOST, TIMEOUT, Server, attempt, plan_cluster, run, wait_until
+from .programs import HOST, TIMEOUT, attempt, plan_cluster, restart, run
 
 # Each client takes an address and the file of the only authority that it trusts. It returns the page, or its error.
 Client = Callable[[str, Path], str]
@@ -88,7 +90,7 @@ def visit(server: Server, kind: str, client: Client, refusal: str) -> None:
     own = issue(kind, middle)
     chain = Identity(server.folder / "chain.pem", own.key)
     chain.certificate.write_text(own.certificate.read_text() + middle.certificate.read_text())
-    server.start("--web-certificate", chain.certificate, "--web-certificate-key", chain.key)
+    restart(server, "--web-certificate", chain.certificate, "--web-certificate-key", chain.key)
     server.wait_until_ready()
     url = f"https://{HOST}:{server.web_port}/about"
     page = client(url, root.certificate)
@@ -102,4 +104,4 @@ def checks(program: Path) -> Iterator[tuple[str, Callable[[], None]]]:
     for kind in ("P-256", "RSA-2048"):
         for name, (client, refusal) in CLIENTS.items():
             yield f"clients: {name} verifies {kind}", partial(visit, server, kind, client, refusal)
-    server.stop()
+    server.kill()

@@ -7,9 +7,11 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from servers import Server, wait_until
+
 from .certificates import Identity, authority, issue
 from .key_table import ROWS, WORKS, Row
-from .programs import HOST, TIMEOUT, Server, attempt, member_name, plan_cluster, wait_until
+from .programs import HOST, TIMEOUT, attempt, member_name, plan_cluster, restart
 
 RELOADED, KEPT = "was reloaded", "in use: "
 
@@ -19,25 +21,25 @@ def require_refusal(text: str, file: Path, reason: str) -> None:
 
 
 def require_refused_start(server: Server, file: Path, reason: str) -> None:
-    wait_until(lambda: server.has_ended() or "page at" in server.log, "the server starts or ends")
-    assert server.has_ended(), f"the server has started: {server.log}"
-    assert server.process and server.process.returncode == 1, server.log
-    require_refusal(server.log, file, reason)
+    wait_until(lambda: server.has_ended() or "page at" in server.output(), "the server starts or ends")
+    assert server.has_ended(), f"the server has started: {server.output()}"
+    assert server.process and server.process.returncode == 1, server.output()
+    require_refusal(server.output(), file, reason)
 
 
 def renew(server: Server, replace: Callable[[], None], file: Path, reason: str, nudge: Callable[[], object] = lambda: None) -> None:
     """Replaces files of a running server, and waits until it has taken or refused them."""
-    known = len(server.log)
+    known = len(server.output())
     replace()
 
     def is_decided() -> bool:
         nudge()
         # A server that looks between two replacements refuses the files for another reason, and reads them again.
-        lines = server.log[known:].splitlines()
+        lines = server.output()[known:].splitlines()
         return any(RELOADED in line or (reason and KEPT in line and str(file) in line and reason in line) for line in lines)
 
     wait_until(is_decided, f"the server takes the new files, or refuses {file} for '{reason}'")
-    assert reason == WORKS or RELOADED not in server.log[known:], f"the server has taken the files: {server.log}"
+    assert reason == WORKS or RELOADED not in server.output()[known:], f"the server has taken the files: {server.output()}"
 
 
 class Pair:
@@ -52,25 +54,25 @@ class Pair:
         issue("P-256", authority("P-256"), member_name(self.b)).copy_to(Identity(folder / "b.cert.pem", folder / "b.key.pem"))
 
     def stop(self) -> None:
-        self.a.stop()
-        self.b.stop()
+        self.a.kill()
+        self.b.kill()
 
     def reconnect(self) -> None:
-        self.b.start("--transport", "http")
+        restart(self.b, "--transport", "http")
         self.b.wait_until_ready()
 
     def check(self, identity: Identity, issuer: Identity, file: Path, reason: str) -> None:
         self.trusted.write_text(authority("P-256").certificate.read_text() + issuer.certificate.read_text())
         identity.copy_to(self.own)
-        self.a.start("--transport", "http")
+        restart(self.a, "--transport", "http")
         if reason == WORKS:
             self.reconnect()
-            self.a.stop()
+            self.a.kill()
         else:
             require_refused_start(self.a, file, reason)
         self.good.copy_to(self.own)
-        self.a.start("--transport", "http")
-        wait_until(lambda: "page at" in self.a.log, "the server starts with a good certificate")
+        restart(self.a, "--transport", "http")
+        wait_until(lambda: "page at" in self.a.output(), "the server starts with a good certificate")
         renew(self.a, partial(identity.copy_to, self.own), file, reason)
         self.reconnect()
 
@@ -93,7 +95,7 @@ def member_with_sha1(pair: Pair) -> None:
 def cert_node(pair: Pair, issuer: Identity, reason: str, culprit: str) -> None:
     folder = Path(tempfile.mkdtemp(dir=".")).absolute()
     issuer.copy_to(Identity(folder / "authority.cert.pem", folder / "authority.key.pem"))
-    done = attempt(pair.a.program, "cert", "node", "--authority", folder, "--plan", pair.a.plan, "--out", folder / "out")
+    done = attempt(pair.a.program.path, "cert", "node", "--authority", folder, "--plan", pair.a.plan, "--out", folder / "out")
     made = Identity(folder / "out/a.cert.pem", folder / "out/a.key.pem")
     assert done.returncode == (0 if reason == WORKS else 1), done.stdout
     if reason == WORKS:
@@ -122,17 +124,17 @@ def web(server: Server, transport: str, row: Row, digest: str | None = None) -> 
     options = ["--transport", transport, "--web-certificate", own.certificate, "--web-certificate-key", own.key]
     file = own.certificate if digest or row.private == "explicit" else own.key
     identity.copy_to(own)
-    server.start(*options)
+    restart(server, *options)
     if row.private == WORKS:
         server.wait_until_ready()
         assert shown_certificate(server) == made.certificate.read_text()
         if row.warning:
-            wait_until(lambda: row.warning in server.log, f"the log warns of {row.warning}")
-        server.stop()
+            wait_until(lambda: row.warning in server.output(), f"the log warns of {row.warning}")
+        server.kill()
     else:
         require_refused_start(server, file, row.private)
     good.copy_to(own)
-    server.start(*options)
+    restart(server, *options)
     server.wait_until_ready()
     # Only a new connection makes the server look at the files.
     renew(server, partial(identity.copy_to, own), file, row.private, partial(shown_certificate, server))
@@ -157,4 +159,4 @@ def checks(program: Path) -> Iterator[tuple[str, Callable[[], None]]]:
         for row in ROWS:
             yield f"keys: pages with {row}, over {transport}", partial(web, server, transport, row)
         yield f"keys: pages with SHA-1, over {transport}", partial(web, server, transport, Row("P-256", "SHA-1"), "sha1")
-        server.stop()
+        server.kill()

@@ -6,6 +6,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from servers import Failed, finish
+
 from . import clients, keys, scans
 from .programs import run
 
@@ -27,11 +29,10 @@ def main() -> None:
                 check()
                 passed += 1
                 print(f"ok      {name}", flush=True)
-            except (AssertionError, OSError) as error:
+            except (AssertionError, Failed, OSError) as error:
                 failed += 1
                 print(f"FAILED  {name}: {error}", flush=True)
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed or not passed else 0)
+    finish(passed, failed)
 
 
 main()

@@ -5,10 +5,12 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from servers import wait_until
+
 from .certificates import authority, issue
 from .configurations import TEXTS, configuration
 from .keys import Pair
-from .programs import attempt, wait_until
+from .programs import attempt, restart
 from .scanner import ADDRESS, scan
 
 KINDS = ("P-256", "RSA-2048")
@@ -36,8 +38,8 @@ def both_ports(pair: Pair, kind: str, settings: str) -> None:
     issue(kind, authority("P-256"), pair.name).copy_to(pair.own)
     web = issue(kind, authority("P-256"))
     pages = ["--web-certificate", web.certificate, "--web-certificate-key", web.key]
-    pair.a.start("--transport", "http", *pages, OPENSSL_CONF=configuration(settings))
-    pair.b.start("--transport", "http", OPENSSL_CONF=configuration(settings))
+    restart(pair.a, "--transport", "http", *pages, OPENSSL_CONF=configuration(settings))
+    restart(pair.b, "--transport", "http", OPENSSL_CONF=configuration(settings))
     pair.a.wait_until_ready()
     for port, protocols in ((pair.a.web_port, {"tls1.2", "tls1.3"}), (pair.a.peer_port, {"tls1.3"})):
         found = scan(port)

@@ -4,56 +4,45 @@ import contextlib
 import json
 import shutil
 import subprocess
-import tempfile
-import time
 import urllib.request
+import uuid
 
-from ..trial import STARTING, STOPPING, Trial, tail
+from servers import Process, wait_until
+
+from ..trial import Trial
 
 
 def wait(what, condition):
     """Returns the condition's first true value."""
-    deadline = time.monotonic() + STARTING
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"[timed out] waiting for {what}"
-        time.sleep(0.1)
-    return value
+    return wait_until(condition, f"this came: {what}")
 
 
 class Demo(contextlib.ExitStack):
-    """Has its own home directory and ports, because the page's demo has no input."""
+    """Has its own home directory and ports, because the input of the page's demo belongs to another process."""
 
     def __enter__(self):
         with contextlib.ExitStack() as stack:
-            self.trial = Trial(shutil.which("starling"), stack.enter_context(tempfile.TemporaryDirectory(prefix="tutorial-")))
+            self.trial = stack.enter_context(Trial(shutil.which("starling")))
+            self.process = self.trial.start_demo()
+            self.log = self.process.log
             self.push(stack.pop_all())
-        self.process, self.log = self.start("starling", "demo", "--no-load", "--port-base", str(self.trial.port))
-        try:
-            wait("the demo", lambda: self.process.poll() is not None or "Type here" in self.log.read_text())
-            assert self.process.poll() is None, f"the demo did not start: {tail(self.log)}"
-        except BaseException:
-            self.close()
-            raise
         return self
 
     def start(self, *command, **environment):
         """Returns the process and its log. It stays in this process group, so that it ends with the page."""
-        with tempfile.NamedTemporaryFile(dir=self.trial.folder, delete=False) as log:
-            process = subprocess.Popen(
-                command, env=self.trial.environment | environment, cwd=self.trial.folder, stdin=subprocess.PIPE, stdout=log, stderr=log
-            )
-        self.callback(process.wait, 4 * STOPPING)
-        self.callback(process.terminate)
-        return process, self.trial.folder / log.name
+        log = self.trial.folder / f"{uuid.uuid4()}.log"
+        process = Process(command, log, env=self.trial.program.environment | environment, cwd=self.trial.folder)
+        self.callback(process.stop)
+        return process, log
 
     def run(self, *command):
         """Returns the command's output."""
-        return subprocess.check_output(command, env=self.trial.environment, text=True).strip()
+        return subprocess.check_output(command, env=self.trial.program.environment, text=True).strip()
 
     def type(self, line):
         """Types a command, and waits for the demo's response."""
         size = self.log.stat().st_size
-        self.process.stdin.write(f"{line}\n".encode())
+        self.process.stdin.write(f"{line}\n")
         self.process.stdin.flush()
         wait(f"a response to {line!r}", lambda: self.log.stat().st_size > size)
 

@@ -1,0 +1,1 @@
+"""Tests of the package. They need no built program."""
