@@ -68,8 +68,10 @@ package struct TransferFailure: Error, Equatable, Sendable {
             starling_curl_aborted, starling_curl_failed_rewind:
             self.init(.response, "it closed the connection")
         case starling_curl_failed_receive: self.init(.response, "its response broke off")
-        case starling_curl_unknown_protocol, starling_curl_bad_response:
+        case starling_curl_unknown_protocol, starling_curl_bad_response, starling_curl_bad_encoding:
             self = .invalidResponse
+        // Newer versions of libcurl have limits of their own, such as 5,000 headers.
+        case starling_curl_too_large: self.init(.response, "its headers are too many or too long")
         default: self.init(.response, text)
         }
     }

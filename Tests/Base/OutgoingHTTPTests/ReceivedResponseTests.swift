@@ -63,13 +63,24 @@ struct ReceivedResponseTests {
         #expect(failure?.kind == .unanswered)
     }
 
-    @Test("may have large headers, but not endless ones", arguments: ["A: b\r\n", "\r\nHTTP/1.1 103 Early Hints\r\n"])
+    @Test(
+        "may have large headers, but not endless ones",
+        arguments: ["A: \(String(repeating: "b", count: 30))\r\n", "\r\nHTTP/1.1 103 Early Hints\r\n"])
     func largeHeads(line: String) async throws {
         let long = String(repeating: "a", count: 40_000)
         #expect(try await Self.reply("\(Self.ok)A: \(long)\r\n\r\n").header("A") == long)
         let endless = "HTTP/1.1 103 Early Hints\r\n" + String(repeating: line, count: 30_000)
         let failure = OutgoingFailure(.unanswered, "a.example does not answer: its headers have more than 131072 bytes")
         await #expect(throws: failure) { try await Self.reply(endless) }
+    }
+
+    /// The version of libcurl decides whether its limit or ours is reached first.
+    @Test("may not have endless short headers")
+    func manyHeaders() async {
+        let failure = await #expect(throws: OutgoingFailure.self) {
+            try await Self.reply(Self.ok + String(repeating: "A: b\r\n", count: 30_000))
+        }
+        #expect(failure?.description.hasPrefix("a.example does not answer: its headers ") == true, "\(failure as Any)")
     }
 
     @Test("goes to a sink without a limit if it succeeds, and is collected otherwise")

@@ -27,10 +27,12 @@ enum {
     starling_curl_failed_send = 55,
     starling_curl_failed_receive = 56,
     starling_curl_untrusted_certificate = 60,
+    starling_curl_bad_encoding = 61,
     starling_curl_no_tls = 64,
     starling_curl_failed_rewind = 65,
     starling_curl_login_denied = 67,
     starling_curl_bad_authority = 77,
+    starling_curl_too_large = 100,
 };
 
 #endif
