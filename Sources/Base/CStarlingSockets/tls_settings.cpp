@@ -1,5 +1,6 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include <memory>
 #include <optional>
@@ -15,6 +16,7 @@ __attribute__((constructor)) void start_openssl() { OPENSSL_init_crypto(OPENSSL_
 
 /// 112 bits of security: no SHA-1, and no RSA keys of fewer than 2,048 bits.
 constexpr int security_level = 2;
+constexpr int security_bits = 112;
 
 int choose_protocol(SSL *, const unsigned char **chosen, unsigned char *chosen_count, const unsigned char *offers,
                     unsigned offers_count, void *) {
@@ -65,12 +67,20 @@ bool configure(SSL_CTX *context, starling_tls_role role) {
                                    "ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305");
 }
 
+/// Debian 12's OpenSSL applies the security level to the signatures of a server's own chain, but Debian 13's does not.
+bool has_strong_signature(X509 *certificate) {
+    // Nobody relies on the signature of a self-signed certificate.
+    if (X509_get_extension_flags(certificate) & EXFLAG_SS) return true;
+    int bits = 0;
+    return X509_get_signature_info(certificate, nullptr, nullptr, &bits, nullptr) == 1 && bits >= security_bits;
+}
+
 bool add_certificate(SSL_CTX *context, starling_bytes der, bool is_own) {
     if (der.count == 0) return false;
     auto cursor = static_cast<const unsigned char *>(der.start);
     X509 *certificate = d2i_X509(nullptr, &cursor, static_cast<long>(der.count));
-    bool is_added = certificate && (is_own ? SSL_CTX_use_certificate(context, certificate)
-                                           : SSL_CTX_add1_chain_cert(context, certificate)) == 1;
+    bool is_added = certificate && has_strong_signature(certificate) &&
+                    (is_own ? SSL_CTX_use_certificate(context, certificate) : SSL_CTX_add1_chain_cert(context, certificate)) == 1;
     X509_free(certificate);
     return is_added;
 }

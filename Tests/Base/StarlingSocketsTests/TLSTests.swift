@@ -146,7 +146,7 @@ struct TLSTests {
             (["-tls1_2"], "Cipher is ECDHE-ECDSA-AES128-GCM-SHA256"),
             (["-groups", "ffdhe2048:P-256"], "prime256v1"),
             // The server's order counts in TLS 1.2, and P-384 would triple the cost.
-            (["-tls1_2", "-groups", "P-384:P-256"], "Server Temp Key: ECDH, prime256v1"),
+            (["-tls1_2", "-groups", "P-384:P-256"], "Temp Key: ECDH, prime256v1"),
         ])
     func served(_ arguments: [String], _ expected: String) async throws {
         let output = try await talk(to: try Identity().settings(.webServer), arguments)
