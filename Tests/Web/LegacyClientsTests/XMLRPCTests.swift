@@ -80,7 +80,6 @@ struct XMLRPCTests {
             ("<?xml version=\"1.0\" encoding=\"ISO-8859-1\"?><a/>", "the encoding is ISO-8859-1"),
             ("\u{FEFF}<?xml version='1.0' encoding = 'utf-16'?><a/>", "the encoding is utf-16"),
             (String(repeating: "<a>", count: 300), "nested deeper than 200"),
-            ("<a>" + String(repeating: "<b/>", count: 200_001) + "</a>", "more than 200000 elements"),
         ])
     func documents(_ text: String, _ reason: String) {
         let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(Array(text.utf8)) }
@@ -101,6 +100,12 @@ struct XMLRPCTests {
     func mistakes(_ text: String, _ reason: String) {
         let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(Array("\n\(text)".utf8)) }
         #expect(problem?.description.hasPrefix("not XML, in line 2: \(reason)") == true, "\(problem as Any)")
+    }
+
+    /// As an argument of `documents`, the whole text would be printed.
+    @Test("refuses too many elements")
+    func manyElements() {
+        documents("<a>" + String(repeating: "<b/>", count: 200_001) + "</a>", "more than 200000 elements")
     }
 
     @Test("ignores text after the call")
