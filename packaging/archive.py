@@ -42,6 +42,6 @@ def build(program: Program, out: Path) -> Path:
     (tree / "README.txt").write_text(README.format(version=program.version, machine=machine, glibc=glibc), encoding="utf-8")
     archive = out / f"{name}.tar.xz"
     order = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner"]
-    subprocess.run(["tar", "-C", out, *order, "-I", "xz -T0 -3", "-cf", archive, name], check=True)
+    subprocess.run(["tar", "-C", out, *order, "-I", "xz -T0 -1", "-cf", archive, name], check=True)
     shutil.rmtree(tree)
     return archive

@@ -4,11 +4,11 @@ sudo python3 packaging/check_containers.py .build/package/starling_*.deb [contai
 """
 
 import json
-import os
 import re
 import shutil
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable
 from http import HTTPStatus
@@ -20,12 +20,13 @@ import container
 import engine
 import kubectl
 from engine import podman, wait
-from machines import isolate, require
+from isolation import SCRATCH, is_isolated, isolate
+from machines import require
 from visitor import PASSWORD, Visitor
 
 MANUAL = "docs/administration/compose-and-kubernetes.md"
 # The operator's folder, with the shipped files.
-FOLDER = engine.SCRATCH / "operator"
+FOLDER = SCRATCH / "operator"
 # The owner of the volumes under one build of the image of 0.2.0.
 FORMER_USER = "996:996"
 FORMER_BACKUPS = "/var/lib/starling/backups"
@@ -44,6 +45,11 @@ BLOCKS = blocks(MANUAL) | blocks("docs/administration/archive-and-container.md")
 untried = set(BLOCKS)
 
 
+def part_of(commands: str) -> str:
+    """The part of this check that has to run a block."""
+    return "kubernetes" if "kubectl" in commands else "compose" if "docker compose" in commands else "container"
+
+
 def block(heading: str, number: int = 0) -> str:
     untried.discard((heading, number))
     return BLOCKS[heading, number]
@@ -52,7 +58,7 @@ def block(heading: str, number: int = 0) -> str:
 def shell(commands: str, typed: str = "") -> str:
     """Runs commands in the operator's folder, and returns their output and errors."""
     # Unlike a pipe, a file does not make this wait for the processes that podman leaves running.
-    log = engine.SCRATCH / "commands.log"
+    log = SCRATCH / "commands.log"
     with log.open("w", encoding="utf-8") as output:
         command = ["timeout", "600", "bash", "-eo", "pipefail", "-c", commands]
         result = subprocess.run(command, cwd=FOLDER, input=typed, check=False, text=True, stdout=output, stderr=output)
@@ -128,6 +134,7 @@ def require_links(servers: list[Visitor]) -> None:
 
 
 def check_compose() -> None:
+    threading.Thread(target=engine.check_health, daemon=True).start()
     servers = [Visitor(f"localhost:{port}") for port in (7480, 7481, 7482)]
     shell(block("Compose"), typed=PASSWORD)
     shell(block("Compose", 1))
@@ -245,7 +252,7 @@ CHECKS: dict[str, Callable[[], None]] = {"container": check_container, "compose"
 def main() -> None:
     chosen = sys.argv[2:]
     require(len(sys.argv) > 1 and set(chosen) <= set(CHECKS), __doc__)
-    if os.environ.get("STARLING_ISOLATED") != "yes":
+    if not is_isolated():
         container.build(Path(sys.argv[1]))
         isolate()
     engine.start()
@@ -263,7 +270,8 @@ def main() -> None:
         finally:
             engine.clear()
         print(f"  in {time.monotonic() - began:.0f} s", flush=True)
-    require(bool(chosen) or not untried, f"nothing runs these blocks of the manual: {sorted(untried)}")
+        missed = sorted(key for key in untried if part_of(BLOCKS[key]) == name)
+        require(not missed, f"nothing runs these blocks of the manual: {missed}")
 
 
 main()

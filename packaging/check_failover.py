@@ -1,9 +1,8 @@
 """The site's name follows the living machines, in both ways of docs/administration/failover.md.
 
-    sudo python3 packaging/check_failover.py .build/package/starling_*.deb
-    sudo python3 packaging/check_failover.py .build/release/starling floating
+    sudo python3 packaging/check_failover.py .build/package/starling_*.deb [dns] [floating] [upgrade] [ipv6]
 
-A program instead of a package needs no libvips. `dns`, `floating`, `upgrade` or `ipv6` choose parts. See machines.py and internet.py.
+See machines.py and internet.py.
 """
 
 import os
@@ -14,11 +13,10 @@ import sys
 import time
 from pathlib import Path
 
-import debian_package
 from authority import NAME, common_serial, start_authority, wait_for_renewal
-from contents import Program
+from earlier_releases import earlier_program
 from internet import Call, Internet, reconnect, silence, write
-from machines import NETWORK, Machine, expect, join_lines, remove_machines, start_machines
+from machines import NETWORK, Machine, expect, join_lines, start_machines
 
 # New connections must be normal this many seconds after a machine has fallen silent.
 LIMIT = 15
@@ -213,9 +211,8 @@ def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Ma
 # Failovers that an earlier release has set up
 
 
-def install_earlier_program(machine: Machine) -> None:
+def install_earlier_program(machine: Machine, program: Path) -> None:
     """Replaces the package's program by that of 0.2.0, and adds the libraries that it lacks there."""
-    program = subprocess.check_output(["Tests/Compatibility/released-program", "13764c83"], text=True).strip()
     libraries = re.findall(r"=> (/\S+)", subprocess.check_output(["ldd", program], text=True))
     machine.run("rm /usr/bin/starling")
     shutil.copy(program, machine.root / "usr/bin/starling")
@@ -225,10 +222,10 @@ def install_earlier_program(machine: Machine) -> None:
             shutil.copy(library, machine.root / os.path.realpath(Path(library).parent).lstrip("/") / Path(library).name)
 
 
-def upgrade_from_earlier_release(internet: Internet, machines: list[Machine], failover: str) -> None:
+def upgrade_from_earlier_release(internet: Internet, machines: list[Machine], program: Path, failover: str) -> None:
     """Sets the site up with the program of 0.2.0, and then installs the package over it."""
     for machine in machines:
-        install_earlier_program(machine)
+        install_earlier_program(machine, program)
     first, *others = machines
     internet.enter(records(first.run(f"{SITE} {failover} --dry-run")))
     for machine, line in zip(others, join_lines(first.run(f"{SITE} {failover}")), strict=True):
@@ -246,16 +243,18 @@ def cut_off(machine: Machine) -> None:
 
 
 def check_upgrade(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machine) -> None:
+    if not (program := earlier_program("13764c83", "check_failover upgrade")):
+        return
     machines = [a, b, c]
     heal = "ip rule del ipproto 6 sport 7440 blackhole && ip rule del ipproto 6 dport 7440 blackhole"
-    upgrade_from_earlier_release(internet, machines, f"--floating-address {FLOATING}")
+    upgrade_from_earlier_release(internet, machines, program, f"--floating-address {FLOATING}")
     cut_off(lonely := holder(machines))
     lonely.wait(f"! ip address | grep -qF {FLOATING}/")
     holder([machine for machine in machines if machine is not lonely])
     lonely.run(heal)
     reset(machines)
     print("upgrade: the floating address of 0.2.0 leaves a server that is cut off")
-    upgrade_from_earlier_release(internet, machines, "--dns-failover")
+    upgrade_from_earlier_release(internet, machines, program, "--dns-failover")
     internet.expect(f"@{a.address} {NAME}", {a.address, b.address, c.address})
     cut_off(c)
     internet.expect(f"@{a.address} {NAME}", {a.address, b.address})
@@ -290,19 +289,11 @@ def check_ipv6(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machin
     reset([a, b, c])
 
 
-def package(given: Path) -> Path:
-    # The second start of this program, in its namespaces, needs no package.
-    if given.suffix == ".deb" or os.environ.get("STARLING_ISOLATED") == "yes":
-        return given
-    return debian_package.build(Program.at(given), Path(".build/package/without-pictures"), has_pictures=False)
-
-
 def main() -> None:
     parts = {"dns": check_dns, "floating": check_floating, "upgrade": check_upgrade, "ipv6": check_ipv6}
     if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(parts):
         sys.exit(__doc__)
-    downloads = ("unbound", *debian_package.FAILOVER.split(", "))
-    world, *machines = start_machines(package(Path(sys.argv[1])), *downloads, world=9, a=1, b=2, c=3, d=4)
+    world, *machines = start_machines(Path(sys.argv[1]), world=9, a=1, b=2, c=3, d=4)
     # The four certificates that servers order in a row must outlast the longest part.
     start_authority(world, machines, lifetime=300)
     internet = Internet(world, machines)
@@ -310,7 +301,6 @@ def main() -> None:
         machine.run("dpkg -i /root/starling_*.deb")
     for part in sys.argv[2:] or parts:
         parts[part](internet, *machines)
-    remove_machines()
 
 
 main()

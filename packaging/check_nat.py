@@ -9,7 +9,8 @@ import shutil
 import sys
 from pathlib import Path
 
-from machines import NETWORK, Machine, expect, join_lines, remove_machines, run, start_machines
+from isolation import run
+from machines import NETWORK, Machine, expect, join_lines, start_machines
 
 READ = "starling tuple read notes '[null]'"
 WRITE = """starling tuple write notes '["kept"]'"""
@@ -113,7 +114,6 @@ def main() -> None:
     check_move(b, c)
     check_replacement(a, b, spare)
     check_serve(b, spare)
-    remove_machines()
 
 
 main()

@@ -2,15 +2,13 @@
 
 It controls the DNS and the order of the starts, which check_containers.py leaves to podman.
 
-sudo python3 packaging/check_orchestration.py .build/release/starling
+sudo python3 packaging/check_orchestration.py .build/release/starling [kubernetes] [compose]
 """
 
 import itertools
 import json
-import os
 import re
 import secrets
-import shutil
 import signal
 import sys
 import threading
@@ -20,8 +18,9 @@ from http import HTTPStatus
 from pathlib import Path
 
 import workloads
-from machines import isolate, require, run
-from pods import SCRATCH, Network, Pod
+from isolation import is_isolated, isolate, run
+from machines import require
+from pods import Network, Pod
 
 
 def identities(pods: Sequence[Pod]) -> tuple[str, dict[str, str]]:
@@ -189,15 +188,14 @@ def begin(pods: list[Pod]) -> None:
     pods[0].run("starling", "tuple", "write", "notes", '["kept"]')
 
 
-def main() -> None:
-    if os.environ.get("STARLING_ISOLATED") != "yes":
-        isolate()
-    network, secret = Network(Path(sys.argv[1])), secrets.token_hex(32)
+def check_kubernetes(network: Network, secret: str) -> None:
     print("kubernetes.yaml")
     pods = [Pod(network, workload) for workload in workloads.kubernetes(secret)]
     begin(pods)
     check_life(pods)
 
+
+def check_compose(network: Network, secret: str) -> None:
     print("compose.yaml, with one server that grows to three")
     (single,) = (Pod(network, workload) for workload in workloads.compose(STARLING_CLUSTER_SECRET=secret))
     begin([single])
@@ -206,7 +204,16 @@ def main() -> None:
     pods = [single, *(Pod(network, workload) for workload in others)]
     start(pods[::-1])
     check_life(pods)
-    shutil.rmtree(SCRATCH)
+
+
+def main() -> None:
+    parts = {"kubernetes": check_kubernetes, "compose": check_compose}
+    require(len(sys.argv) > 1 and set(sys.argv[2:]) <= set(parts), __doc__)
+    if not is_isolated():
+        isolate()
+    network = Network(Path(sys.argv[1]))
+    for part in sys.argv[2:] or parts:
+        parts[part](network, secrets.token_hex(32))
 
 
 main()

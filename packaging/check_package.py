@@ -1,14 +1,19 @@
-"""Installs the package in clean roots of Debian 12 and 13, runs servers there as people do, and removes it again."""
+"""Installs the package in clean roots of Debian 12 and 13, runs servers there as people do, and removes it again.
+
+sudo python3 packaging/check_package.py .build/package/starling_*.deb [bookworm] [trixie]
+"""
 
 import os
 import re
-import shutil
 import subprocess
+import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 import check_first_steps
-from clean_root import SUITES, CleanRoot, clean_root
+from clean_root import SUITES, UPDATE, CleanRoot, clean_root, minimal, with_dependencies, with_ffmpeg
 from contents import install
+from isolation import machine_namespaces
 
 STORY = """
 set -e
@@ -32,7 +37,6 @@ wait $server
 BOOT = """
 set -e
 mount --make-rprivate /
-mount --bind "$1" "$1"
 mount -t proc proc "$1/proc"
 mount -t sysfs sysfs "$1/sys"
 mount -t cgroup2 cgroup2 "$1/sys/fs/cgroup"
@@ -56,7 +60,6 @@ StandardOutput=append:/check.out
 StandardError=append:/check.out
 ExecStopPost=/bin/systemctl poweroff --force
 """
-NAMESPACES = ("--mount", "--pid", "--net", "--ipc", "--uts", "--cgroup")
 
 
 def run_under_systemd(root: CleanRoot) -> None:
@@ -64,7 +67,7 @@ def run_under_systemd(root: CleanRoot) -> None:
     (root.path / "etc/systemd/system/starling-check.service").write_text(CHECK_UNIT, encoding="utf-8")
     boot = ["bash", "-c", BOOT, "boot", str(root.path.absolute())]
     try:
-        subprocess.run(["unshare", *NAMESPACES, "--fork", "--kill-child", *boot], timeout=600, check=False, capture_output=True)
+        subprocess.run([*machine_namespaces(root.path.parent, "machine"), *boot], timeout=600, check=False, capture_output=True)
     except subprocess.TimeoutExpired:
         print("systemd did not end within ten minutes")
     said = root.text("check.out")
@@ -82,20 +85,15 @@ def check_documents(root: CleanRoot) -> None:
 
 
 def use(package: Path, root: CleanRoot) -> None:
-    shutil.copyfile(package, root.path / "tmp" / package.name)
-    # Use the machine's network, because the dependencies come from Debian.
-    apt = ("apt-get", "install", "-y", "--no-install-recommends")
-    root.must("apt-get update", "apt-get", "update", online=True)
-    root.must("installing systemd", *apt, "curl", "iproute2", "systemd", online=True)
-    said = root.must("installing", *apt, f"/tmp/{package.name}", online=True)
+    """The root is minimal, so a dependency that the package does not declare is missing there."""
+    root.must("apt-get update", *UPDATE.split(), online=True)
+    said = root.install(package)
     print("installed:", root.must("starling version", "starling", "version").strip(), flush=True)
     print(*re.findall(r"\d+ newly installed|[\d.,]+ .B of additional disk space", said), sep=", ", flush=True)
     check_documents(root)
     root.must("a server", "sh", "-c", STORY)
     print("a server ran there as the user starling, took a post, showed it, and ended in order", flush=True)
     check_first_steps.check(root)
-    root.must("installing ffmpeg, which the package recommends", *apt, "ffmpeg", online=True)
-    run_under_systemd(root)
     root.must("removing", "dpkg", "--purge", "starling")
     places = ("usr/bin/starling", "usr/lib/starling", "lib/systemd/system/starling@.service")
     left = [place for place in places if os.path.lexists(root.path / place)]
@@ -104,8 +102,17 @@ def use(package: Path, root: CleanRoot) -> None:
     print("removed; what the server stored is still there", flush=True)
 
 
-def check(package: Path) -> None:
-    for suite in SUITES:
+def check(package: Path, suites: Sequence[str] = SUITES) -> None:
+    for suite in suites:
         print(f"== {suite}", flush=True)
-        with clean_root(suite) as root:
+        with clean_root(f"package-{suite}", minimal(suite)) as root:
             use(package, root)
+        with clean_root(f"units-{suite}", with_dependencies(with_ffmpeg(suite), package)) as root:
+            root.install(package)
+            run_under_systemd(root)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(SUITES):
+        sys.exit(__doc__)
+    check(Path(sys.argv[1]), sys.argv[2:] or SUITES)

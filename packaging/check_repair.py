@@ -10,7 +10,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from machines import Machine, expect, join_lines, remove_machines, start_machines
+from machines import Machine, expect, join_lines, start_machines
 
 
 def set_up(a: Machine, b: Machine, c: Machine) -> None:
@@ -108,7 +108,6 @@ def main() -> None:
     check_replacement(a, b, spare)
     check_reinstallation(c)
     check_reason(c)
-    remove_machines()
 
 
 main()

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from authority import NAME, common_serial, start_authority, wait_for_renewal
-from machines import Machine, remove_machines, start_machines
+from machines import Machine, start_machines
 
 # Asks one server without a pause, until a file exists: over new connections, over one that stays open, and by writes.
 LOAD = """
@@ -196,7 +196,6 @@ def main() -> None:
     check_repetition(machines[1], machines[0].address)
     check_removal(machines[2])
     check_lost_data(machines[0])
-    remove_machines()
 
 
 main()

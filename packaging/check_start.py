@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from machines import Machine, remove_machines, start_machines
+from machines import Machine, start_machines
 
 MANUAL = Path("docs/administration/install.md")
 
@@ -89,7 +89,6 @@ def main() -> None:
     for check, machine in zip(checks, start_machines(Path(sys.argv[1]), m1=1, m2=2, m3=3, m4=4), strict=True):
         machine.run("dpkg -i /root/starling_check.deb")
         check(machine)
-    remove_machines()
 
 
 main()

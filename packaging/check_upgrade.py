@@ -6,19 +6,21 @@ A slow removal of old snapshots holds each server in the dangerous moment. The f
 """
 
 import json
-import os
 import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from contents import install, output
-from machines import Machine, expect, join_lines, remove_machines, require, run, start_machines
+from contents import install, libraries, output
+from debian_package import comes_along
+from earlier_releases import earlier_program
+from isolation import SCRATCH, run
+from machines import Machine, expect, join_lines, require, start_machines
 
 COMMIT = "8c4b1786"
-FOLDER = Path(".build/package/upgrade")
 UPGRADE = "dpkg -i /root/starling_check.deb"
 # The removal ends three seconds after the server has closed its client port, which it does when it frees its state.
 SLOW_REMOVAL = r"""
@@ -47,28 +49,29 @@ int unlink(const char *path) {
 SMALL = {"memory-mebibytes": 22, "segment-mebibytes": 1, "trailing-entries": 10}
 
 
-def make_old_package(package: Path) -> None:
-    """The new package's libraries, with the program, the maintainer scripts and the units of 0.3.0."""
-    shutil.rmtree(FOLDER, ignore_errors=True)
-    FOLDER.mkdir(parents=True)
-    tree = FOLDER / "tree"
+def make_old_package(package: Path, program: Path) -> None:
+    """The new package with the program, the libraries, the maintainer scripts and the units of 0.3.0."""
+    tree = SCRATCH / "tree"
     run("dpkg-deb", "--raw-extract", package, tree)
-    install(output("Tests/Compatibility/released-program", COMMIT).strip(), tree / "usr/lib/starling/starling", 0o755)
+    install(program, tree / "usr/lib/starling/starling", 0o755)
+    for name, path in libraries(program).items():
+        if comes_along(name, path):
+            install(path, tree / "usr/lib/starling" / name)
     git = ("git", "-c", f"safe.directory={Path.cwd()}")
     for source, target in (("debian", "DEBIAN"), ("systemd", "lib/systemd/system")):
         for name in output(*git, "ls-tree", "--name-only", f"{COMMIT}:packaging/{source}").split():
             (tree / target / name).write_text(output(*git, "show", f"{COMMIT}:packaging/{source}/{name}"), encoding="utf-8")
     run("sed", "-i", "s/^Version: .*/Version: 0.3.0/", tree / "DEBIAN/control")
-    run("dpkg-deb", "--build", "-Znone", tree, FOLDER / "old.deb")
+    run("dpkg-deb", "--build", "-Znone", tree, SCRATCH / "old.deb")
     shutil.rmtree(tree)
-    subprocess.run(["clang", "-shared", "-fPIC", "-o", FOLDER / "slow.so", "-xc", "-"], input=SLOW_REMOVAL, text=True, check=True)
+    subprocess.run(["clang", "-shared", "-fPIC", "-o", SCRATCH / "slow.so", "-xc", "-"], input=SLOW_REMOVAL, text=True, check=True)
 
 
 def install_old(machine: Machine) -> None:
     """Removes the former scene's servers, and installs 0.3.0."""
     machine.run("systemctl kill -s KILL 'starling*'; dpkg --purge starling; rm -rf /etc/starling /var/lib/starling /srv/* /root/.config")
     for name in ("old.deb", "slow.so"):
-        install(FOLDER / name, machine.root / "opt" / name)
+        install(SCRATCH / name, machine.root / "opt" / name)
     variables = " ".join(f"STARLING_{key.upper().replace('-', '_')}={value}" for key, value in SMALL.items())
     for unit in ("starling@", "starling-up"):
         folder = machine.root / f"etc/systemd/system/{unit}.service.d"
@@ -200,15 +203,17 @@ def cluster(a: Machine, b: Machine, c: Machine) -> None:
 
 
 def main() -> None:
+    scenes: list[Callable[..., None]] = [plain_stop, package, setup, supervised, read_only, cluster]
+    require(len(sys.argv) > 1 and set(sys.argv[2:]) <= {scene.__name__ for scene in scenes}, __doc__)
+    if not (program := earlier_program(COMMIT, "check_upgrade")):
+        return
     new = Path(sys.argv[1])
-    if os.environ.get("STARLING_ISOLATED") != "yes":
-        make_old_package(new)
     machines = start_machines(new, a=1, b=2, c=3)
-    for scene in (plain_stop, package, setup, supervised, read_only, cluster):
+    make_old_package(new, program)
+    for scene in scenes:
         if scene.__name__ in sys.argv[2:] or not sys.argv[2:]:
             scene(*machines)
             print(scene.__doc__, flush=True)
-    remove_machines()
 
 
 if __name__ == "__main__":

@@ -1,21 +1,28 @@
-"""Builds the container file on a root that debootstrap made, and runs a server in it. Needs root, and buildah, but no engine."""
+"""Builds the container file on a root that debootstrap made, and runs a server in it. Needs root, and buildah, but no engine.
+
+sudo python3 packaging/container.py .build/package/starling_*.deb
+"""
 
 import hashlib
 import json
 import shutil
 import subprocess
+import sys
 import time
 from pathlib import Path
 
 from clean_root import base
+from isolation import WITHOUT_NETWORK, locked, make_mounts_private, scratch
 
 STORAGE = Path(".build/package/images")
 CONTAINERFILE = Path("packaging/Containerfile")
-IMAGE, DEBIAN = "starling", "localhost/debian:trixie"
+SUITE = "trixie"
+IMAGE, DEBIAN = "starling", f"localhost/debian:{SUITE}"
 
 
 def buildah(*words: str | Path, network: bool = True) -> str:
-    alone = [] if network else ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
+    make_mounts_private()
+    alone = () if network else WITHOUT_NETWORK
     command = [*alone, "buildah", "--root", STORAGE.absolute(), "--storage-driver", "overlay", *words]
     result = subprocess.run(command, check=False, text=True, capture_output=True)
     if result.returncode != 0:
@@ -24,11 +31,12 @@ def buildah(*words: str | Path, network: bool = True) -> str:
 
 
 def make_base() -> None:
-    if DEBIAN in buildah("images", "--format", "{{.Name}}:{{.Tag}}").splitlines():
-        return
-    container = buildah("from", "scratch")
-    buildah("copy", container, base("trixie"), "/")
-    buildah("commit", "--rm", container, DEBIAN)
+    with locked(STORAGE):
+        if DEBIAN in buildah("images", "--format", "{{.Name}}:{{.Tag}}").splitlines():
+            return
+        container = buildah("from", "scratch")
+        buildah("copy", container, base(SUITE), "/")
+        buildah("commit", "--rm", container, DEBIAN)
 
 
 # The container's command and its health check, as an engine runs them.
@@ -56,17 +64,17 @@ def quoted(words: list[str]) -> str:
 def build(package: Path) -> None:
     """Builds the image, unless the storage has one from the same package and container file."""
     label = f"sources={hashlib.sha256(package.read_bytes() + CONTAINERFILE.read_bytes()).hexdigest()}"
-    if buildah("images", "--quiet", "--filter", f"label={label}"):
-        return
     make_base()
-    folder = package.parent / "context"
-    # The container file installs every package in the folder.
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir()
-    (folder / package.name).hardlink_to(package)
-    options = ["--isolation", "chroot", "--format", "docker", "--build-arg", f"DEBIAN={DEBIAN}", "-t", IMAGE]
-    buildah("build", *options, "--label", label, "-f", CONTAINERFILE, folder)
-    buildah("rmi", "--prune")
+    with locked(STORAGE), scratch("image") as folder:
+        if buildah("images", "--quiet", "--filter", f"label={label}"):
+            return
+        # The containers of an interrupted run would keep their images.
+        buildah("rm", "--all")
+        # The container file installs every package in the folder.
+        shutil.copy(package, folder)
+        options = ["--isolation", "chroot", "--format", "docker", "--build-arg", f"DEBIAN={DEBIAN}", "-t", IMAGE]
+        buildah("build", *options, "--label", label, "-f", CONTAINERFILE, folder)
+        buildah("rmi", "--prune")
 
 
 def save(package: Path, file: Path) -> None:
@@ -90,3 +98,7 @@ def check(package: Path) -> None:
     print(
         f"a container was built in {time.monotonic() - began:.0f} s; its server ran as {user}, was healthy, took a post, and ended in order"
     )
+
+
+if __name__ == "__main__":
+    check(Path(sys.argv[1]))

@@ -63,21 +63,27 @@ def system_library(name: str) -> Path:
     return Path(found[1])
 
 
+def owner(file: Path) -> str:
+    """The Debian package that has installed a file; empty if there is none."""
+    # /lib is a link to /usr/lib, and dpkg knows each file under only one of the two.
+    path = str(file.resolve()).removeprefix("/usr")
+    said = subprocess.run(["dpkg", "-S", path, f"/usr{path}"], capture_output=True, text=True, check=False).stdout
+    return said.partition(":")[0]
+
+
 def install_licence(file: Path, folder: Path) -> None:
     """Installs the licence of a file from Swift or from a Debian package. It must be distributed with the file."""
-    # /lib is a link to /usr/lib, and dpkg knows each file under only one of the two.
-    pattern = "*" + str(file.resolve()).removeprefix("/usr")
-    owner = subprocess.run(["dpkg", "-S", pattern], capture_output=True, text=True, check=False).stdout.partition(":")[0]
-    licence = Path("/usr/share/doc", owner, "copyright")
-    if owner and licence.is_file():
-        install(licence, folder / owner)
+    package = owner(file)
+    licence = Path("/usr/share/doc", package, "copyright")
+    if package and licence.is_file():
+        install(licence, folder / package)
     elif "/swift/" in str(file):
         install(file.parents[3] / "share/swift/LICENSE.txt", folder / "swift")
     else:
         raise SystemExit(f"the licence of {file} cannot be found. Build with Debian's packages, and keep /usr/share/doc/*/copyright.")
 
 
-def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[[str, Path], bool]) -> None:
+def fill(tree: Path, program: Program, pictures: Path, carries: Callable[[str, Path], bool]) -> None:
     """Lays the files under `tree`, as they lie under /usr.
 
     `pictures` is its libvips, and `carries` says which other libraries come along. They go beside the program, where it looks for them.
@@ -91,11 +97,9 @@ def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[
     for text in COMMON_LICENCES.iterdir():
         install(text, papers / "licences" / COMMON_LICENCES.name / text.name)
     curl = system_library(CURL)
-    needed = libraries(program.path) | {CURL: curl} | libraries(curl)
-    if pictures:
-        install(pictures, beside / libvips.NAME)
-        install(pictures.with_name("copyright"), papers / "licences/libvips")
-        needed |= libraries(pictures)
+    needed = libraries(program.path) | {CURL: curl} | libraries(curl) | libraries(pictures)
+    install(pictures, beside / libvips.NAME)
+    install(pictures.with_name("copyright"), papers / "licences/libvips")
     for name, path in needed.items():
         if not carries(name, path):
             continue

@@ -4,20 +4,15 @@ It depends on the libraries that have the same name in both. It contains the oth
 """
 
 import shutil
-import subprocess
 from functools import cache
 from pathlib import Path
 
+import dependencies
 import libvips
 from contents import Program, fill, install, output
 
-LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libqrencode4, libmd4c0, libsqlite3-0, zlib1g, libxml2, libyaml-0-2"
-# The program loads libcurl at run time, so `ldd` does not show it.
-NETWORK = "libssl3, libuv1, libcurl4"
-# For libvips.
-FORMATS = "libpng16-16, libwebp7, libwebpdemux2, libwebpmux3, libheif1, libcgif0"
-PICTURES = f"{FORMATS}, libglib2.0-0, libexpat1, libexif12, liblcms2-2, libimagequant0"
-DEPENDS = f"libc6 (>= 2.36), {LIBRARIES}, {NETWORK}, {PICTURES}, passwd, ca-certificates"
+# The dependencies that are not libraries.
+DEPENDS = ("passwd", "ca-certificates")
 # `starling setup` installs these for a failover.
 FAILOVER = "gdnsd, bind9-dnsutils, keepalived, iputils-arping, curl"
 # fortunes is for large demos.
@@ -29,31 +24,34 @@ DESCRIPTION = """microblog and tuplespace that no single machine can take down
 
 
 def comes_along(name: str, path: Path) -> bool:
-    # Ubuntu has this libjpeg under another name.
-    return "/swift/" in str(path) or name.startswith(("libre2.so", "libjpeg.so"))
+    # Ubuntu has this libjpeg under another name. Newer versions of RE2 need Abseil, whose name changes with each release.
+    return "/swift/" in str(path) or name.startswith(("libre2.so", "libabsl_", "libjpeg.so"))
 
 
 @cache
-def build(program: Program, out: Path, *, has_pictures: bool = True) -> Path:
-    """A package without pictures is for checks that need none. It saves the time to build libvips."""
+def build(program: Program, out: Path) -> Path:
     architecture = output("dpkg", "--print-architecture").strip()
     tree = out / f"starling_{program.version}_{architecture}"
     shutil.rmtree(tree, ignore_errors=True)
-    fill(tree / "usr", program, libvips.build(*libvips.MORE_FEATURES) if has_pictures else None, comes_along)
+    fill(tree / "usr", program, libvips.build(*libvips.MORE_FEATURES), comes_along)
     for unit in Path("packaging/systemd").iterdir():
         install(unit, tree / "lib/systemd/system" / unit.name)
-    control(tree, program.version, architecture)
-    subprocess.run(["dpkg-deb", "--build", "--root-owner-group", "-Zxz", "-z1", tree], check=True, stdout=subprocess.DEVNULL)
-    shutil.rmtree(tree)
-    return Path(f"{tree}.deb")
-
-
-def control(tree: Path, version: str, architecture: str) -> None:
+    beside = tree / "usr/lib/starling"
+    for library in (*beside.glob("libre2.*"), *beside.glob("libabsl_*")):
+        # The program's search path does not apply to the dependencies of its libraries.
+        output("patchelf", "--set-rpath", "$ORIGIN", library)
     (tree / "DEBIAN").mkdir()
+    control(tree, program.version, architecture, ", ".join([*dependencies.of(tree, beside, dependencies.loaded_later()), *DEPENDS]))
+    output("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z9", tree, f"{tree}.new")
+    shutil.rmtree(tree)
+    return Path(f"{tree}.new").rename(f"{tree}.deb")
+
+
+def control(tree: Path, version: str, architecture: str, depends: str) -> None:
     size = sum(file.stat().st_size for file in tree.rglob("*") if file.is_file() and not file.is_symlink())
     (tree / "DEBIAN/control").write_text(
         f"Package: starling\nVersion: {version}\nArchitecture: {architecture}\nMaintainer: The Starling founders "
-        f"<starling@localhost>\nInstalled-Size: {size // 1024}\nDepends: {DEPENDS}\nRecommends: ffmpeg\nSuggests: {SUGGESTS}\n"
+        f"<starling@localhost>\nInstalled-Size: {size // 1024}\nDepends: {depends}\nRecommends: ffmpeg\nSuggests: {SUGGESTS}\n"
         f"Section: net\nPriority: optional\nDescription: {DESCRIPTION}\n",
         encoding="utf-8",
     )

@@ -4,19 +4,16 @@ import json
 import os
 import resource
 import shlex
-import shutil
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable
 from pathlib import Path
 
 import container
 import workloads
-from machines import run
+from isolation import SCRATCH, run
 
-SCRATCH = Path(".build/package/engine")
 SOCKET = Path("/run/podman.sock")
 
 
@@ -37,7 +34,7 @@ def wait(state: str, condition: Callable[[], object], seconds: float = 120) -> N
 
 
 def start() -> None:
-    """Call `machines.isolate` first. The machine's own containers, volumes and settings stay untouched."""
+    """Call `isolation.isolate` first. The machine's own containers, volumes and settings stay untouched."""
     run("mount", "--make-rprivate", "/")
     run("ip", "link", "set", "lo", "up")
     # Podman keeps locks, networks and caches in these folders.
@@ -48,13 +45,11 @@ def start() -> None:
     if not resolver.exists():
         resolver.parent.mkdir(parents=True, exist_ok=True)
         resolver.touch()
-    shutil.rmtree(SCRATCH, ignore_errors=True)
     (SCRATCH / "bin").mkdir(parents=True)
-    configure(SCRATCH.absolute())
+    configure(SCRATCH)
     with (SCRATCH / "service.log").open("wb") as log:
         subprocess.Popen(["podman", "system", "service", "--time=0", f"unix://{SOCKET}"], stdout=log, stderr=log)
     wait(f"podman listens; see {SCRATCH}/service.log", SOCKET.exists, 30)
-    threading.Thread(target=check_health, daemon=True).start()
 
 
 def configure(folder: Path) -> None:

@@ -5,7 +5,8 @@ import time
 from dataclasses import dataclass
 
 from authority import NAME
-from machines import NETWORK, Machine, run
+from isolation import run
+from machines import NETWORK, Machine
 
 REGISTRY = f"{NETWORK}.8"
 PARENT_ZONE = f"$TTL 1\n@ SOA registry hostmaster 1 7200 1800 259200 1\n@ NS registry\nregistry A {REGISTRY}\n"

@@ -10,6 +10,8 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
+from isolation import locked
+
 FOLDER = Path(".build/package/libvips")
 NAME = "libvips.so.42"
 FEATURES = ("jpeg", "png", "webp", "lcms", "exif", "zlib")
@@ -50,17 +52,25 @@ def source() -> Path:
     newest = max(FOLDER.glob("vips_*.dsc"), key=os.path.getmtime)
     unpacked = FOLDER / newest.stem
     if not unpacked.exists():
-        run("dpkg-source", "--extract", newest.name, newest.stem, folder=FOLDER)
+        shutil.rmtree(FOLDER / "unpacking", ignore_errors=True)
+        run("dpkg-source", "--extract", newest.name, "unpacking", folder=FOLDER)
+        (FOLDER / "unpacking").rename(unpacked)
     return unpacked
 
 
 @cache
 def build(*more: str) -> Path:
     """The library, made once for each version and choice of features."""
-    folder = source()
+    with locked(FOLDER):
+        folder = source()
     made = FOLDER / "+".join([f"made_{folder.name}", *more])
-    if (made / NAME).exists():
-        return made / NAME
+    with locked(made):
+        if not (made / NAME).exists():
+            make(folder, made, more)
+    return made / NAME
+
+
+def make(folder: Path, made: Path, more: tuple[str, ...]) -> None:
     print("building a small libvips: two minutes", flush=True)
     shutil.rmtree(made, ignore_errors=True)
     features = [f"-D{name}=enabled" for name in (*FEATURES, *more)]
@@ -77,4 +87,4 @@ def build(*more: str) -> Path:
     # The other libraries of the package are in the same folder.
     run("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN", library)
     shutil.rmtree(work)
-    return library.rename(made / NAME)
+    library.rename(made / NAME)

@@ -1,29 +1,25 @@
 """Simulated machines. Each has a root, a network card and systemd as its first process, and is invisible from outside."""
 
-import os
 import re
-import shutil
 import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import NoReturn
 
-import clean_root
+from clean_root import Layers, overlay_options, with_dependencies, with_systemd
+from contents import install
+from debian_package import FAILOVER
+from isolation import SCRATCH, is_isolated, isolate, machine_namespaces, run
 
-# The namespaces for the caller of `isolate`: all machines end with that process, and their bridge is private.
-ISOLATION = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
-NAMESPACES = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--cgroup", "--fork", "--kill-child")
 NETWORK = "10.0.0"
 
-BASE = Path(".build/package/machines")
-SCRATCH = Path(".build/package/running-machines")
-TOOLS = "systemd systemd-sysv iproute2 procps sudo curl ca-certificates openssl pebble python3"
+# Earlier releases need libxml2. The machines have no network, so `apt-get install` must find the failovers' packages in its cache.
+PREPARATION = f"apt-get install -y -q pebble libxml2; apt-get install -y -q --download-only unbound {FAILOVER.replace(',', '')}"
 
 BOOT = """
 set -e
 mount --make-rprivate /
-mount -t overlay overlay -o "lowerdir=$1,upperdir=$2/upper,workdir=$2/work" "$2/root"
+mount -t overlay overlay -o "$1" "$2/root"
 cd "$2/root"
 mount -t proc proc proc
 mount -t sysfs sysfs sys
@@ -39,55 +35,19 @@ exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin container=starling /lib/systemd/s
 """
 
 
-def start_machines(package: Path, *downloads: str, **numbers: int) -> list["Machine"]:
+def start_machines(package: Path, **numbers: int) -> list["Machine"]:
     """Starts machines with the package in /root. Their names are given with the last numbers of their addresses.
 
-    The machines have no network, but `apt-get install` finds the `downloads` in its cache.
+    The program begins again in its own namespaces, where it reaches this function a second time. The machines end with it.
     """
-    if os.environ.get("STARLING_ISOLATED") != "yes":
-        make_base(package)
-        if downloads:
-            install(f"apt-get update -q && apt-get install -y -q --download-only {' '.join(downloads)}")
+    layers = with_dependencies(with_systemd("bookworm"), package, then=PREPARATION)
+    if not is_isolated():
         isolate()
-    remove_machines()
+    own = SCRATCH / "package"
+    install(package, own / "root/starling_check.deb")
+    (own / "root").chmod(0o700)
     make_bridge()
-    return [Machine(name, number) for name, number in numbers.items()]
-
-
-def remove_machines() -> None:
-    subprocess.run(["rm", "-rf", "--one-file-system", SCRATCH], check=False)
-
-
-def make_base(package: Path) -> None:
-    """Debian with what the package needs, so that the machines install it without a network."""
-    if not (BASE / "usr/bin/pebble").exists():
-        print("making a root with Debian 12 and tools: a minute", flush=True)
-        shutil.rmtree(BASE, ignore_errors=True)
-        run("cp", "-a", "--reflink=auto", clean_root.base("bookworm"), BASE)
-        install(f"apt-get update -q && apt-get install -y -q --no-install-recommends {TOOLS}")
-    # Recommended packages would need a network, and take longer than everything else.
-    (BASE / "etc/apt/apt.conf.d/check").write_text('APT::Install-Recommends "false";\n', encoding="ascii")
-    shutil.copyfile(package, BASE / "root/starling_check.deb")
-    install("apt-get install -y -q --no-install-recommends /root/starling_check.deb && dpkg --purge starling && userdel starling")
-    shutil.rmtree(BASE / "etc/starling", ignore_errors=True)
-    shutil.rmtree(BASE / "var/lib/starling", ignore_errors=True)
-
-
-def install(command: str) -> None:
-    run("chroot", BASE, "env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command)
-
-
-def isolate() -> NoReturn:
-    """Restarts this program in its own namespaces."""
-    environment = {**os.environ, "STARLING_ISOLATED": "yes"}
-    os.execvpe(ISOLATION[0], [*ISOLATION, sys.executable, *sys.argv], environment)
-
-
-def run(*words: str | Path) -> None:
-    """Runs a command, and shows its output only if it fails."""
-    result = subprocess.run(words, check=False, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    if result.returncode != 0:
-        sys.exit(f"{words[0]} fails:\n{result.stdout[-3000:]}")
+    return [Machine(name, number, (own, *layers)) for name, number in numbers.items()]
 
 
 def require(holds: bool, problem: str) -> None:
@@ -106,15 +66,14 @@ def make_bridge() -> None:
 class Machine:
     """A simulated machine. The first has the address 10.0.0.1."""
 
-    def __init__(self, name: str, number: int) -> None:
+    def __init__(self, name: str, number: int, layers: Layers) -> None:
         self.name = name
         self.address = f"{NETWORK}.{number}"
         own = SCRATCH / name
-        for folder in ("upper/etc", "work", "root"):
-            (own / folder).mkdir(parents=True)
+        boot = ("bash", "-c", BOOT, "boot", overlay_options(layers, own), own)
+        (own / "upper/etc").mkdir()
         (own / "upper/etc/hostname").write_text(f"{name}\n", encoding="ascii")
-        boot = ("bash", "-c", BOOT, "boot", BASE.absolute(), own.absolute())
-        self.process = subprocess.Popen([*NAMESPACES, *boot], stdout=subprocess.DEVNULL)
+        self.process = subprocess.Popen([*machine_namespaces(SCRATCH, name), *boot], stdout=subprocess.DEVNULL)
         self.pid = self.first_process()
         # The machine's root, as this process sees it.
         self.root = Path(f"/proc/{self.pid}/root")

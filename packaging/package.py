@@ -35,6 +35,9 @@ def main() -> None:
         build, check = FORMS[form]
         began = time.monotonic()
         made = build(program, out)
+        # Scripts and the manual find the file by a pattern, so no other version may stay.
+        for other in set(out.glob(f"starling*{made.suffix}")) - {made}:
+            other.unlink()
         print(f"{made}: {made.stat().st_size >> 20} MiB, {time.monotonic() - began:.0f} s", flush=True)
         if arguments.check:
             check(made)

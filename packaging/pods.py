@@ -14,21 +14,18 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from machines import NETWORK, make_bridge, run
+from isolation import SCRATCH, run
+from machines import NETWORK, make_bridge
 from workloads import HOME, SEARCH_DOMAIN, Workload
-
-SCRATCH = Path(".build/package/pods").absolute()
 
 
 class Network:
-    """The bridge and its name server. Call `machines.isolate` first."""
+    """The bridge and its name server. Call `isolation.isolate` first."""
 
     def __init__(self, program: Path) -> None:
         self.addresses: dict[str, str] = {}
         self.numbers = itertools.count(1)
         self.resolves = True
-        shutil.rmtree(SCRATCH, ignore_errors=True)
-        SCRATCH.mkdir(parents=True)
         make_bridge()
         # Otherwise the bridge would change its hardware address as pods come and go.
         run("ip", "link", "set", "bridge", "address", "02:00:00:00:00:fe")

@@ -53,8 +53,6 @@ def make(program: Program, commit: str, check: bool, image: bool) -> Path:
         shutil.copyfile(f"packaging/{name}", folder / name)
     if image:
         container.save(package, folder / f"{sources}-image.tar")
-        # Building the image leaves its input beside the package.
-        shutil.rmtree(folder / "context", ignore_errors=True)
     (folder / "NOTES.md").write_text(notes(), encoding="utf-8")
     sums = [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())]
     (folder / "SHA256SUMS").write_text("".join(sums), encoding="utf-8")

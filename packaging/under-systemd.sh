@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs in a clean root whose first process is systemd, as a unit of its own: the packaged units start servers in their sandboxes, start again
-# what dies and what hangs, and end them in order. Says "well" at the end. See packaging/package.py.
+# what dies and what hangs, and end them in order. Says "well" at the end. See packaging/check_package.py.
 set -eu
 fail() {
     echo "$1"
