@@ -5,10 +5,11 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 
-const PROGRAM = process.env.STARLING ?? "starling";
-/** The number of ports that a demo needs: the servers' own, and those 20 and 40 above them. */
-const PORTS = 50;
+const PROGRAM = process.env.STARLING ?? fileURLToPath(new URL("../../../.build/release/starling", import.meta.url));
+/** Ports are reserved in blocks, by listening at the last port of each, as in Tests/Support/servers. */
+const [FIRST_PORT, BLOCK, BLOCKS] = [25_000, 100, 70];
 /** The milliseconds that a start may take on a busy machine. */
 const STARTING = 180_000;
 
@@ -21,8 +22,10 @@ export class Demo {
         const demo = new Demo();
         for (const name of Object.keys(process.env)) if (/^(STARLING|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
         process.env.HOME = demo.home;
-        demo.ports = await freePorts();
-        demo.process = spawn(PROGRAM, ["demo", "--no-load", "--port-base", `${demo.ports}`], { stdio: ["pipe", "pipe", "pipe"] });
+        [demo.ports, demo.reservation] = await reservePorts();
+        // A server that finds ffmpeg converts a trial clip at each start.
+        const env = { ...process.env, PATH: "/nonexistent" };
+        demo.process = spawn(PROGRAM, ["demo", "--no-load", "--port-base", `${demo.ports}`], { env, stdio: ["pipe", "pipe", "pipe"] });
         for (const stream of [demo.process.stdout, demo.process.stderr]) stream.on("data", (text) => (demo.log += text));
         // The demo saves its context once all of its servers are ready.
         for (const deadline = performance.now() + STARTING; !existsSync(join(demo.home, ".config/starling/context.json")); await sleep(50)) {
@@ -61,29 +64,28 @@ export class Demo {
     async end() {
         this.process.kill("SIGINT");
         if (!this.#hasEnded) await once(this.process, "exit");
+        this.reservation.close();
         // A browser's processes may still write there.
         rmSync(this.home, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
     }
 }
 
-async function freePorts() {
-    // Test files may run in parallel processes, so each starts at different ports.
-    const first = Number(process.env.FIRST_PORT ?? 20_000 + PORTS * (process.pid % 220));
-    for (let base = first; base < first + 1000; base += PORTS) {
-        const free = await Promise.all([0, 1, 2, 20, 21, 22, 40, 41, 42, 49].map((place) => isFree(base + place)));
-        if (free.every(Boolean)) return base;
+/** Returns the first port of a free block, and the listener that reserves it. */
+async function reservePorts() {
+    for (let block = 0; block < BLOCKS; block++) {
+        const base = FIRST_PORT + BLOCK * ((process.pid + block) % BLOCKS);
+        const reservation = await listen(base + BLOCK - 1);
+        if (!reservation) continue;
+        const probes = await Promise.all([0, 1, 2, 20, 21, 22, 40, 41, 42, 49].map((place) => listen(base + place)));
+        for (const probe of probes) probe?.close();
+        if (probes.every(Boolean)) return [base, reservation.unref()];
+        reservation.close();
     }
-    throw new Error(`no ports are free from ${first} on`);
+    throw new Error(`no ports are free from ${FIRST_PORT} on`);
 }
 
-async function isFree(port) {
+/** Returns a listener, or null if the port is in use. */
+function listen(port) {
     const server = createServer().listen(port, "127.0.0.1");
-    try {
-        await once(server, "listening");
-        return true;
-    } catch {
-        return false;
-    } finally {
-        server.close();
-    }
+    return once(server, "listening").then(() => server, () => null);
 }

@@ -19,7 +19,7 @@ after(async () => {
 
 /** Blocks the event loop, so that no timer or response is processed. */
 function compute(seconds) {
-    for (const end = performance.now() + seconds * 1000; performance.now() < end; );
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, seconds * 1000);
 }
 
 const program = (code) =>
@@ -75,7 +75,7 @@ test("a stopped program has lost its job and lock when it goes on", async () => 
     // The lock is free although its program exists, because the stopped process sends no heartbeats.
     assert.notEqual(await client.lock("stopped").acquire({ timeout: 30 }), null);
     assert.deepEqual(await client.space("stopped jobs").take(["job"], { timeout: 30 }), ["job"]);
-    setTimeout(() => stopped.kill("SIGCONT"), 500);
+    setTimeout(() => stopped.kill("SIGCONT"), 1600);
     await once(stopped, "exit");
     assert.equal(said, "held\nfalse true true\n");
 });

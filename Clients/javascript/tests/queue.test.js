@@ -22,13 +22,13 @@ after(async () => {
 });
 
 /** Starts another program with a client and this queue. Returns its output and its exit. */
-function program(queue, code) {
+function program(queue, code, sessionTimeout = 30) {
     const start = `import { connect } from ${JSON.stringify(new URL("../index.js", import.meta.url))};
-        const client = await connect({ sessionTimeout: 1 });
+        const client = await connect({ sessionTimeout: ${sessionTimeout} });
         const queue = client.queue(${JSON.stringify(queue)});
         ${code}
         await client.close();`;
-    const child = spawn(process.execPath, ["--input-type=module", "-e", start], { stdio: ["ignore", "pipe", "inherit"] });
+    const child = spawn(process.execPath, ["--input-type=module", "-e", start], { stdio: ["pipe", "pipe", "inherit"] });
     return { child, begun: once(child.stdout, "data"), ended: once(child, "exit") };
 }
 
@@ -42,13 +42,18 @@ async function traces(name) {
 test("the urgent comes first, and later what is for later", async () => {
     const queue = client.queue("order");
     await queue.addAll(["low 1", "low 2"], { priority: "low" });
+    const began = Date.now();
     await queue.add("later", { priority: "high", delay: 2 });
-    await queue.add("at", { at: new Date(Date.now() + 2200) });
+    await queue.add("at", { at: new Date(began + 2200) });
     await queue.add("plain");
     await queue.add("high", { priority: "high" });
     const done = [];
-    assert.equal(await queue.work((job, { attempt }) => `${done.push(`${job} ${attempt}`)}`, { timeout: 3 }), 6);
-    assert.deepEqual(done, ["high 1", "plain 1", "low 1 1", "low 2 1", "later 1", "at 1"]);
+    const waited = {};
+    const note = (job, { attempt }) => ((waited[job] = Date.now() - began), `${done.push(`${job} ${attempt}`)}`);
+    assert.equal(await queue.work(note, { timeout: 3 }), 6);
+    // On a busy machine, the delayed jobs may be due before the others are done.
+    assert.deepEqual(done.filter((job) => !["later 1", "at 1"].includes(job)), ["high 1", "plain 1", "low 1 1", "low 2 1"]);
+    assert.ok(waited.later > 1900 && waited.at > 2100, JSON.stringify(waited));
     assert.equal(await traces("order"), 0);
 });
 
@@ -105,10 +110,10 @@ for (const size of [6, 600_000]) {
         const queue = client.queue(name);
         await queue.add("x".repeat(size));
         for (let deaths = 0; deaths < 2; deaths++) {
-            const worker = program(name, `await queue.work(() => process.kill(process.pid, "SIGKILL"), { attempts: 2 });`);
+            const worker = program(name, `await queue.work(() => process.kill(process.pid, "SIGKILL"), { attempts: 2 });`, 3);
             assert.deepEqual(await worker.ended, [null, "SIGKILL"]);
         }
-        // The job comes back when the dead worker's session ends, which takes a second or more.
+        // The job comes back when the dead worker's session ends, which takes some seconds.
         for (const end = Date.now() + 30_000; Date.now() < end && (await queue.failed()).length === 0; ) {
             assert.equal(await queue.work(() => assert.fail("it would kill this one, too"), { attempts: 2, timeout: 0.5 }), 0);
         }
@@ -196,7 +201,7 @@ test("a function that takes too long loses its job, also if it computes for ever
     assert.equal(signal.reason.code, "job-late");
     assert.match((await queue.failed())[0].error, /limit of 0.2 s/);
     const computes = await queue.add("computes", { limit: 0.5 });
-    const worker = program("limited", `await queue.work(() => { console.log("begun"); while (true); });`);
+    const worker = program("limited", `await queue.work(() => { console.log("begun"); while (true); });`, 3);
     await worker.begun;
     endless.push(queue);
     const working = queue.work((job) => `${job} no more`);
@@ -220,9 +225,10 @@ test("a worker goes on after a job that waits for what never comes", async () =>
 test("a worker that is told to end finishes its job and takes no other", async () => {
     const queue = client.queue("ending");
     const [first] = await queue.addAll(["first", "second"]);
-    const worker = program("ending", `await queue.work(async (job) => { console.log(job); await new Promise((go) => setTimeout(go, 500)); return job; });`);
+    const worker = program("ending", `await queue.work(async (job) => { console.log(job); await new Promise((go) => process.stdin.resume().on("end", () => setTimeout(go, 500))); return job; });`);
     await worker.begun;
     worker.child.kill("SIGTERM");
+    worker.child.stdin.end();
     // The program goes on after `work`, and ends by itself.
     assert.deepEqual(await worker.ended, [0, null]);
     assert.equal(await queue.result(first), "first");
@@ -237,7 +243,8 @@ test("a question has its answer, a chain its last result, and a key one job", as
     assert.equal(await questions.ask("2 + 2"), "4");
     await assert.rejects(questions.ask("why"), { code: "job-failed", message: /who knows/ });
     const id = await questions.add("2 + 2", { then: ["next", "last"] });
-    assert.equal(await next.work((job) => `${job}!`, { timeout: 2 }), 1);
+    await next.jobs.read(["job", any, any, any], { timeout: 30 });
+    assert.equal(await next.work((job) => `${job}!`, { timeout: 0 }), 1);
     assert.equal(await client.queue("last").work((job) => `${job}?`, { timeout: 0 }), 1);
     assert.equal(await client.queue("last").result(id), "4!?");
     questions.stop();
@@ -295,9 +302,10 @@ test("many write many at once, count, and keep to a limit", async () => {
     const limiter = client.limiter("api", 3, 1);
     const began = performance.now();
     assert.deepEqual(await Promise.all(Array.from({ length: 3 }, () => limiter.wait())), [true, true, true]);
-    assert.equal(await limiter.wait({ timeout: 0 }), false);
     assert.equal(await limiter.wait(), true);
     assert.ok(performance.now() - began > 950);
+    const hourly = client.limiter("hourly", 1, 3600);
+    assert.deepEqual([await hourly.wait(), await hourly.wait({ timeout: 0 })], [true, false]);
 });
 
 test("what is no option is refused before anything is written", async () => {

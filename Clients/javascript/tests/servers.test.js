@@ -150,7 +150,7 @@ test("a server that falls silent is left at once, by whoever waits for long, too
     const began = performance.now();
     assert.deepEqual((await waiting).json, { ok: true });
     assert.equal((await event).value.position, "5.0");
-    assert.ok(performance.now() - began < 3000, `[timed out] ${performance.now() - began} ms`);
+    assert.ok(performance.now() - began < 3000, `${performance.now() - began} ms`);
     for (let number = 0; number < 5; number++) await servers.ask("POST", "/later");
     assert.deepEqual(new Set(asked), new Set(["/livez"]));
 });
