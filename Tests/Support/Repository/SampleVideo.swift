@@ -32,8 +32,15 @@ public enum SampleVideo {
 
     /// The same video as a phone saves it: turned by a quarter, and with its place.
     public static func fromPhone(_ video: [UInt8]) throws -> [UInt8] {
-        try bytes(
-            "-i input -c copy -metadata:s:v rotate=90 -metadata location=+48.8584+002.2945/ -metadata:s:v handler_name=at48.8584 -timecode 01:00:00:00",
+        var file = try bytes(
+            "-i input -c copy -metadata location=+48.8584+002.2945/ -metadata:s:v handler_name=at48.8584 -timecode 01:00:00:00",
             as: "mov", input: video)
+        // ffmpeg 5 and 7 have no common option for the rotation. Its matrix is 40 bytes into the header of the first track.
+        guard let header = file.firstRange(of: Array("tkhd".utf8)) else { throw Failure(arguments: "no track") }
+        let quarterTurn: [Int32] = [0, -0x10000, 0, 0x10000, 0]
+        let matrix = quarterTurn.flatMap { withUnsafeBytes(of: $0.bigEndian) { Array($0) } }
+        let start = header.upperBound + 40
+        file.replaceSubrange(start..<start + matrix.count, with: matrix)
+        return file
     }
 }

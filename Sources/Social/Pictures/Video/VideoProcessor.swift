@@ -99,13 +99,13 @@ public struct VideoProcessor: Sendable {
     public func process(_ file: TemporaryFile, _ known: VideoProbe, converts: Bool, in directory: String) async throws
         -> ProcessedVideo
     {
-        func ffmpeg(_ options: [String], _ file: TemporaryFile, _ work: Work = .copying) async throws -> TemporaryFile {
-            try await run("ffmpeg", ffmpegArguments(options), file, in: directory, work).output
-        }
         guard !converts || known.frames <= VideoLimits.frames else { throw VideoError.tooMuchWork }
         let options = converts ? known.converting + (known.hasVideo ? encoder : []) : known.remuxing
-        let result = try await ffmpeg(
-            options, file, !converts ? .copying : known.isBrief ? .briefConversion : .longConversion)
+        let work: Work = !converts ? .copying : known.isBrief ? .briefConversion : .longConversion
+        let (result, errors) = try await run("ffmpeg", ffmpegArguments(options), file, in: directory, work)
+        // ffmpeg 7.1 can ignore `-max_error_rate`, so its messages are counted against the same 5 %.
+        let undecoded = errors.utf8.ranges(of: "Error submitting packet to decoder".utf8).count
+        guard undecoded * 20 <= known.frames + (known.audio?.packets ?? 0) else { throw VideoError.unreadable }
         var made = ProcessedVideo(file: result, probe: try await streams(of: result, in: directory))
         // ffmpeg skips what it cannot read.
         if known.statesDuration, made.probe.milliseconds < known.milliseconds * 9 / 10 - 100 {
@@ -117,7 +117,8 @@ public struct VideoProcessor: Sendable {
         guard known.hasVideo else { return made }
         // A still picture with music may have only one frame.
         for isFirstFrame in [false, true] {
-            made.poster = try await ffmpeg(made.probe.poster(isFirstFrame: isFirstFrame), result)
+            let arguments = ffmpegArguments(made.probe.poster(isFirstFrame: isFirstFrame))
+            made.poster = try await run("ffmpeg", arguments, result, in: directory).output
             if made.poster?.byteCount != 0 { return made }
         }
         throw VideoError.unreadable
@@ -143,7 +144,7 @@ public struct VideoProcessor: Sendable {
         ["-nostdin", "-filter_threads", threads] + input + options + Self.output
     }
 
-    /// - Returns: the program's standard output, and the end of its standard error.
+    /// - Returns: the program's standard output, and up to 4 MiB of its standard error.
     private func run(
         _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, _ work: Work = .copying
     ) async throws -> (output: TemporaryFile, errors: String) {
@@ -153,7 +154,7 @@ public struct VideoProcessor: Sendable {
         if work != .copying, status >> 8 != 0 {
             log("a conversion failed: \(String(errors.suffix(400)).debugDescription)")
         }
-        try check(status, errors, of: name)
+        try check(status, String(errors.suffix(4_096)), of: name)
         return (output, errors)
     }
 
@@ -186,7 +187,7 @@ public struct VideoProcessor: Sendable {
         try Task.checkCancellation()
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
-        return (result, status, String(decoding: output.suffix(4_096), as: UTF8.self))
+        return (result, status, String(decoding: output, as: UTF8.self))
     }
 
     static func hint(for status: Int32) -> String {
