@@ -63,6 +63,13 @@ class Pair:
 
     def check(self, identity: Identity, issuer: Identity, file: Path, reason: str) -> None:
         self.trusted.write_text(authority("P-256").certificate.read_text() + issuer.certificate.read_text())
+        if not self.b.process:
+            # A new server opens its pages only after it has met the others of its plan.
+            self.good.copy_to(self.own)
+            restart(self.a, "--transport", "http")
+            self.reconnect()
+            self.a.wait_until_ready()
+            self.a.kill()
         identity.copy_to(self.own)
         restart(self.a, "--transport", "http")
         if reason == WORKS:
