@@ -45,9 +45,10 @@ class Library:
 def kinds(program):
     """By name. - program: of the server; Swift's player is built beside it."""
     python, player = sys.executable, str(HERE / "python/player.py")
+    # Without `site`, a player starts faster, and shows that the package needs no other one.
     return {
-        "python": Kind((python, player, "plain")),
-        "python-asyncio": Kind((python, player, "asyncio")),
+        "python": Kind((python, "-S", player, "plain")),
+        "python-asyncio": Kind((python, "-S", player, "asyncio")),
         "python-zeromq": Kind((with_pyzmq(), player, "zeromq"), is_native=True),
         "javascript": Kind((shutil.which("node") or "node", str(CLIENTS / "javascript/player.mjs"))),
         "swift": Kind((str(Path(program).absolute().parent / "client-player"),), is_native=True),

@@ -11,8 +11,9 @@ from .waiting import PATIENCE, Failed
 
 
 def clean_environment(home: Path) -> dict[str, str]:
-    """This process's variables, without the user's settings and proxies. Python may cache bytecode, because checks start it often."""
-    dropped = ("STARLING_", "XDG_", "PYTHONDONTWRITEBYTECODE")
+    """This process's variables, without the user's settings and proxies."""
+    # The last two slow down each start of Python and Node.js.
+    dropped = ("STARLING_", "XDG_", "PYTHONDONTWRITEBYTECODE", "NODE_EXTRA_CA_CERTS")
     kept = {name: value for name, value in os.environ.items() if not name.startswith(dropped) and not name.lower().endswith("_proxy")}
     return kept | {"HOME": str(home), "TZ": "UTC", "LC_ALL": "C.UTF-8", "TERM": "dumb"}
 
