@@ -90,9 +90,9 @@ def part_of(check):
     folder, _, name = check.file.partition("/")
     if folder == "data":
         return f"data-{name.partition('-')[0]}"
-    if name in ("commands.json", "routes.json"):
+    if name in ("commands.json", "routes.json", "programs.json"):
         return f"{name.removesuffix('.json')}-{folder}"
-    return {"programs.json": "programs", packages.PACKED: "shared-queue", library.FILE: "library"}.get(name, "interfaces")
+    return {packages.PACKED: "shared-queue", library.FILE: "library"}.get(name, "interfaces")
 
 
 def run():
