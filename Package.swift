@@ -19,7 +19,8 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String) 
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
     .testTarget(
-        name: name, dependencies: dependencies + ["Repository", "Waiting"], exclude: exclude, swiftSettings: settings)
+        name: name, dependencies: dependencies + ["Repository", "TestPlan", "Waiting"], exclude: exclude,
+        swiftSettings: settings)
 }
 
 /// The targets of one layer. Each is in a subfolder of its name.
@@ -51,6 +52,7 @@ let base = folder(
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "CCurl", linkerSettings: ["dl", "ssl", "crypto"].map { .linkedLibrary($0) }),
         .target(name: "CVersion"),
+        .target(name: "CCommit"),
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
         module("ByteCoding", ["CChecksum"]),
         module("StarlingCollections", []),
@@ -221,7 +223,7 @@ let programs: [Target] = [
     program(
         "starling",
         [
-            "CDescriptorGuard",
+            "CCommit", "CDescriptorGuard",
             "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
             "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
             "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
@@ -266,7 +268,7 @@ let baseTests = folder(
         tests(
             "OutgoingHTTPTests",
             [
-                "TestPlan", "TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics", "CCurl", "CMemory",
+                "TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics", "CCurl", "CMemory",
                 "CDescriptorGuard", "InputFiles", "SMTP", "StarlingSockets",
             ]),
     ])
@@ -277,11 +279,11 @@ let engineTests = folder(
         tests("RaftTests", ["Raft", "ByteCoding"], exclude: ["Scripts"]),
         tests(
             "TupleSpaceTests",
-            ["TestPlan", "TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
+            ["TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
         tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
         tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
         tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
-        tests("StorageTests", ["TestPlan", "Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
+        tests("StorageTests", ["Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
         tests(
             "TupleFilesTests",
             ["TupleFiles", "TupleSpace", "WriteAheadLog", "Storage", "Raft", "Simulation", "ByteCoding"]),
@@ -326,12 +328,12 @@ let socialTests = folder(
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
                 "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium", "StarlingCrypto",
-                "WriteAheadLog", "Storage", "Simulation",
+                "WriteAheadLog", "Storage", "Simulation", "TestKeys",
             ]),
         tests(
             "FederationTests",
             [
-                "TestPlan", "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
+                "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
                 "Sodium", "ByteCoding", "StarlingCrypto",
             ]),
     ])
@@ -340,7 +342,7 @@ let socialTests = folder(
 let webTests = folder(
     "Tests/Web",
     [
-        tests("ConnectionRulesTests", ["TestPlan", "HTTPServer", "HTTPMessages", "StarlingSockets", "ByteCoding"]),
+        tests("ConnectionRulesTests", ["HTTPServer", "HTTPMessages", "StarlingSockets", "ByteCoding"]),
         tests(
             "HTTPConnectionTests",
             ["HTTPServer", "HTTPMessages", "ServerLogging", "StarlingCrypto", "StarlingSockets"]),
@@ -379,7 +381,7 @@ let webTests = folder(
         tests(
             "FederationHTTPTests",
             [
-                "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
+                "TestGateway", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
                 "Federation", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium",
                 "WebBasics", "Pictures", "InputFiles",
             ]),
@@ -428,6 +430,7 @@ let otherTests: [Target] = [
     module("Waiting", [], path: "Tests/Support/Waiting"),
     module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
     module("Repository", [], path: "Tests/Support/Repository"),
+    module("TestKeys", ["Federation"], path: "Tests/Support/TestKeys"),
     module("TestPlan", [], path: "Tests/Support/TestPlan"),
     .target(
         name: "CTestTLS", path: "Tests/Support/CTestTLS", linkerSettings: ["ssl", "crypto"].map { .linkedLibrary($0) }),
@@ -435,7 +438,8 @@ let otherTests: [Target] = [
     module(
         "TestGateway",
         [
-            "Repository", "Waiting", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP", "Microblog",
+            "Repository", "Waiting", "TestKeys", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP",
+            "Microblog",
             "Federation", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ",
             "ServerLogging", "StarlingSockets", "WebBasics",
         ], path: "Tests/Support/TestGateway"),
@@ -444,7 +448,7 @@ let otherTests: [Target] = [
     tests(
         "CommandTests",
         [
-            "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
+            "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
             "TupleJSON", "Blobs", "Microblog", "WriteAheadLog", "HTTPServer", "Gateways", "Raft", "TupleSpace",
             "WebBasics", "ServerLogging", "CommandArguments", "OutgoingHTTP", "StarlingSockets",
         ],

@@ -1,3 +1,4 @@
+import CCommit
 import CommandArguments
 import CVersion
 import TupleJSON

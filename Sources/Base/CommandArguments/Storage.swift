@@ -22,23 +22,32 @@ protocol Field: Sendable {
 struct Storage<Value: Sendable>: Field {
     typealias Conversion = @Sendable ([Use], Parameter) throws(ValidationError) -> Value
 
-    /// Reflection gives the parser only a copy of each property, so the parsed value has to be behind a reference.
+    /// Reflection gives the parser only a copy of each property, so the parsed value has to be behind a reference. The rest is there, too:
+    /// the compiler writes code that copies each field of each command, and that takes long to build.
     private final class Cell: Sendable {
+        let declaration: Parameter
+        let convert: Conversion
         let value: Mutex<Value?>
 
-        init(_ value: Value?) { self.value = Mutex(value) }
+        init(_ declaration: Parameter, _ convert: @escaping Conversion, _ value: Value?) {
+            self.declaration = declaration
+            self.convert = convert
+            self.value = Mutex(value)
+        }
     }
 
-    private(set) var declaration: Parameter
-    private let convert: Conversion
     private var cell: Cell
 
     /// - Parameter initial: nil makes the parameter required.
     init(_ declaration: Parameter, default initial: Value?, convert: @escaping Conversion) {
-        self.declaration = declaration
-        self.declaration.isRequired = initial == nil
-        self.convert = convert
-        cell = Cell(initial)
+        var declaration = declaration
+        declaration.isRequired = initial == nil
+        cell = Cell(declaration, convert, initial)
+    }
+
+    private(set) var declaration: Parameter {
+        get { cell.declaration }
+        set { cell = Cell(newValue, cell.convert, cell.value.withLock { $0 }) }
     }
 
     var value: Value {
@@ -47,11 +56,11 @@ struct Storage<Value: Sendable>: Field {
             preconditionFailure("a required parameter was read from a struct that was not parsed")
         }
         // Copies of the command share the old cell, and must keep their value.
-        set { cell = Cell(newValue) }
+        set { cell = Cell(cell.declaration, cell.convert, newValue) }
     }
 
     func set(from uses: [Use], of parameter: Parameter) throws(ValidationError) {
-        let value = try convert(uses, parameter)
+        let value = try cell.convert(uses, parameter)
         cell.value.withLock { $0 = value }
     }
 }

@@ -1,4 +1,5 @@
 import Blobs
+import Federation
 import Foundation
 import Pictures
 import Semaphores
@@ -51,6 +52,8 @@ package final class Microblog: Sendable {
     package struct Settings: Sendable {
         /// log2 of scrypt's N: 17 takes 128 MiB and some tenths of a second. Lower only for tests.
         package var passwordRounds = 17
+        /// Makes the key that signs requests to other instances. Tests reuse keys, because each takes some tenths of a second.
+        package var makeSigningKey: @Sendable () -> SigningKey? = { SigningKey.make() }
         /// The directory for the search index and uploads; nil for a temporary place.
         package var directory: String?
         /// Keeps the index in a file; nil for commands, and in most tests.
@@ -138,7 +141,8 @@ package final class Microblog: Sendable {
         federationAdmin = FederationAdmin(
             database: database, accounts: accounts, federation: federation, outbox: outbox)
         federationMaintenance = FederationMaintenance(
-            database: database, federation: federation, federationAdmin: federationAdmin)
+            database: database, federation: federation, federationAdmin: federationAdmin,
+            makeSigningKey: settings.makeSigningKey)
         decisions = DecisionService(database: database, moderation: moderation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         converter = settings.videos.map {

@@ -1,5 +1,6 @@
 import Foundation
 import Repository
+import TestPlan
 import Testing
 
 /// `starling adaptor` with real servers and Python's own `xmlrpc.client`.
@@ -131,10 +132,11 @@ import Testing
         }
     }
 
-    @Test("The last version's client loses and repeats nothing when the leader dies; at most one post times out")
+    @Test(
+        "The last version's client loses and repeats nothing when the leader dies; at most one post times out", .timed)
     func lastVersion() async throws {
         let count = try await unanswered()
-        #expect(count <= 1, "[timed out] \(count) posts got no answer within a second")
+        #expect(count <= 1, "\(count) posts got no answer within a second")
     }
 
     /// - Returns: the number of the last version's posts that got no answer within its timeout of a second. One was in

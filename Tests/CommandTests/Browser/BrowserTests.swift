@@ -9,10 +9,14 @@ struct BrowserTests {
     @Test(
         "people sign up, post, reply, follow and get notifications, also when a server dies; every page is accessible"
     )
-    func journey() async throws {
-        try await run("journey.py", servers: 3) { cluster in
-            ["http://\(cluster.httpAddress("b"))", String(cluster.pid("a") ?? 0)]
-                + (TestPlan.isThorough ? [] : ["quick"])
+    func journey() async throws { try await runJourney(["quick"]) }
+
+    @Test("people complete the whole journey, with the steps that the quick one leaves out", .thorough)
+    func wholeJourney() async throws { try await runJourney([]) }
+
+    private func runJourney(_ options: [String]) async throws {
+        try await run("journey.py", servers: 3) {
+            ["http://\($0.httpAddress("b"))", String($0.pid("a") ?? 0)] + options
         }
     }
 
@@ -69,6 +73,7 @@ struct BrowserTests {
     ) async throws {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
+        cluster.takesVideo = true
         try await cluster.startAll(["--password-rounds", "10"] + flags)
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)

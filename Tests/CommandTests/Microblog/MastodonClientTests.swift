@@ -31,9 +31,13 @@ struct MastodonClientTests {
     }
 
     @Test(
-        "Mastodon.py completes its scenario, and continues at another server when the first is killed",
-        arguments: ["clients"] + (TestPlan.isThorough ? ["old-clients"] : []))
-    func mastodonPy(_ environment: String) async throws {
+        "Mastodon.py completes its scenario, and continues at another server when the first is killed")
+    func mastodonPy() async throws { try await runMastodonPy(of: "clients") }
+
+    @Test("An old version of Mastodon.py completes the same scenario", .thorough)
+    func oldMastodonPy() async throws { try await runMastodonPy(of: "old-clients") }
+
+    private func runMastodonPy(of environment: String) async throws {
         try await converse(environment, "mastodon_py.py", servers: 3, killsServer: true) { cluster in
             ["http://\(cluster.httpAddress("b"))", String(cluster.pid("a") ?? 0)]
         }
@@ -52,10 +56,15 @@ struct MastodonClientTests {
         try await converse("clients", "streams.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
-    @Test("The toot client completes its scenario", arguments: ["new"] + (TestPlan.isThorough ? ["/usr/bin/toot"] : []))
-    func toot(_ program: String) async throws {
-        let path = program == "new" ? try PythonEnvironment.program("toot", of: "clients") : program
+    @Test("The toot client completes its scenario")
+    func toot() async throws {
+        let path = try PythonEnvironment.program("toot", of: "clients")
         try await converse("clients", "toot_cli.py", servers: 1) { _ in [path] }
+    }
+
+    @Test("Debian's old version of toot completes the same scenario", .thorough)
+    func oldToot() async throws {
+        try await converse("clients", "toot_cli.py", servers: 1) { _ in ["/usr/bin/toot"] }
     }
 
     @Test(

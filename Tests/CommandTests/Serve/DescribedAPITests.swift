@@ -8,7 +8,12 @@ import Testing
     @Test(
         "Valid requests are accepted and answered as described, invalid ones are refused, and none fails"
     )
-    func schemathesis() async throws {
+    func schemathesis() async throws { try await generateRequests(isThorough: false) }
+
+    @Test("No request fails with values at each bound, values beyond the schema, or changed policies", .thorough)
+    func bounds() async throws { try await generateRequests(isThorough: true) }
+
+    private func generateRequests(isThorough: Bool) async throws {
         let tool = try PythonEnvironment.program("schemathesis", of: "api")
         try await withCluster(servers: 1) { cluster in
             let address = "http://\(cluster.httpAddress("a"))"
@@ -28,10 +33,10 @@ import Testing
                 // Last: then nobody else may do much.
                 (true, ofPolicies + ["--mode", "positive"], 6), (false, lenient + ofPolicies, 6),
             ]
-            for (isPlain, flags, count) in runs.prefix(TestPlan.isThorough ? runs.count : 1) {
+            for (isPlain, flags, count) in runs.prefix(isThorough ? runs.count : 1) {
                 // Values at each bound are for the thorough run.
                 let phases =
-                    !isPlain ? "fuzzing" : TestPlan.isThorough ? "examples,coverage,fuzzing" : "examples,fuzzing"
+                    !isPlain ? "fuzzing" : isThorough ? "examples,coverage,fuzzing" : "examples,fuzzing"
                 var document = try #require(
                     try JSONSerialization.jsonObject(with: data) as? [String: Any],
                     "a description that is no JSON object")

@@ -1,5 +1,6 @@
 import Foundation
 import Repository
+import TestPlan
 import Testing
 import Waiting
 
@@ -17,9 +18,9 @@ import Waiting
         ((try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8)) ?? "").split(separator: " ")
     }
 
-    @Test("If the server that converts a video is killed, another one finishes it, and all serve it in ranges")
+    @Test("If the server that converts a video is killed, another one finishes it, and all serve it in ranges", .timed)
     func killed() async throws {
-        try await withCluster(servers: 3) { cluster in
+        try await withCluster(servers: 3, takesVideo: true) { cluster in
             let made = try await cluster.run(
                 ["admin", "user", "create", "alice", "--role", "admin"], input: AppUser.password)
             try #require(made.code == 0, "\(made.errors)")
@@ -46,7 +47,7 @@ import Waiting
                 }
                 try await Task.sleep(for: .milliseconds(5))
             }
-            let (dead, process) = try #require(found, "[timed out] no conversion was seen")
+            let (dead, process) = try #require(found, "no conversion was seen")
             kill(process, SIGSTOP)
             let others = cluster.names.filter { $0 != dead }
             #expect(try await curl("/api/v1/media/\(id)", at: others[0]).hasPrefix("HTTP/1.1 206"))

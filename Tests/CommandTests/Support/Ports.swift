@@ -16,6 +16,8 @@ enum Ports {
             while true {
                 given.block = (given.block + 1) % blocks
                 let base = 16_000 + given.block * 100
+                // The stored clusters of Tests/Compatibility need these ports.
+                if (20_000..<25_000).contains(base) { continue }
                 let ports = [0, 20, 40].flatMap { offset in (0..<count).map { base + offset + $0 } }
                 guard let reservation = try? Listener(port: base + 99),
                     ports.allSatisfy({ (try? Listener(port: $0)) != nil })

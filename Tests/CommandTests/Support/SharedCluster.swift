@@ -20,7 +20,7 @@ private struct SharedCluster: @unchecked Sendable {
         let shared = SharedCluster(cluster: try await TestCluster(servers: 1), input: Pipe())
         let cluster = shared.cluster
         // Nobody else is left to remove the directory afterwards.
-        let script = #""$@" --ends-with-input; rm -r "$0""#
+        let script = #""$@" --ends-with-input; /bin/rm -r "$0""#
         let arguments = ["-c", script, cluster.directory.path, try Program.executable().path]
         try cluster.launch("a", arguments + cluster.serveArguments("a"), program: "/bin/sh", input: shared.input)
         try await cluster.waitUntilReady("a")

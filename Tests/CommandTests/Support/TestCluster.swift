@@ -11,6 +11,8 @@ final class TestCluster {
     private var running: [String: RunningProgram] = [:]
     /// Whether the test has killed or signalled a server. Until then, the cluster must always have a leader.
     private(set) var hasFault = false
+    /// Whether servers find ffmpeg. They then convert a trial clip, which more than doubles the cost of a start.
+    var takesVideo = false
 
     /// - Parameter host: of IPv6 in brackets.
     init(servers count: Int, host: String = "127.0.0.1") async throws {
@@ -84,6 +86,7 @@ final class TestCluster {
     ) throws {
         let program = try program ?? Program.executable().path
         let shell = limits.map { ["-c", "ulimit \($0) && exec \"$0\" \"$@\"", program] } ?? []
+        let environment = environment.merging(takesVideo ? [:] : ["PATH": "/nonexistent"]) { own, _ in own }
         running[name] = try RunningProgram(
             at: limits == nil ? program : "/bin/sh", shell + arguments, in: directory, environment: environment,
             input: input, log: name)
@@ -97,18 +100,18 @@ final class TestCluster {
 
     func waitUntilReady(_ name: String, within seconds: Double = 90) async throws {
         let port = base + 40 + (names.firstIndex(of: name) ?? 0)
-        func notReady(_ mark: String) -> RunningProgram.NotSaid {
-            RunningProgram.NotSaid(description: "\(mark)server \(name) is not ready; it said:\n\(log(name))")
+        func notReady() -> RunningProgram.NotSaid {
+            RunningProgram.NotSaid(description: "server \(name) is not ready; it said:\n\(log(name))")
         }
         do {
             try await eventually("\(name) is ready", within: .seconds(seconds)) {
                 // Unlike `/writez`, this route exists in all releases.
                 if Ports.ask("/health", port: port).hasPrefix("HTTP/1.1 200") { return true }
-                guard running[name]?.isRunning == true else { throw notReady("") }
+                guard running[name]?.isRunning == true else { throw notReady() }
                 return false
             }
         } catch is NeverCameTrue {
-            throw notReady("[timed out] ")
+            throw notReady()
         }
     }
 
@@ -187,10 +190,11 @@ final class TestCluster {
 
 /// Gives the body a cluster that runs, and ends it.
 func withCluster(
-    servers: Int, _ more: [String] = [], _ body: (TestCluster) async throws -> Void
+    servers: Int, takesVideo: Bool = false, _ more: [String] = [], _ body: (TestCluster) async throws -> Void
 ) async throws {
     let cluster = try await TestCluster(servers: servers)
     defer { cluster.end() }
+    cluster.takesVideo = takesVideo
     try await cluster.startAll(more)
     try await body(cluster)
 }

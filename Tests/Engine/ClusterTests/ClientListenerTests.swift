@@ -3,6 +3,7 @@ import ClientProtocol
 import Raft
 @testable import Replica
 import StarlingClient
+import TestPlan
 import Testing
 import TupleSpace
 import ZeroMQ
@@ -87,7 +88,7 @@ struct ClientListenerTests {
         }
     }
 
-    @Test("A request that needs no other server is answered at once, even in an idle cluster")
+    @Test("A request that needs no other server is answered at once, even in an idle cluster", .timed)
     func atOnce() async throws {
         try await withServer { address, key in
             let client = try RawClient(to: address, key: key)
@@ -106,7 +107,7 @@ struct ClientListenerTests {
                 #expect(try client.reply(to: read) == .noMatch)
                 rounds.append(ContinuousClock.now - began)
             }
-            #expect(rounds.allSatisfy { $0 < .seconds(2) }, "[timed out] \(rounds)")
+            #expect(rounds.allSatisfy { $0 < .seconds(2) }, "\(rounds)")
         }
     }
 

@@ -1,6 +1,7 @@
 import Raft
 import Replica
 import StarlingClient
+import TestPlan
 import Testing
 import TupleSpace
 
@@ -46,7 +47,7 @@ struct DurabilityTests {
         }
     }
 
-    @Test("A restart with many posts is quick")
+    @Test("A restart with many posts is quick", .timed)
     func quickRestart() async throws {
         try await withCluster(1) { cluster in
             let client = try cluster.client()

@@ -4,6 +4,7 @@ import ClusterStatus
 import Glibc
 import Raft
 import StarlingClient
+import TestPlan
 import Testing
 import TupleSpace
 import ZeroMQ
@@ -13,7 +14,7 @@ import ZeroMQ
 
 @Suite("Clients that cost", .serialized)
 struct ManyClientsTests {
-    @Test("A thousand takes that wait on a connection delay nothing else on it")
+    @Test("A thousand takes that wait on a connection delay nothing else on it", .timed)
     func blockedTakes() async throws {
         try await withCluster(3) { cluster in
             let client = try cluster.client { $0.startsAnywhere = false }

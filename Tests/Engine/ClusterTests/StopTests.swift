@@ -2,6 +2,7 @@ import Raft
 import Replica
 import StarlingClient
 import Synchronization
+import TestPlan
 import Testing
 import TupleSpace
 
@@ -54,7 +55,7 @@ struct StopTests {
         }
     }
 
-    @Test("A leader that stops without a handover is replaced as soon as its connections break")
+    @Test("A leader that stops without a handover is replaced as soon as its connections break", .timed)
     func withoutAWord() async throws {
         // By the timeouts alone it would be missed after ten seconds at the least.
         try await withCluster(
@@ -84,7 +85,7 @@ struct StopTests {
         }
     }
 
-    @Test("Stops of leaders under load lose nothing that was acknowledged, and the pause is short")
+    @Test("Stops of leaders under load lose nothing that was acknowledged, and the pause is short", .timed)
     func pause() async throws {
         let stops = 5
         try await withCluster(3) { cluster in

@@ -257,7 +257,7 @@ func withLongEnough(
         if try await body(factor * shortest) { return }
         Retries.note("\(factor * shortest) was too short", file: file, line: line)
     }
-    Issue.record("[timed out] it was not in time with \(16 * shortest) either")
+    Issue.record("it was not in time with \(16 * shortest) either")
 }
 
 /// Repeats an attempt that a busy machine can spoil, and reports each repetition.
@@ -289,13 +289,13 @@ func temporaryDirectory() throws -> String {
     return url.path
 }
 
-/// Ports that nobody listens at now, below those that the system gives to whoever connects. Two never give the same.
+/// Ports that nobody listens at now, below the blocks that other tests reserve. Two never give the same.
 struct FreePorts {
     private static let given = Mutex<Set<UInt16>>([])
 
     mutating func next() -> UInt16 {
         while true {
-            let port = UInt16.random(in: 12_000..<32_000)
+            let port = UInt16.random(in: 10_000..<16_000)
             guard Self.isFree(port), Self.given.withLock({ $0.insert(port).inserted }) else { continue }
             return port
         }

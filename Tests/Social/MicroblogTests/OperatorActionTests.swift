@@ -26,7 +26,6 @@ struct OperatorActionTests {
             try await site.blog.notifications.push(subscription, of: site.bob)
 
             var settings = Microblog.Settings()
-            settings.passwordRounds = 4
             settings.onAbsentIndexRead = { Issue.record("\($0) read the index") }
             try await body(Microblog(store: site.test.store, settings: settings), site)
         }

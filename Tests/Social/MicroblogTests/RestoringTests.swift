@@ -17,7 +17,6 @@ struct RestoringTests {
         let now = state.time + 1
         later(&state)
         var settings = Microblog.Settings()
-        settings.passwordRounds = 4
         let secret = try await test.microblog.database.clusterSecret()
         settings.restored = RestoredData(cluster: cluster, time: now, later: state.encoded(secret))
         let blog = Microblog(store: ActionCheckingStore(test.store, test.actions), settings: settings)
@@ -247,7 +246,6 @@ struct RestoringTests {
             let newer = try await PasswordHasher(cost: .init(rounds: 4)).hash("another horse on a battery")
             later.passwords["carol"] = [.string("carol")] + newer.fields
             var settings = Microblog.Settings()
-            settings.passwordRounds = 4
             settings.restored = RestoredData(
                 cluster: "c1", time: time, later: later.encoded(try await blog.database.clusterSecret()))
             let store = InterruptedStore(test.store)

@@ -9,7 +9,6 @@ struct RunningRestoreTests {
         let secret = try await test.microblog.database.clusterSecret()
         try await letTimePass()
         var settings = Microblog.Settings()
-        settings.passwordRounds = 4
         settings.restored = RestoredData(cluster: "c1", time: test.microblog.clock.now, later: later.encoded(secret))
         try await letTimePass()
         return Microblog(store: test.store, settings: settings)

@@ -20,7 +20,7 @@ struct SecondFactorTests {
 
     private func otherServer(_ test: TestMicroblog, restored: RestoredData? = nil) -> Microblog {
         var settings = Microblog.Settings()
-        (settings.passwordRounds, settings.restored) = (4, restored)
+        settings.restored = restored
         return Microblog(store: test.store, settings: settings)
     }
 

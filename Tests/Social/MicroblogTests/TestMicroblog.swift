@@ -26,7 +26,6 @@ struct TestMicroblog {
         machine.featureLevel = level
         store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore(holding: machine)
         var settings = Microblog.Settings()
-        settings.passwordRounds = 4
         if ProcessInfo.processInfo.environment["STARLING_SMALL_INDEX_CACHE"] != nil {
             settings.indexKeeper = IndexKeeper(
                 directory: "data", in: try? IndexProcess.newDisk(), cacheBytes: ChunkCache.blobBytes, tell: { _ in },

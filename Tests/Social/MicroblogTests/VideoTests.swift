@@ -4,6 +4,7 @@ import Foundation
 import InputFiles
 import Pictures
 import Repository
+import TestPlan
 import Testing
 import TupleSpace
 
@@ -80,7 +81,7 @@ struct VideoTests {
         }
     }
 
-    @Test("a graceful shutdown does not use up a conversion attempt")
+    @Test("a graceful shutdown does not use up a conversion attempt", .timed)
     func restart() async throws {
         // This launcher runs ffprobe, but sleeps instead of running ffmpeg, so the conversion cannot finish.
         let launcher = FileManager.default.temporaryDirectory.appending(path: "launcher-\(UUID())").path

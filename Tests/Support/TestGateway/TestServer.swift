@@ -107,8 +107,7 @@ func withServer(
     if cluster.checks.allSatisfy(\.isOK), isWhole(store) { configuration.readyWithin = .seconds(60) }
     configuration.legacyTimeout = .seconds(60)
     configuration.setupSecret = "the secret"
-    configuration.microblog.featureLevel = { FeatureLevels.highest }
-    configuration.microblog.passwordRounds = 4
+    configuration.microblog = Microblog.Settings()
     configured(&configuration)
     let checked = (store as? InMemoryTupleStore).map { DeclaredRecordsStore(whole: $0) }
     let server = try GatewayServer(

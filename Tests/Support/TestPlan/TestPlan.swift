@@ -1,13 +1,13 @@
 import Foundation
 import Testing
 
-/// Which tests run.
-public enum TestPlan {
-    /// `script/test` sets STARLING_QUICK_TESTS, and then what is marked as thorough is left to `script/verify`.
-    public static let isThorough = ProcessInfo.processInfo.environment["STARLING_QUICK_TESTS"] == nil
-}
-
+/// These traits decide in which job a test runs. `script/checks/swift_tests.py` looks for them in `@Test` attributes, and not in suites.
 extension Trait where Self == ConditionTrait {
-    /// The trait of a test that takes long, or examines more closely what a quicker one already shows.
-    public static var thorough: Self { .enabled(if: TestPlan.isThorough, "script/verify runs this") }
+    /// The test takes long, or examines more closely what a quicker one already shows. `script/verify` runs it instead of `script/test`.
+    public static var thorough: Self {
+        .enabled(if: ProcessInfo.processInfo.environment["STARLING_QUICK_TESTS"] == nil, "script/verify runs this")
+    }
+
+    /// The test asserts a duration that a busy machine could exceed. It runs with no compiler beside it, and with priority over other jobs.
+    public static var timed: Self { .enabled(if: true) }
 }

@@ -1,5 +1,6 @@
 import Federation
 import TestReceiver
+import TestPlan
 import Testing
 import TupleJSON
 
@@ -122,7 +123,7 @@ struct PassingOnTests {
         }
     }
 
-    @Test("Edits and profiles reach an instance without followers, and an app's deletion does so at once")
+    @Test("Edits and profiles reach an instance without followers, and an app's deletion does so at once", .timed)
     func changes() async throws {
         try await Exchange.use { both in
             _ = try await both.site.ask("GET", "/api/v2/search?resolve=true&q=@cy@c.example")

@@ -63,8 +63,7 @@ struct OtherSitesTests {
         _ method: HTTPRequest.Method, _ path: String, _ options: RouteOptions, _ headers: HTTPFields = [:],
         _ body: (RequestAdmission, RequestContext) async throws -> Void
     ) async throws {
-        var settings = Microblog.Settings()
-        settings.passwordRounds = 4
+        let settings = Microblog.Settings()
         let microblog = Microblog(store: InMemoryTupleStore(), settings: settings)
         let running = Task { await microblog.run() }
         defer { running.cancel() }

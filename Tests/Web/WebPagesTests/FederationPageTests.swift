@@ -24,8 +24,7 @@ struct FederationPageTests {
         try await withServer(store: store) { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
-            var settings = Microblog.Settings()
-            settings.passwordRounds = 4
+            let settings = Microblog.Settings()
             let blog = Microblog(store: store, settings: settings)
             let running = Task { await blog.run() }
             defer { running.cancel() }

@@ -1,5 +1,6 @@
 import HTTPServer
 import MicroblogHTTP
+import TestPlan
 import Testing
 
 @testable import TestGateway
@@ -130,7 +131,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("a page gets heartbeats more often than a program does")
+    @Test("a page gets heartbeats more often than a program does", .timed)
     func frequentHeartbeats() async throws {
         // At a program's pace, four heartbeats would take 20 seconds.
         try await withPeople(heartbeat: .seconds(5)) { alice, _ in

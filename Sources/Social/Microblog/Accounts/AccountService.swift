@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// Accounts: how people get one, change it and leave, and what they show on their profiles.
-package struct AccountService: BlogService {
+package final class AccountService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     let sessions: SessionService
@@ -10,6 +10,13 @@ package struct AccountService: BlogService {
     let accountsExist = Latch()
     /// Whether `hasAccounts` has already found accounts at this server. Reading this costs no request.
     package var isKnownToHaveAccounts: Bool { accountsExist.value }
+
+    init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService) {
+        self.database = database
+        self.pictures = pictures
+        self.sessions = sessions
+        self.timelines = timelines
+    }
 
     // MARK: - Looking up
 

@@ -1,6 +1,8 @@
 import TupleSpace
 
 /// A part of the microblog with one subject. A service calls only those that `Microblog` declares above it.
+///
+/// A large service that others contain is a class. Each call would copy a struct field by field, which is slow to run and to compile.
 protocol BlogService: Sendable {
     var database: BlogDatabase { get }
 }

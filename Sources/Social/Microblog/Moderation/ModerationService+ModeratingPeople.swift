@@ -89,7 +89,7 @@ extension ModerationService {
                 for id in ids {
                     group.addTask {
                         do {
-                            try await posts.delete(TupleID(id), isNoted: false, as: user)
+                            try await self.posts.delete(TupleID(id), isNoted: false, as: user)
                             return 1
                         } catch let problem as BlogError where problem.kind == .notFound { return 0 }
                     }

@@ -1,8 +1,19 @@
 /// Reports, and what moderators do about them.
-package struct ModerationService: BlogService {
+package final class ModerationService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     let sessions: SessionService
     let posts: PostService
     let accounts: AccountService
+
+    init(
+        database: BlogDatabase, pictures: PictureService, sessions: SessionService, posts: PostService,
+        accounts: AccountService
+    ) {
+        self.database = database
+        self.pictures = pictures
+        self.sessions = sessions
+        self.posts = posts
+        self.accounts = accounts
+    }
 }

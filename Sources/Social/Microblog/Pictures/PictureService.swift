@@ -3,8 +3,6 @@ import Pictures
 import Semaphores
 
 /// The pictures, videos and sounds of posts and profiles: who may see them, how they are stored, and when they are deleted.
-///
-/// This is a class because other services contain it, and a struct would be copied several times for each post.
 package final class PictureService: BlogService {
     let database: BlogDatabase
     /// The bytes of pictures.

@@ -9,12 +9,12 @@ extension MessagePart {
         var (isBehindHost, brackets) = (scheme == "magnet:?", [0, 0, 0])
         var found = run(rest) { scalar in
             guard scalar.isASCII else { return !scalar.endsAddress }
-            if let kind = "([{".unicodeScalars.firstOffset(of: scalar) {
+            if let kind = scalar.position(among: "(", "[", "{") {
                 brackets[kind] += 1
                 return isBehindHost || scalar == "["
             }
             // Pairs of brackets belong to the address, as in Wikipedia's `/Mercury_(planet)`. A closing one without its other half ends it.
-            if let kind = ")]}".unicodeScalars.firstOffset(of: scalar) {
+            if let kind = scalar.position(among: ")", "]", "}") {
                 brackets[kind] -= 1
                 return brackets[kind] >= 0
             }
@@ -90,6 +90,8 @@ extension Unicode.Scalar {
     }
 }
 
-extension String.UnicodeScalarView {
-    fileprivate func firstOffset(of scalar: Unicode.Scalar) -> Int? { enumerated().first { $1 == scalar }?.offset }
+extension Unicode.Scalar {
+    fileprivate func position(among first: Self, _ second: Self, _ third: Self) -> Int? {
+        self == first ? 0 : self == second ? 1 : self == third ? 2 : nil
+    }
 }

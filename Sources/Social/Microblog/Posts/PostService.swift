@@ -1,9 +1,20 @@
 /// Writes, schedules, edits, deletes, likes, boosts and bookmarks posts, and votes in their polls.
-package struct PostService: BlogService {
+package final class PostService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     let timelines: TimelineService
     let federation: FederationService
     /// How long somebody can undo the deletion of a post.
     let undoMilliseconds: UInt64
+
+    init(
+        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, federation: FederationService,
+        undoMilliseconds: UInt64
+    ) {
+        self.database = database
+        self.pictures = pictures
+        self.timelines = timelines
+        self.federation = federation
+        self.undoMilliseconds = undoMilliseconds
+    }
 }

@@ -14,7 +14,7 @@ extension PostService {
     func withhold(_ ids: [TupleID]) async throws {
         guard !ids.isEmpty else { return }
         try await database.openLimited()
-        try await Self.concurrently(ids) { try await withhold($0) }
+        try await Self.concurrently(ids) { try await self.withhold($0) }
         try await database.catchUp(.local)
     }
 
@@ -43,7 +43,7 @@ extension PostService {
                 .take(space: BlogSpaces.limited, .init(exactly: kept.tuple.fields)),
                 .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
             ]
-            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            try await self.database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
         }
     }
 
@@ -55,7 +55,7 @@ extension PostService {
     /// Deletes all posts for good that were withheld before this time.
     func dropWithheld(before time: UInt64 = .max) async throws {
         let older = try await kept(Self.withheld()).filter { clock.time(of: $0.id) < time }
-        try await Self.concurrently(older) { try await drop($0) }
+        try await Self.concurrently(older) { try await self.drop($0) }
     }
 
     /// Whether any post waits for an admin's decision.

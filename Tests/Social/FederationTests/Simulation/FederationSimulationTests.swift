@@ -9,21 +9,26 @@ import Testing
 struct FederationSimulationTests {
     private static let seeds =
         ProcessInfo.processInfo.environment["STARLING_FEDERATION_SEEDS"].flatMap { UInt64($0) }
-        ?? (TestPlan.isThorough ? 24 : 8)
+        ?? 8
 
     @Test("posts, follows and boosts arrive once, in order, and only where they may, whatever fails")
-    func all() async {
+    func all() async { await run(1...Self.seeds) }
+
+    @Test("posts, follows and boosts arrive correctly with further seeds", .thorough)
+    func furtherSeeds() async { await run(9...24) }
+
+    private func run(_ seeds: ClosedRange<UInt64>) async {
         let failures = await withTaskGroup(of: [String].self) { group in
             for part in 0..<2 as Range<UInt64> {
                 group.addTask {
-                    stride(from: 1 + part, through: Self.seeds, by: 2).compactMap { seed in
+                    stride(from: seeds.lowerBound + part, through: seeds.upperBound, by: 2).compactMap { seed in
                         FederatedWorld(seed: seed).run().map { "seed \(seed): \($0)" }
                     }
                 }
             }
             return await group.reduce([], +)
         }
-        #expect(failures.isEmpty, "\(failures.count) of \(Self.seeds): \(failures.prefix(3).joined(separator: "\n"))")
+        #expect(failures.isEmpty, "\(failures.count) of \(seeds.count): \(failures.prefix(3).joined(separator: "\n"))")
     }
 
     @Test(

@@ -168,7 +168,7 @@ struct RestoredAccessTests {
         try await Task.sleep(for: .milliseconds(5))
         let store = InMemoryTupleStore(holding: backup)
         var settings = Microblog.Settings()
-        (settings.passwordRounds, settings.backups) = (4, server)
+        settings.backups = server
         settings.restored = RestoredData(cluster: "c1", time: store.clock.now, later: later)
         let blog = Microblog(store: ActionCheckingStore(store, CommittedActions()), settings: settings)
         #expect(try await blog.restoring.stage() == .running)

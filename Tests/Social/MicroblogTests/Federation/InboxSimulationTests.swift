@@ -24,7 +24,6 @@ struct InboxSimulationTests {
         let (site, carol, post) = try #require(prepared)
         let store = site.test.store
         var settings = Microblog.Settings()
-        settings.passwordRounds = 4
         settings.endpoint = { FederatedMicroblog.endpoint }
         let servers = (0..<3).map { _ in Microblog(store: store, settings: settings) }
         let tasks = servers.map { server in Task { await server.index.follow(store) } }

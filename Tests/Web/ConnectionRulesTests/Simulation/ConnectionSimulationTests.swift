@@ -51,7 +51,7 @@ struct ConnectionSimulationTests {
         }
         let found = try #require(seed, "no seed finds \(fault)")
         #expect(violation(ConnectionSimulation(seed: found)) == nil, "seed \(found) also fails without \(fault)")
-        if TestPlan.isThorough { print("\(fault): seed \(found) breaks the rule \(fault.rule)") }
+        print("\(fault): seed \(found) breaks the rule \(fault.rule)")
     }
 
     @Test("a seed always has the same history")

@@ -7,6 +7,7 @@ struct FederationMaintenance: BlogService {
     let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
+    let makeSigningKey: @Sendable () -> SigningKey?
 
     /// Makes the key and names the cluster after federation was turned on, rejects remote followers after it was turned off, and carries out
     /// blocks and moves.
@@ -46,7 +47,7 @@ struct FederationMaintenance: BlogService {
         guard index.read({ $0.federation.sealedKey.id == nil }) else { return }
         // Nothing federates without the key, and a thread of low priority takes minutes on a busy machine.
         let thread = BackgroundThread(named: "federation key", limit: 1, niceness: 0)
-        guard let key = try await thread.run({ SigningKey.make() }) else { return }
+        guard let key = try await thread.run(makeSigningKey) else { return }
         let sealed = key.sealed(try await database.currentSecret())
         do {
             try await database.commit(

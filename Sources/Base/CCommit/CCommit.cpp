@@ -1,5 +1,5 @@
-// In a checkout git's own log tells the commit. The compiler reads it, so that after a commit this file alone is compiled anew.
-#include "CVersion.h"
+// In a checkout git's own log tells the commit. Each commit rebuilds this file and the modules that depend on it, so only the program may.
+#include "CCommit.h"
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
