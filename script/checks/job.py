@@ -1,0 +1,56 @@
+"""A job is one command of script/test or script/verify, with what the pool must know to place it."""
+
+import enum
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+from requirements import Requirement
+
+# Logs, results and the pool's own files. All paths begin at the checkout, which is the working directory.
+FOLDER = Path(".build/checks")
+
+
+class Kind(enum.Enum):
+    # Compiles or installs. It keeps the caller's network and environment, so that builds by hand can use its files.
+    BUILD = "build"
+    # Uses no real clock, so it gives the same result however slowly it runs. It gets only idle processor time.
+    COMPUTING = "computing"
+    # Uses real processes, sockets or timeouts.
+    REAL = "real"
+    # Like REAL, but nearly always asleep, so that it takes no slot from those.
+    WAITING = "waiting"
+    # Like REAL, but its clients keep several cores busy.
+    LOAD = "load"
+
+
+@dataclass(frozen=True)
+class Job:
+    name: str
+    # A line for bash.
+    command: str
+    kind: Kind = Kind.REAL
+    # The jobs that must have passed.
+    needs: tuple[str, ...] = ()
+    # The job is left out if the machine lacks one of these.
+    requires: tuple[Requirement, ...] = ()
+    # It asserts a duration, so it starts after all builds, and has priority.
+    is_timed: bool = False
+    # It installs packages, so it needs the machine's network.
+    downloads: bool = False
+    # It runs a test framework, and fails if that finds no test.
+    has_tests: bool = False
+    # Patterns of the test files that it runs, besides those that the command names.
+    covers: tuple[str, ...] = ()
+
+
+def file_of(name: str, suffix: str) -> Path:
+    return FOLDER / "jobs" / f"{name}.{suffix}"
+
+
+def parts_of(command: str) -> list[str]:
+    """Asks a check for its parts, which together are the whole check."""
+    parts = subprocess.check_output([*command.split(), "--list-parts"], text=True).split()
+    if not parts:
+        raise SystemExit(f"{command} --list-parts prints nothing")
+    return parts

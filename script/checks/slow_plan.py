@@ -1,0 +1,121 @@
+"""The jobs of script/verify. Only the builds of the tests are also jobs of script/test."""
+
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import quick_plan
+import swift_tests
+from job import Job, Kind, parts_of
+from requirements import ROOT, conda_program, released_program
+
+PROGRAM = ".build/release/starling"
+RELEASE = ("build/release",)
+DEB = ".build/package/starling_*.deb"
+UNPACK = "Tests/Compatibility/released-program"
+
+
+def thorough_jobs() -> list[Job]:
+    first = "aa2d04d7"
+    return [
+        replace(job, command=f"{UNPACK} {first} && {job.command}", requires=(released_program(first),)) if "/Year." in job.name else job
+        for job in swift_tests.thorough_jobs()
+    ]
+
+
+def computing_jobs() -> list[Job]:
+    seeds = int(os.environ.get("SEEDS", "2000"))
+    commands = {
+        "simulations/seeds": f"{PROGRAM} simulate --start {quick_plan.SEEDS + 1} --seeds {seeds}",
+        "simulations/small": f"{PROGRAM} simulate --start 1000000 --seeds {max(1, seeds // 8)} --small",
+        "simulations/mutations": f"{PROGRAM} simulate --mutations --seeds 40 --check",
+        "no-copies": f"script/support/no-copies {PROGRAM}",
+    }
+    return [Job(name, command, Kind.COMPUTING, RELEASE) for name, command in commands.items()]
+
+
+def jobs_with_own_builds() -> list[Job]:
+    jobs = [
+        Job("build/application", "Tests/Compatibility/build-application", Kind.BUILD),
+        Job("build/demo", "script/demo --help", Kind.BUILD),
+        Job("demo", "script/demo --check", needs=("build/demo",)),
+        Job("build/fuzzers", "script/fuzz --list", Kind.BUILD),
+        Job("fuzzers", "script/fuzz --self-test", needs=("build/fuzzers",)),
+    ]
+    for name in ("address", "thread"):
+        build = Job(f"build/{name}-sanitizer", f"script/sanitize {name} --build", Kind.BUILD)
+        jobs += [build, Job(f"sanitizers/{name}", f"script/sanitize {name}", needs=(build.name,))]
+    return jobs
+
+
+def server_jobs() -> list[Job]:
+    community = "script/chaos --community --all"
+    commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
+    commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {quick_plan.FRAMING_SEEDS} --seeds 30000"
+    jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
+    for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
+        command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/run {PROGRAM} --old-program "$old"'
+        jobs.append(Job(f"upgrade/{commit}", command, needs=RELEASE, requires=(released_program(commit),), has_tests=True))
+    return jobs
+
+
+def network_jobs() -> list[Job]:
+    """These make networks, small disks or cgroups."""
+
+    def job(name: str, command: str, kind: Kind = Kind.REAL, *, is_timed: bool = True) -> Job:
+        return Job(name, command, kind, RELEASE, (ROOT,), is_timed)
+
+    chaos = f"script/chaos --program {PROGRAM}"
+    return [
+        job("chaos/tuples", f"{chaos} --seconds 60", Kind.LOAD),
+        job("chaos/posts", f"{chaos} --seconds 60 --posts", Kind.LOAD),
+        job("chaos/recovery", f"{chaos} --recovery 20", Kind.LOAD),
+        job("chaos/lasting", f"{chaos} --lasting", Kind.LOAD),
+        job("leaks", f"Tests/Leaks/run {PROGRAM}", Kind.LOAD),
+        job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}", Kind.WAITING),
+        job("tls", f"Tests/TLS/run {PROGRAM}", is_timed=False),
+        job("small-site", f"Tests/SmallSite/run {PROGRAM}", is_timed=False),
+        job("framing/proxies", f"Tests/Framing/run {PROGRAM} --proxies --seeds 2000", is_timed=False),
+    ]
+
+
+def package_jobs() -> list[Job]:
+    def check(name: str, command: str, *needs: str, kind: Kind = Kind.WAITING, is_timed: bool = False) -> Job:
+        return Job(f"packages/{name}", f"python3 packaging/{command}", kind, needs, (ROOT,), is_timed, downloads=True)
+
+    machines = ("build/deb", "build/bookworm")
+    jobs = [
+        Job("build/libvips", "python3 packaging/prepare.py libvips", Kind.BUILD),
+        Job("build/image", f"python3 packaging/container.py {DEB}", Kind.BUILD, ("build/deb", "build/trixie"), (ROOT,)),
+        check("archive", "check_archive.py .build/package/starling-*.tar.xz", "build/archive", "build/bookworm", "build/trixie"),
+        check("libraries", f"check_libraries.py {DEB}", "build/deb", "build/trixie", "build/tests", kind=Kind.REAL),
+        replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
+        replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
+    ]
+    for form in ("deb", "archive"):
+        jobs.append(Job(f"build/{form}", f"script/package {form} --program {PROGRAM}", Kind.BUILD, (*RELEASE, "build/libvips")))
+    for suite in ("bookworm", "trixie"):
+        jobs.append(Job(f"build/{suite}", f"python3 packaging/prepare.py {suite}", Kind.BUILD, requires=(ROOT,)))
+        job = check(suite, f"check_package.py {DEB} {suite}", "build/deb", f"build/{suite}", kind=Kind.REAL)
+        jobs.append(replace(job, covers=("packaging/check_first_steps.py",)))
+    jobs += [check(name, f"check_{name}.py {DEB}", *machines) for name in ("setup", "start", "repair", "nat")]
+    jobs += [check(f"failover/{way}", f"check_failover.py {DEB} {way}", *machines, is_timed=True) for way in ("dns", "floating", "ipv6")]
+    jobs += [check(f"orchestration/{part}", f"check_orchestration.py {PROGRAM} {part}", *RELEASE) for part in ("compose", "kubernetes")]
+    jobs += [check(f"podman/{part}", f"check_containers.py {DEB} {part}", "build/image") for part in ("container", "compose", "kubernetes")]
+    return [replace(job, requires=(ROOT, conda_program("docker-compose"))) if job.name.endswith("/compose") else job for job in jobs]
+
+
+def jobs() -> list[Job]:
+    actionlint = 'PATH="$PWD/.build/actionlint/bin:$PWD/.build/python/lint/bin:$PATH" actionlint'
+    return [
+        *quick_plan.BUILDS,
+        Job("build/release", "script/support/release-build", Kind.BUILD),
+        Job("workflow", actionlint, requires=(conda_program("actionlint"),)),
+        *thorough_jobs(),
+        *computing_jobs(),
+        *jobs_with_own_builds(),
+        *server_jobs(),
+        *quick_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
+        *network_jobs(),
+        *package_jobs(),
+    ]

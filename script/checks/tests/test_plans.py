@@ -1,0 +1,56 @@
+"""The plans, and the census that checks them."""
+
+import unittest
+from pathlib import PurePath
+
+import census
+import quick_plan
+import selection
+import slow_plan
+import swift_tests
+import tally
+
+REPORT = """<testsuites><testsuite><testcase classname="ATests.Suite" name="ran(_:)"><failure message="&#27;" /></testcase>
+<testcase classname="ATests.Suite" name="off()"><skipped /></testcase></testsuite></testsuites>"""
+
+
+class PlanTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.quick, cls.slow = quick_plan.jobs(), slow_plan.jobs()
+
+    def test_the_scripts_share_only_builds(self):
+        self.assertEqual([job for job in self.slow if job.name in {each.name for each in self.quick}], quick_plan.BUILDS)
+
+    def test_each_name_selects_one_job_and_what_it_needs(self):
+        for plan in (self.quick, self.slow):
+            names = {job.name for job in plan}
+            self.assertEqual(len(names), len(plan))
+            for job in plan:
+                self.assertLessEqual(set(job.needs), names)
+                self.assertEqual(selection.named([job.name], plan), selection.with_needs([job], plan))
+
+    def test_script_test_leaves_nothing_out_on_any_machine(self):
+        self.assertEqual([job.name for job in self.quick if job.requires or job.downloads], [])
+
+    def test_traits_are_found_only_in_attributes(self):
+        source = """import TestPlan
+            @Test func plain() { run(.timed) }
+            @Test("a func named, .thorough") func titled() {}
+            @Test(
+                "slow", .thorough, arguments: [1])
+            func slow(_ number: Int) {}"""
+        self.assertEqual(swift_tests.marked_in(source, "A", "B"), [swift_tests.MarkedTest("A", "B", "slow", True, False)])
+
+    def test_a_file_without_a_job_is_found(self):
+        lost = ["packaging/check_new.py", "Tests/New/run", "script/checks/tests/deep/test_a.py", "Tests/New/ATests.swift", "a.test.js"]
+        files = [*lost, "script/checks/tests/test_new.py", "Tests/TLS/run", "Tests/Engine/RaftTests/NewTests.swift"]
+        self.assertEqual(census.files_without_job(list(map(PurePath, files)), self.quick + self.slow), lost)
+
+    def test_a_swift_test_without_a_job_is_found(self):
+        built = ["ATests.Suite/ran(_:)", "ATests.Suite/slow()", "ATests.Suite/lost()/A.swift:1:2"]
+        thorough = [swift_tests.MarkedTest("A", "A", "slow", True, False)]
+        self.assertEqual(census.swift_tests_without_job(built, [REPORT], thorough), ["ATests.Suite.lost()"])
+
+    def test_a_swift_test_needs_a_reason_to_be_skipped(self):
+        self.assertIn("ATests.Suite.off() was skipped", tally.count("", REPORT).problems(has_tests=True)[0])

@@ -1,0 +1,125 @@
+"""Runs small plans through the real command line, Ninja and namespaces."""
+
+import fcntl
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import execution
+
+PROGRAM = """
+import sys
+sys.path.insert(0, {folder!r})
+import command
+from job import Job, Kind
+from requirements import Requirement
+command.durations = lambda: {{"long": 100, "longer": 200}}
+sys.exit(command.main("check", "", lambda: [{jobs}], ["true"]))
+"""
+
+
+def step(name, options="", then="true"):
+    return f"Job({name!r}, {f'echo {name} >>.build/ran; {then}'!r}, {options})"
+
+
+class PoolTests(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["git", "init", "--quiet"], cwd=self.folder, check=True)
+        (self.folder / ".gitignore").write_text(".build\n")
+
+    def start(self, jobs, *options):
+        (self.folder / ".build/ran").unlink(missing_ok=True)
+        program = PROGRAM.format(folder=str(Path(execution.__file__).parent), jobs=", ".join(jobs))
+        command = [sys.executable, "-c", program, "--cores", "1", *options]
+        process = self.enterContext(subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(process.kill)
+        return process
+
+    def check(self, jobs, *options, status=0):
+        process = self.start(jobs, *options)
+        output = process.communicate(timeout=120)[0]
+        self.assertEqual(process.returncode, status, output)
+        return output
+
+    def ran(self):
+        return (self.folder / ".build/ran").read_text().split()
+
+    def wait_until(self, holds):
+        deadline = time.monotonic() + 60
+        while not holds():
+            self.assertGreater(deadline, time.monotonic())
+            time.sleep(0.05)  # Another process makes it true.
+
+    def is_unlocked(self):
+        with (self.folder / ".build/held").open() as file:
+            try:
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                return False
+        return True
+
+    def test_a_failure_is_explained_and_stops_only_the_jobs_that_need_it(self):
+        jobs = [step("a/bad", then="echo the cause; false"), step("after", "needs=('a/bad',)"), step("other")]
+        output = self.check(jobs, status=1)
+        self.assertCountEqual(self.ran(), ["a/bad", "other"])
+        self.assertRegex(output, r"(?s)FAILED a/bad\n.*the cause.*log: +.build/checks/jobs/a/bad.log\n +repeat: check a/bad\n")
+        self.assertIn("1 job passed, 1 failed, 1 not run", output.splitlines()[-1])
+        self.check(jobs, "a/bad", status=1)
+        self.assertEqual(self.ran(), ["a/bad"])
+
+    def test_the_longest_jobs_go_first(self):
+        self.check([step(name, "Kind.COMPUTING") for name in ("short", "longer", "long")])
+        self.assertEqual(self.ran(), ["longer", "long", "short"])
+
+    def test_a_timed_job_waits_even_for_a_build_that_fails(self):
+        self.check([step("timed", "is_timed=True"), step("build", "Kind.BUILD", "sleep 1; echo built >>.build/ran; false")], status=1)
+        self.assertEqual(self.ran(), ["build", "built", "timed"])
+
+    def test_an_interrupted_run_leaves_no_process_and_continues(self):
+        holding = "test -e .build/began || flock .build/held sh -c 'touch .build/began; sleep 600'"
+        jobs = [step("first"), step("second", "needs=('first',)", holding)]
+        for number in (signal.SIGINT, signal.SIGKILL):
+            (self.folder / ".build/began").unlink(missing_ok=True)
+            process = self.start(jobs)
+            self.wait_until((self.folder / ".build/began").exists)
+            self.assertIn("already running", self.check(jobs, status=1))
+            process.send_signal(number)
+            self.assertNotEqual(process.wait(60), 0)
+            self.wait_until(self.is_unlocked)
+            self.assertIn("2 jobs passed;", self.check(jobs, "--continue"))
+            self.assertEqual(self.ran(), ["second"])
+        (self.folder / "new-file").touch()
+        self.check(jobs, "--continue")
+        self.assertEqual(self.ran(), ["first", "second"])
+
+    def test_what_is_left_out_is_named_first_and_last(self):
+        output = self.check([step("a", "requires=(Requirement(False, 'wings'),)"), step("b", "needs=('a',)"), step("c")]).splitlines()
+        self.assertEqual(self.ran(), ["c"])
+        self.assertEqual([output[:2], output[-3:-1]], 2 * [["Left out, because they need wings", "    a b"]])
+
+    def test_an_unknown_name_gets_advice(self):
+        self.assertIn("Did you mean unit/Raft?", self.check([step("unit/Raft")], "raft", status=2))
+
+    def test_unlisted_skips_and_jobs_without_tests_fail(self):
+        (self.folder / "test_it.py").write_text(
+            "import unittest\nclass T(unittest.TestCase):\n def test_a(self): self.skipTest('lazy')\n"
+            " def test_b(self): self.skipTest('root may read every file')\n"
+        )
+        (self.folder / "it.js").write_text("require('node:test')('it', {skip: 'lazy'}, () => {})")
+        commands = {
+            "python": "python3 -m unittest -v -k test_a",
+            "quiet": "python3 -m unittest -k test_a",
+            "node": "node --test --test-reporter=spec it.js",
+            "own": "echo SKIPPED it: lazy; echo 1 check passed",
+            "empty": "true",
+            "listed": "python3 -m unittest -v -k test_b",
+        }
+        output = self.check([step(name, "has_tests=True", command) for name, command in commands.items()], status=1)
+        self.assertIn("1 job passed, 5 failed", output)
+        self.assertIn("passed  listed", output)
+        self.assertEqual(output.count("does not list the reason"), 4, output)
