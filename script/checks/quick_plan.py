@@ -51,7 +51,8 @@ def client_jobs() -> list[Job]:
     jobs = [replace(python_tests("clients/python", "Tests/Clients/python/tests"), kind=Kind.WAITING, is_timed=True)]
     for part in parts_of("Tests/Clients/run"):
         command = f"Tests/Clients/run {PROGRAM} --part {part}"
-        jobs.append(Job(f"clients/guarantees/{part}", command, needs=PROGRAMS, is_timed=part == "outage", has_tests=True))
+        # Dozens of clients start at once. While servers die, their locks must be renewed within seconds.
+        jobs.append(Job(f"clients/guarantees/{part}", command, Kind.LOAD, PROGRAMS, is_timed=part != "jobs", has_tests=True))
     folder = "Clients/javascript/tests"
     for part in parts_of(f"{folder}/run"):
         job = Job(f"clients/javascript/{part}", f"{folder}/run {PROGRAM} --part {part}", needs=PROGRAMS, has_tests=True)

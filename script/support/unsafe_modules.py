@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints each place at which libuv, OpenSSL, libcurl, libyaml or Beast leaves its wrapper, and exits 1 if there are any.
+"""Prints each place at which libuv, OpenSSL, libcurl, libyaml, Expat or Beast leaves its wrapper, and exits 1 if there are any.
 
 Only a library's C modules include its headers, and only their wrappers import those modules. A wrapper uses `internal import`, so the
 compiler keeps C types out of its interface. The compiler does allow Swift's own pointer types there, so this script looks for them.
@@ -17,6 +17,7 @@ WRAPPERS = {
     "CStarlingOpenSSL": ("StarlingCrypto",),
     "CCurl": ("OutgoingHTTP", "SMTP"),
     "CStarlingYAML": ("YAMLNodes",),
+    "CStarlingExpat": ("LegacyClients",),
 }
 # These files misuse the C interface on purpose, to show that the sanitizers notice.
 PLANTED_FAULTS = ("Tests/Verification/SanitizerTests/", "Tests/Verification/FuzzingTests/Targets/Planted.swift")
@@ -28,6 +29,7 @@ LIBRARIES = {
     r"openssl/|libssl\.|libcrypto\.": ("CStarlingSockets", "CStarlingOpenSSL", "CCurl", "CTestTLS"),
     r"curl/|libcurl[.-]": ("CCurl",),
     r"yaml\.h|libyaml[.-]": ("CStarlingYAML",),
+    r"expat\.h|libexpat\.": ("CStarlingExpat",),
     **{rf"{module}[./]": (module,) for module in WRAPPERS},
 }
 SUFFIXES = ("swift", "c", "cc", "cpp", "h", "hpp", "modulemap")
