@@ -14,7 +14,7 @@ from pathlib import Path
 import pool
 import selection
 import sources
-from job import FOLDER, Job
+from job import FOLDER, Job, Kind
 from report import Report, counted, print_left_out
 from result import State, result_of
 
@@ -36,7 +36,11 @@ def durations() -> dict[str, int]:
 
 
 def save_durations(jobs: list[Job]) -> None:
-    latest = {job.name: round(result.seconds) for job in jobs if (result := result_of(job.name)) and result.state == State.PASSED}
+    results = {job: result for job in jobs if (result := result_of(job.name)) and result.state == State.PASSED}
+    # Jobs of low priority mostly wait for a processor.
+    latest = {job.name: round(result.processor_seconds if job.kind.has_low_priority else result.seconds) for job, result in results.items()}
+    # A build that had little to do says nothing about a fresh clone.
+    latest |= {job.name: max(latest[job.name], durations().get(job.name, 0)) for job in results if job.kind == Kind.BUILD}
     long = {name: seconds for name, seconds in (durations() | latest).items() if seconds >= 3 * pool.USUAL_SECONDS}
     DURATIONS.write_text(json.dumps(long, indent=1, sort_keys=True) + "\n", "utf-8")
 

@@ -70,7 +70,7 @@ def run_command(job: Job, log: TextIO, can_isolate: bool) -> list[str]:
     )
     problems = []
     try:
-        if status := process.wait(None if job.kind in (Kind.BUILD, Kind.COMPUTING) else TIMEOUT):
+        if status := process.wait(None if job.kind.has_low_priority else TIMEOUT):
             problems = [f"the job ended with status {status}"]
     except subprocess.TimeoutExpired:
         problems = [f"the job did not end within {TIMEOUT} seconds"]

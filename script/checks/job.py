@@ -23,6 +23,10 @@ class Kind(enum.Enum):
     # Like REAL, but its clients keep several cores busy.
     LOAD = "load"
 
+    @property
+    def has_low_priority(self) -> bool:
+        return self in (Kind.BUILD, Kind.COMPUTING)
+
 
 @dataclass(frozen=True)
 class Job:

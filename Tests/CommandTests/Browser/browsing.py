@@ -14,10 +14,12 @@ expect.set_options(timeout=PATIENCE)
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 
-def launch(playwright):
+def launch(playwright, *, is_whole=False):
+    """The headless shell has Chromium's engine, and costs half as much. Notifications and passkeys are tried in the whole browser."""
+    program = "/usr/bin/chromium" if is_whole else "/usr/bin/chromium-headless-shell"
     # It reaches this machine only, whatever a page names.
-    arguments = ["--no-sandbox", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"]
-    return playwright.chromium.launch(executable_path="/usr/bin/chromium", args=arguments)
+    arguments = ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"]
+    return playwright.chromium.launch(executable_path=program, args=arguments)
 
 
 def set_up(page, base, secret, name):
@@ -61,7 +63,7 @@ def open_menu(page, message):
 
 
 def check_access(page, *what, within="html"):
-    found = Axe().run(page, within, {"runOnly": RULES}).response["violations"]
+    found = Axe().run(page, within, {"runOnly": RULES, "resultTypes": ["violations"]}).response["violations"]
     assert not found, (what, [(one["id"], one["nodes"][0]["html"], one["nodes"][0]["failureSummary"]) for one in found])
 
 

@@ -194,7 +194,7 @@ def get_notified(page):
 
 
 with sync_playwright() as playwright:
-    browser = launch(playwright)
+    browser = launch(playwright, is_whole=True)
     author, errors = browser.new_context(**PHONE).new_page(), []
     author.on("pageerror", lambda error: errors.append(error))
     set_up(author, HERE, SECRET, "alice")

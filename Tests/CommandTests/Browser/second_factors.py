@@ -116,7 +116,7 @@ def removal(page: Page, code: str) -> None:
 
 def main() -> None:
     with sync_playwright() as playwright:
-        page = launch(playwright).new_page()
+        page = launch(playwright, is_whole=True).new_page()
         page.set_default_timeout(PATIENCE)
         devtools = page.context.new_cdp_session(page)
         devtools.send("WebAuthn.enable")

@@ -5,6 +5,7 @@ import Foundation
 import Raft
 import Replica
 import StarlingClient
+import TestPlan
 import Testing
 import TupleSpace
 
@@ -95,21 +96,12 @@ struct BlobStoreTests {
         }
     }
 
-    @Test("Without a majority, adding a blob fails with the reason")
+    @Test("Without a majority, adding a blob fails with the reason", .timed)
     func noMajority() async throws {
         try await withCluster(
-            3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 300 }
+            3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 5_000 }
         ) { cluster in
-            try await retrying("all three can add something") {
-                do throws(BlobFailure) {
-                    _ = try await cluster[0].blobs.add([1])
-                    return true
-                } catch {
-                    // The disk of a busy machine may take longer than the timeout.
-                    guard error.kind == .unavailable else { throw error }
-                    return false
-                }
-            }
+            _ = try await cluster[0].blobs.add([1])
             try await cluster.stop(1, handsOver: false)
             try await cluster.stop(2, handsOver: false)
             do throws(BlobFailure) {

@@ -3,6 +3,7 @@ import Foundation
 import Raft
 import Replica
 import StarlingClient
+import TestPlan
 import Testing
 import TupleSpace
 import Waiting
@@ -84,7 +85,7 @@ struct SnapshotStreamTests {
         #expect(count >= 300)
     }
 
-    @Test("A follower that is far behind gets a snapshot at the configured rate, while writes continue")
+    @Test("A follower that is far behind gets a snapshot at the configured rate, while writes continue", .timed)
     func paced() async throws {
         try await withOneBehind { cluster, client, leader, away in
             let began = ContinuousClock.now

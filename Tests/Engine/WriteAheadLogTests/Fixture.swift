@@ -129,5 +129,8 @@ struct Server {
 }
 
 func snapshotPayload(_ metadata: SnapshotMetadata, bytes: Int) -> [UInt8] {
-    (0..<bytes).map { UInt8(truncatingIfNeeded: $0 &+ Int(metadata.index.rawValue)) }
+    // The bytes repeat after 256. Doubling them is much faster than a loop without optimisation.
+    var payload = (0..<min(bytes, 256)).map { UInt8(truncatingIfNeeded: $0 &+ Int(metadata.index.rawValue)) }
+    while payload.count < bytes { payload += payload.prefix(bytes - payload.count) }
+    return payload
 }
