@@ -22,7 +22,7 @@ def files_without_job(files: list[PurePath], jobs: list[Job]) -> list[str]:
 
     def has_job(file: PurePath) -> bool:
         if file.suffix == ".swift":
-            return any(map(file.is_relative_to, modules))
+            return file.parts[0] != "Tests" or any(map(file.is_relative_to, modules))
         return str(file) in named or any(map(file.match, patterns))
 
     return [str(file) for file in files if any(map(file.match, TEST_FILES)) and not has_job(file)]

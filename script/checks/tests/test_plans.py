@@ -47,6 +47,9 @@ class PlanTests(unittest.TestCase):
         files = [*lost, "script/checks/tests/test_new.py", "Tests/TLS/run", "Tests/Engine/RaftTests/NewTests.swift"]
         self.assertEqual(census.files_without_job(list(map(PurePath, files)), self.quick + self.slow), lost)
 
+    def test_each_test_file_of_this_checkout_has_a_job(self):
+        self.assertEqual(census.files_without_job(census.source_files(), self.quick + self.slow), [])
+
     def test_a_swift_test_without_a_job_is_found(self):
         built = ["ATests.Suite/ran(_:)", "ATests.Suite/slow()", "ATests.Suite/lost()/A.swift:1:2"]
         thorough = [swift_tests.MarkedTest("A", "A", "slow", True, False)]
