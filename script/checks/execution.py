@@ -30,7 +30,7 @@ def lower_priority(job: Job) -> None:
         with suppress(OSError):
             os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
     # Many kernels first share the processors among sessions, whatever the priority of their processes.
-    niceness = {Kind.BUILD: 9, Kind.COMPUTING: 19}.get(job.kind, 0 if job.is_timed else 5)
+    niceness = 19 if job.kind == Kind.COMPUTING else 0 if job.is_timed else 5
     for _ in range(20):
         try:
             Path("/proc/self/autogroup").write_text(str(niceness), "ascii")

@@ -18,7 +18,7 @@ class Kind(enum.Enum):
     COMPUTING = "computing"
     # Uses real processes, sockets or timeouts.
     REAL = "real"
-    # Like REAL, but nearly always asleep, so that it takes no slot from those.
+    # Like REAL, but mostly asleep, so that it takes no slot from those.
     WAITING = "waiting"
     # Like REAL, but its clients keep several cores busy.
     LOAD = "load"

@@ -20,8 +20,8 @@ USUAL_SECONDS = 10
 
 
 def slots(cores: int) -> dict[Kind, int]:
-    """Builds and simulations use several cores each. A test with real servers uses about half of one."""
-    return {Kind.BUILD: 2, Kind.COMPUTING: cores, Kind.REAL: 2 * cores, Kind.WAITING: 2 * cores, Kind.LOAD: max(1, cores // 4)}
+    """Builds and simulations use several cores each. A test with real servers uses over half of one, and times out with much less."""
+    return {Kind.BUILD: 2, Kind.COMPUTING: cores, Kind.REAL: 3 * cores // 2, Kind.WAITING: cores, Kind.LOAD: max(1, cores // 4)}
 
 
 def ninja_file(jobs: list[Job], durations: dict[str, int], cores: int) -> str:

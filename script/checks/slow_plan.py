@@ -17,9 +17,11 @@ UNPACK = "Tests/Compatibility/released-program"
 
 def thorough_jobs() -> list[Job]:
     first = "aa2d04d7"
+    # Those with real clocks do much work within their time limits.
+    jobs = [replace(job, is_timed=job.kind == Kind.REAL) for job in swift_tests.thorough_jobs()]
     return [
         replace(job, command=f"{UNPACK} {first} && {job.command}", requires=(released_program(first),)) if "/Year." in job.name else job
-        for job in swift_tests.thorough_jobs()
+        for job in jobs
     ]
 
 
