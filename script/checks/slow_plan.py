@@ -74,7 +74,7 @@ def network_jobs() -> list[Job]:
         job("chaos/recovery", f"{chaos} --recovery 20", Kind.LOAD),
         job("chaos/lasting", f"{chaos} --lasting", Kind.LOAD),
         job("leaks", f"Tests/Leaks/run {PROGRAM}", Kind.LOAD),
-        job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}", Kind.WAITING),
+        job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}"),
         job("tls", f"Tests/TLS/run {PROGRAM}", is_timed=False),
         job("small-site", f"Tests/SmallSite/run {PROGRAM}", is_timed=False),
         job("framing/proxies", f"Tests/Framing/run {PROGRAM} --proxies --seeds 2000", is_timed=False),
