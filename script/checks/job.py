@@ -12,7 +12,7 @@ FOLDER = Path(".build/checks")
 
 
 class Kind(enum.Enum):
-    # Compiles or installs. It keeps the caller's network and environment, so that builds by hand can use its files.
+    # Compiles or installs. It is not isolated, because it may download.
     BUILD = "build"
     # Uses no real clock, so it gives the same result however slowly it runs. It gets only idle processor time.
     COMPUTING = "computing"
