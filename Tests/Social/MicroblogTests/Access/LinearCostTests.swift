@@ -45,10 +45,12 @@ struct LinearCostTests {
         "<a ", "&a", "\n", "> ", ":a", "http://a(", "a.", "語",
     ]
 
-    /// The least processor time of three runs.
-    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int) -> Duration {
+    /// The least processor time of three runs, or the first that is below `enough`.
+    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int, enough: Duration = .zero) -> Duration {
         let text = "x.y" + String(repeating: pattern, count: bytes / pattern.utf8.count)
-        return (0..<3).map { _ in processorTime { _ = consume(text) } }.min() ?? .zero
+        var least = processorTime { _ = consume(text) }
+        for _ in 0..<2 where least >= enough { least = min(least, processorTime { _ = consume(text) }) }
+        return least
     }
 
     /// Quadratic work takes 16 times as long. Two milliseconds are allowed for noise.
@@ -56,8 +58,8 @@ struct LinearCostTests {
     func linear(_ name: String) throws {
         let consume = try #require(Self.consumers[name])
         for pattern in Self.patterns {
-            let (short, long) = (cost(consume, pattern, bytes: 4_000), cost(consume, pattern, bytes: 16_000))
-            #expect(long < short * 9 + .milliseconds(2), "\(pattern.debugDescription)")
+            let limit = cost(consume, pattern, bytes: 4_000) * 9 + .milliseconds(2)
+            #expect(cost(consume, pattern, bytes: 16_000, enough: limit) < limit, "\(pattern.debugDescription)")
         }
     }
 }
