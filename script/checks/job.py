@@ -22,6 +22,8 @@ class Kind(enum.Enum):
     WAITING = "waiting"
     # Like REAL, but its clients keep several cores busy.
     LOAD = "load"
+    # Misses its time limits without two cores of its own. It starts when only computing jobs are left.
+    EXCLUSIVE = "exclusive"
 
     @property
     def has_low_priority(self) -> bool:

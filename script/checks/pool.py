@@ -21,7 +21,22 @@ USUAL_SECONDS = 10
 
 def slots(cores: int) -> dict[Kind, int]:
     """Builds and simulations use several cores each. A test with real servers uses over half of one, and times out with much less."""
-    return {Kind.BUILD: 2, Kind.COMPUTING: cores, Kind.REAL: 3 * cores // 2, Kind.WAITING: cores, Kind.LOAD: max(1, cores // 4)}
+    return {
+        Kind.BUILD: 2,
+        Kind.COMPUTING: cores,
+        Kind.REAL: 3 * cores // 2,
+        Kind.WAITING: cores,
+        Kind.LOAD: max(1, cores // 4),
+        Kind.EXCLUSIVE: max(1, cores // 2),
+    }
+
+
+def waits_for(job: Job, other: Job) -> bool:
+    if other.name in job.needs:
+        return True
+    if job.kind == Kind.EXCLUSIVE:
+        return other.kind not in (Kind.EXCLUSIVE, Kind.COMPUTING)
+    return job.is_timed and other.kind == Kind.BUILD
 
 
 def ninja_file(jobs: list[Job], durations: dict[str, int], cores: int) -> str:
@@ -35,8 +50,7 @@ def ninja_file(jobs: list[Job], durations: dict[str, int], cores: int) -> str:
         lines += [f"pool {kind.value}", f"  depth = {count}"]
     # No job writes its output file, so Ninja always runs it.
     for job in sorted(jobs, key=lambda job: -remaining_seconds(job.name)):
-        before = [other for other in jobs if other.name in job.needs or (job.is_timed and other.kind == Kind.BUILD)]
-        inputs = " ".join(str(file_of(other.name, "end")) for other in before)
+        inputs = " ".join(str(file_of(other.name, "end")) for other in jobs if waits_for(job, other))
         lines += [f"build {file_of(job.name, 'end')}: job {inputs} {FOLDER}/start", f"  name = {job.name}", f"  pool = {job.kind.value}"]
     # Ninja would fill the first slots in another order, unless those jobs have waited for something, too.
     lines += ["rule start", "  command = true", f"build {FOLDER}/start: start"]

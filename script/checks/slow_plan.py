@@ -16,12 +16,14 @@ UNPACK = "Tests/Compatibility/released-program"
 
 
 def thorough_jobs() -> list[Job]:
-    first = "aa2d04d7"
     # Those with real clocks do much work within their time limits.
-    jobs = [replace(job, is_timed=job.kind == Kind.REAL) for job in swift_tests.thorough_jobs()]
+    jobs = {job.name: replace(job, is_timed=job.kind == Kind.REAL) for job in swift_tests.thorough_jobs()}
+    year, journey = jobs.pop("thorough/Command/Year.year"), jobs.pop("thorough/Command/Browser.wholeJourney")
+    first = "aa2d04d7"
     return [
-        replace(job, command=f"{UNPACK} {first} && {job.command}", requires=(released_program(first),)) if "/Year." in job.name else job
-        for job in jobs
+        *jobs.values(),
+        replace(year, command=f"{UNPACK} {first} && {year.command}", requires=(released_program(first),)),
+        replace(journey, kind=Kind.EXCLUSIVE),
     ]
 
 
@@ -74,7 +76,7 @@ def network_jobs() -> list[Job]:
         job("chaos/recovery", f"{chaos} --recovery 20", Kind.LOAD),
         job("chaos/lasting", f"{chaos} --lasting", Kind.LOAD),
         job("leaks", f"Tests/Leaks/run {PROGRAM}", Kind.LOAD),
-        job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}"),
+        job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}", Kind.EXCLUSIVE),
         job("tls", f"Tests/TLS/run {PROGRAM}", is_timed=False),
         job("small-site", f"Tests/SmallSite/run {PROGRAM}", is_timed=False),
         job("framing/proxies", f"Tests/Framing/run {PROGRAM} --proxies --seeds 2000", is_timed=False),

@@ -80,6 +80,11 @@ class PoolTests(unittest.TestCase):
         self.check([step("timed", "is_timed=True"), step("build", "Kind.BUILD", "sleep 1; echo built >>.build/ran; false")], status=1)
         self.assertEqual(self.ran(), ["build", "built", "timed"])
 
+    def test_an_exclusive_job_runs_only_beside_computing_jobs(self):
+        computing = "Job('computing', 'until grep -q exclusive .build/ran; do sleep 0.1; done', Kind.COMPUTING)"
+        self.check([step("exclusive", "Kind.EXCLUSIVE"), computing, step("real", then="sleep 1; echo ended >>.build/ran")])
+        self.assertEqual(self.ran(), ["real", "ended", "exclusive"])
+
     def test_an_interrupted_run_leaves_no_process_and_continues(self):
         holding = "test -e .build/began || flock .build/held sh -c 'touch .build/began; sleep 600'"
         jobs = [step("first"), step("second", "needs=('first',)", holding)]
