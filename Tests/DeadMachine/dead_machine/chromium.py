@@ -15,7 +15,7 @@ from playwright.sync_api import Page, sync_playwright
 from browsing import say, sign_in
 from network import run
 
-from .site import ADDRESS, KEY, PATIENCE, Site, wait_until
+from .site import ADDRESS, KEY, PATIENCE, WORKER_IS_READY, Site, wait_until
 
 # Leaves idle connections behind, as a page with pictures does.
 SIX_REQUESTS = "Promise.all([1, 2, 3, 4, 5, 6].map((n) => fetch(`/about?${n}`).then((reply) => reply.text()))).then(() => {})"
@@ -45,6 +45,8 @@ def open_page(site: Site, has_script: bool = True, preconnects: bool = True) -> 
         server = page.goto(f"{ADDRESS}/about").server_addr()
         assert server["ipAddress"] == site.network.address(site.victim), f"the page came from {server}"
         try:
+            if has_script:
+                page.wait_for_function(f"() => {WORKER_IS_READY}")
             yield page
         finally:
             browser.close()
@@ -83,7 +85,6 @@ def click_at_once(site: Site, has_script: bool) -> float:
 
 def click_on_first_page(site: Site) -> float:
     with open_page(site) as page:
-        time.sleep(2)
         leave_idle_connections(site, page)
         site.kill()
         return click(page, "/")

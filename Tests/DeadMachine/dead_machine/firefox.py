@@ -10,7 +10,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from .site import ADDRESS, PATIENCE, Site, wait_until
+from servers import Failed
+
+from .site import ADDRESS, PATIENCE, WORKER_IS_READY, Site, wait_until
 
 
 class Firefox:
@@ -35,7 +37,10 @@ class Firefox:
 
     def wait_for(self, path: str) -> None:
         is_there = f"location.pathname === '{path}' && !!document.querySelector('footer') && !document.getElementById('offline')"
-        wait_until(lambda: self.evaluate(is_there), f"Firefox shows {path}", PATIENCE)
+        try:
+            wait_until(lambda: self.evaluate(is_there), f"Firefox shows {path}", PATIENCE)
+        except Failed as error:
+            raise Failed(f"{error}; it shows {self.evaluate('[location.pathname, document.title]')}") from None
 
     def click(self, path: str) -> float:
         began = time.monotonic()
@@ -65,7 +70,7 @@ def open_page() -> Iterator[Firefox]:
 def click(site: Site, reading: float) -> float:
     """reading: the seconds between the last click and the machine's death."""
     with open_page() as firefox:
-        time.sleep(2)
+        assert firefox.evaluate(WORKER_IS_READY), "the page has installed no service worker"
         firefox.click("/")
         wait_until(site.connections, "Firefox is connected to the victim", 5)
         time.sleep(reading)

@@ -22,6 +22,8 @@ FOLDER = Path("/run/dead-machine")
 CERTIFICATE, KEY = FOLDER / "certificate.pem", FOLDER / "key.pem"
 # The seconds after which a measurement gives up.
 PATIENCE = int(os.environ.get("PATIENCE", "30"))
+# Only the service worker rescues a click over a dead connection. The first page installs it.
+WORKER_IS_READY = "navigator.serviceWorker.ready.then(() => true)"
 
 
 def wait_until(condition: Callable[[], object], what: str, seconds: float = 90) -> None:
