@@ -10,6 +10,8 @@ import ZeroMQ
 final class ReplicaInbox: Sendable {
     /// The maximum number of requests from the gateways. More are answered `busy` at once. Reports from storage are never refused.
     static let limit = 100_000
+    /// An idle queue keeps room for at most this many messages, so a flood does not cost memory for ever.
+    static let idleCapacity = 256
 
     let waker: Waker
     private let items = Mutex<[Message]>([])
@@ -40,6 +42,7 @@ final class ReplicaInbox: Sendable {
     func takeAll(into taken: inout [Message]) {
         taken.removeAll(keepingCapacity: true)
         items.withLock { swap(&$0, &taken) }
+        if taken.isEmpty, taken.capacity > Self.idleCapacity { taken = [] }
     }
 }
 
