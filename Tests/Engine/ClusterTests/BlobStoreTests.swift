@@ -101,7 +101,7 @@ struct BlobStoreTests {
         try await withCluster(
             3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 5_000 }
         ) { cluster in
-            _ = try await cluster[0].blobs.add([1])
+            _ = try await add([1], at: cluster[0])
             try await cluster.stop(1, handsOver: false)
             try await cluster.stop(2, handsOver: false)
             do throws(BlobFailure) {
