@@ -74,8 +74,8 @@ def silent_connections(cases: list[Case]) -> Iterator[int]:
     """Holds connections at all stages, and sends nothing more on them. Gives their number."""
     held = []
     for port, stage in cases:
-        for _ in range((PEER_TIMEOUTS if "peers" in port.name else TIMEOUTS) // PEER_TIMEOUTS):
-            connections = stage.open(port, PEER_TIMEOUTS)
+        for opened in range(0, PEER_TIMEOUTS if "peers" in port.name else TIMEOUTS, PEER_TIMEOUTS):
+            connections = stage.open(port, PEER_TIMEOUTS, opened)
             held += connections
             for connection in connections if stage.allows_silence else []:
                 connection.vanish()

@@ -41,16 +41,18 @@ class Stage:
     # Whether the server lets a silent client stay for ever. Then only a client that vanishes gets a timeout.
     allows_silence: bool = False
 
-    def open(self, port: Port, count: int) -> list[Connection]:
-        """Returns connections that have reached this stage."""
-        before = waiting_requests(port) if self.is_counted else 0
+    def open(self, port: Port, count: int, held: int = 0) -> list[Connection]:
+        """Returns connections that have reached this stage. `held` earlier ones are still there."""
+        if self.is_counted:
+            # A handler ends a moment after its connection.
+            until("the requests of closed connections have ended", lambda: waiting_requests(port) == held)
         connections = [self.begin(port) for _ in range(count)]
         for connection in connections:
             connection.read_until(self.marker)
             if self.rest:
                 connection.socket.sendall(self.rest)
         if self.is_counted:
-            until(f"{count} more requests wait", lambda: waiting_requests(port) >= before + count)
+            until(f"{count} more requests wait", lambda: waiting_requests(port) == held + count)
         return connections
 
     def begin(self, port: Port) -> Connection:
