@@ -16,8 +16,12 @@ package final class FailureLog: Sendable {
     private let write: @Sendable (String) -> Void
     /// By task and kind of error. Both are fixed in the program, so the table stays small.
     private let entries = Mutex<[String: Entry]>([:])
+    package let leftOut: LeftOutRecords
 
-    init(_ write: @escaping @Sendable (String) -> Void = { _ in }) { self.write = write }
+    init(_ write: @escaping @Sendable (String) -> Void = { _ in }) {
+        self.write = write
+        leftOut = LeftOutRecords(write)
+    }
 
     /// Runs the body, and logs its error instead of throwing it.
     /// - Parameter task: completes "could not …".
