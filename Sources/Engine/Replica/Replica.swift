@@ -12,7 +12,7 @@ public struct Replica: Sendable {
     public let id: NodeID
     public internal(set) var machine: StateMachine
     public var effects = ReplicaEffects()
-    public let settings: ReplicaSettings
+    public internal(set) var settings: ReplicaSettings
 
     // MARK: Consensus
 
@@ -211,6 +211,12 @@ public struct Replica: Sendable {
     public mutating func connectionLost(_ peer: NodeID) {
         loseForwarded(to: peer)
         step(.connectionLost(peer))
+    }
+
+    /// Notes that a message was dropped because there is no connection to its receiver, as in the first moments after a start. Commands in it must
+    /// be sent again without a probe, because a follower that is behind sends no probes.
+    public mutating func lackedConnection(for message: ReplicaEffects.PeerBytes) {
+        if PeerMessage.isForward(message.bytes), message.to == raft.leader { commands.forwardingLostAt = now }
     }
 
     /// Handles a message from a peer, which the transport has authenticated as `sender`.

@@ -1,7 +1,6 @@
 import ClusterStatus
 import Foundation
 import Raft
-import Replica
 import StarlingClient
 import TestPlan
 import Testing
@@ -9,6 +8,7 @@ import TupleSpace
 import Waiting
 
 @testable import Cluster
+@testable import Replica
 
 @Suite("Snapshots between servers", .serialized)
 struct SnapshotStreamTests {
@@ -26,6 +26,8 @@ struct SnapshotStreamTests {
                 configuration.settings.trailingEntries = 10
                 configuration.settings.snapshotChunkBytes = 64 << 10
                 configuration.settings.snapshotBytesPerSecond = bytesPerSecond
+                // A server refuses commands once it has been behind for most of this time.
+                configuration.settings.answerTimeoutMilliseconds = 600_000
             }
         ) { cluster in
             let client = try cluster.client()
@@ -108,13 +110,8 @@ struct SnapshotStreamTests {
 
     @Test("Takers are served in order of arrival though one server is behind, whose subscribers get each event once")
     func skewed() async throws {
-        try await withLongEnough(1) { try await self.isSkewed(slowness: $0) }
-    }
-
-    /// - Returns: false if the server was not behind any more when all takers waited.
-    private func isSkewed(slowness: UInt64) async throws -> Bool {
-        var isBehind = false
-        try await withOneBehind(bytesPerSecond: (1 << 20) / slowness) { cluster, client, leader, away in
+        // The snapshot stands still until all takers wait.
+        try await withOneBehind(bytesPerSecond: 0) { cluster, client, leader, away in
             let session = SessionID(.random(in: 1 ... .max))
             _ = try await client.perform(
                 .openSession(timeoutMilliseconds: 600_000), under: CommandHeader(session: session, sequence: 0))
@@ -135,14 +132,11 @@ struct SnapshotStreamTests {
             for number in 1...6 {
                 let store = number % 2 == 0 ? cluster[leader].store : late
                 let header = CommandHeader(session: session, sequence: UInt64(number))
-                takers.append(Task { try await Self.perform(take, under: header, at: store) })
+                takers.append(Task { try await store.perform(take, under: header).reply })
                 try await eventually("taker \(number) waits") { cluster[leader].status.cluster.waiters == number }
             }
-            isBehind = cluster[away].status.snapshot == .zero
-            guard isBehind else {
-                for taker in takers { taker.cancel() }
-                return subscriber.cancel()
-            }
+            #expect(cluster[away].status.snapshot == .zero)
+            for server in cluster.running { server.inbox.post(.run { $0.settings.snapshotBytesPerSecond = 16 << 20 }) }
             for number in 1...6 { _ = try await client.write(job(number), to: "jobs") }
             for number in 300..<310 { _ = try await client.write(large(number), to: "large") }
 
@@ -158,22 +152,6 @@ struct SnapshotStreamTests {
                 cluster[away].status.snapshot > .zero
             }
             #expect(cluster.failures.isEmpty)
-        }
-        return isBehind
-    }
-
-    /// Asked again as often as the server cannot tell what became of it: under its number it is done once.
-    private static func perform(
-        _ operation: TupleSpace.Operation, under header: CommandHeader, at store: any TupleStore
-    ) async throws -> Reply {
-        try await eventually("number \(header.sequence) is answered") {
-            do throws(Failure) {
-                return try await store.perform(operation, under: header).reply
-            } catch {
-                guard error.code == .outcomeUnknown || error.code == .noLeader else { throw error }
-                Retries.note("\(error)")
-                return nil
-            }
         }
     }
 

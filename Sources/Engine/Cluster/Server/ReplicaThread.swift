@@ -300,7 +300,8 @@ final class ReplicaThread<Files: FileSystem> {
         if effects.membersChanged { updateMembers() }
         for message in effects.messages where !isCut {
             // A message that cannot be sent now is lost, as if the network had lost it. Consensus sends it again.
-            _ = transport.send(message.bytes, to: message.to, over: message.haste == .urgent ? .main : .bulk)
+            let outcome = transport.send(message.bytes, to: message.to, over: message.haste == .urgent ? .main : .bulk)
+            if outcome == .refused(.notConnected) { replica.lackedConnection(for: message) }
         }
         storage.perform(effects.writes)
         if let index = compactBefore {

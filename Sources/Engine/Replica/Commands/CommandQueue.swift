@@ -16,7 +16,7 @@ struct CommandQueue: Sendable {
 
     /// The commands to send to the leader at the end of this pass.
     var forwarding: [[UInt8]] = []
-    /// When the connection to the leader last broke. Commands that were on their way then are lost.
+    /// When the connection to the leader last broke or was missing. Commands that were on their way then are lost.
     var forwardingLostAt = MonotonicTime.zero
     /// When the latest probe of the short lane was sent that has been applied here. Short commands from before that have no answer are lost.
     var appliedProbeAt = MonotonicTime.zero
