@@ -1,5 +1,6 @@
 import Raft
 import Testing
+import TupleSpace
 
 @testable import Replica
 
@@ -16,7 +17,9 @@ struct StragglerTests {
         for tenth in 0..<150 {
             let now = MonotonicTime(nanoseconds: UInt64(tenth + 1) * 100_000_000)
             stragglers.note(commit: index(committed), bytes: committed, at: now)
-            stragglers.review([(NodeID(2), index(received))], allowed: 250_000_000, congestedRate: 60_000, at: now)
+            stragglers.review(
+                [(NodeID(2), index(received))], last: index(committed), allowed: 250_000_000, congestedRate: 60_000,
+                at: now)
             if stragglers.isPausing { pausedTenths += 1 } else { committed += 6_000 }
             received += rate(tenth / 10, stragglers.isPausing) / 10
             if index(received) >= index(committed) { return (tenth / 10, pausedTenths / 10) }
@@ -32,6 +35,38 @@ struct StragglerTests {
     @Test("again, if it lost packets during the first pause")
     func lostPackets() {
         #expect(catchUp { second, isPausing in second < 2 ? 0 : isPausing ? 120_000 : 60_000 }.seconds ?? .max <= 10)
+    }
+
+    @Test("while another follower takes most of the uplink, but not if both are slow", arguments: [true, false])
+    func twoStragglers(isUplinkBusy: Bool) {
+        var stragglers = Stragglers()
+        stragglers.note(commit: .zero, bytes: 0, at: .zero)
+        stragglers.note(commit: LogIndex(500), bytes: 500_000, at: .zero)
+        for tenth in UInt64(1)...35 {
+            // The second follower is too fast to lag for the whole time, or as slow as the first.
+            let other = LogIndex(isUplinkBusy ? min(500, 16 * tenth) : tenth)
+            stragglers.review(
+                [(NodeID(2), LogIndex(tenth)), (NodeID(3), other)], last: LogIndex(500), allowed: 250_000_000,
+                congestedRate: 160_000, at: MonotonicTime(nanoseconds: tenth * 100_000_000))
+        }
+        #expect(stragglers.isPausing == isUplinkBusy)
+    }
+
+    @Test("also if its commands are short, and arrive one by one")
+    func trickle() {
+        var lane = CommandLane(maximumBytes: 1 << 20)
+        lane.pausesHeavyCallers = true
+        for sequence in UInt64(1)...50 {
+            lane.queue.append(
+                .init(
+                    key: CommandKey(session: SessionID(1), sequence: sequence),
+                    command: Array(repeating: 0, count: 2_000),
+                    flow: Flow(user: [1], session: nil, isSmall: true), sender: NodeID(1), since: .zero))
+            while lane.canAdvance, let next = lane.queue.popFirst() {
+                lane.window.collect(next.command.count, next.key)
+            }
+        }
+        #expect(lane.window.bytes == 16_000)
     }
 
     @Test("only briefly, if its own link is slow")

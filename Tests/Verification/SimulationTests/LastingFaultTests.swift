@@ -1,8 +1,9 @@
+import ByteCoding
 import Raft
-import Replica
 import Testing
 import TupleSpace
 
+@testable import Replica
 @testable import Simulation
 
 /// With the settings of real servers, over links of 8 Mbit/s.
@@ -106,6 +107,44 @@ struct LastingFaultTests {
         let load = try #require(cluster.load)
         let early = load.writes.filter { $0.begunAt < cluster.now - 4_000_000_000 }
         #expect(cluster.violationText == nil && early.count > 50 && early.allSatisfy(load.isDone))
+    }
+
+    @Test("Two followers with small shares of the uplink answer their clients during a flood of short writes")
+    func twoStragglers() throws {
+        let (cluster, leader) = try cluster(servers: 5)
+        var weights: [UInt64] = [1, 2, 4, 4]
+        weights.insert(2, at: leader)
+        cluster.checkFlood(Flood(speed: 100_000, bytes: 2_000, weights: weights))
+        #expect(cluster.violationText == nil)
+    }
+
+    @Test("A follower that waits for a snapshot repeats a command for which it had no connection")
+    func unconnectedWhileBehind() throws {
+        let (cluster, leader) = try cluster {
+            ($0.snapshotEntries, $0.trailingEntries, $0.snapshotBytesPerSecond) = (10, 0, 0)
+        }
+        let (late, client) = ((leader + 1) % 3, cluster.addScriptedClient())
+        cluster.crash(late)
+        cluster.beginSteadyLoad(bytes: 100)
+        cluster.run(milliseconds: 3_000)
+        cluster.load?.stop(in: cluster)
+        cluster.restart(late)
+        cluster.run(milliseconds: 500)
+        var unsent: [UInt8]?
+        cluster.drops = { message, _, _ in
+            guard unsent == nil, case .forward = message else { return false }
+            var writer = ByteWriter()
+            message.encode(into: &writer)
+            unsent = writer.take()
+            return true
+        }
+        let take = Operation.take(space: "jobs", template: Template([.any]), timeout: .forever, holds: false)
+        _ = cluster.begin(take, by: client, at: late, once: true)
+        cluster.run(upTo: 100) { _ in unsent != nil }
+        let message = ReplicaEffects.PeerBytes(to: cluster.id(leader), bytes: try #require(unsent), haste: .ordered)
+        cluster.servers[late].process?.replica.lackedConnection(for: message)
+        #expect(cluster.run(upTo: 2_000) { $0.machine(leader)?.waiterCount == 1 })
+        #expect(cluster.commit - cluster.appliedIndex(late) > 10)
     }
 
     @Test("If all links are slow, the leader stays, and tests the others less and less often")

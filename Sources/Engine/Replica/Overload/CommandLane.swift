@@ -44,7 +44,9 @@ struct CommandLane: Sendable {
     /// Whether the first queued command may go on.
     var canAdvance: Bool {
         guard queue.bytes > 0, let first = queue.first else { return false }
-        if pausesHeavyCallers, queue.bytes(of: first.flow) > Self.lightBytes { return false }
-        return window.hasRoom(for: first.command.count)
+        guard pausesHeavyCallers else { return window.hasRoom(for: first.command.count) }
+        // With the whole window, a steady flood of short commands would never wait, and so never count as heavy.
+        return queue.bytes(of: first.flow) <= Self.lightBytes
+            && window.hasRoom(for: first.command.count, within: CommandWindow.leastRoom)
     }
 }

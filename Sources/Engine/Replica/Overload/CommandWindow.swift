@@ -61,7 +61,9 @@ struct CommandWindow: Sendable {
     func delay(at now: MonotonicTime) -> UInt64 { flights.first.map { now.since($0.sentAt) } ?? 0 }
 
     /// An empty window has room for any one command.
-    func hasRoom(for count: Int) -> Bool { bytes <= reserved || bytes - reserved + count <= room }
+    func hasRoom(for count: Int, within limit: Int = .max) -> Bool {
+        bytes <= reserved || bytes - reserved + count <= min(room, limit)
+    }
 
     /// No flow may hold more of the reserve than it leaves for all others. Otherwise a flood of small commands would take all of it.
     func hasReserve(for count: Int, of flow: Flow) -> Bool {

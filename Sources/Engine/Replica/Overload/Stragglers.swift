@@ -7,6 +7,8 @@ import StarlingCollections
 /// share would fall further and further behind, and could answer none of its clients. While such a straggler lags, heavy callers wait, and it gets
 /// the whole uplink. If it receives little even then, the follower is slow by itself, and the leader does not wait for it for a while.
 struct Stragglers: Sendable {
+    typealias Follower = (id: NodeID, match: LogIndex)
+
     /// The leader waits for no follower that lags by this many nanoseconds, such as one that was down.
     static let longestLag: UInt64 = 10_000_000_000
     /// The nanoseconds by which a follower may miss the expected rate. TCP may need this long to repeat a lost packet.
@@ -17,9 +19,13 @@ struct Stragglers: Sendable {
     /// A time in which heavy callers wait for a follower.
     private struct Pause {
         let follower: NodeID
-        let beganAt: MonotonicTime
-        /// The committed bytes that the follower had at the beginning.
-        let bytes: Int
+        /// The last entry from before the pause.
+        let last: LogIndex
+        /// Since when the follower has had the uplink to itself.
+        var beganAt: MonotonicTime
+        /// The committed bytes that the follower had then, and the logs of all followers.
+        var bytes: Int
+        var followers: [Follower]
         /// Half the bytes per second of the commits before. TCP takes a while to use the room that other connections have left.
         let expectedRate: UInt64
 
@@ -49,25 +55,45 @@ struct Stragglers: Sendable {
     /// Begins, continues or ends a pause.
     /// - Parameters:
     ///   - followers: those that are heard, and whose disks keep up.
+    ///   - last: the end of the leader's log.
     ///   - allowed: the lag in nanoseconds that needs no pause.
     ///   - congestedRate: the bytes per second of the leader's commits, if they wait for its link. Otherwise the uplink has room for all followers.
     mutating func review(
-        _ followers: [(id: NodeID, match: LogIndex)], allowed: UInt64, congestedRate: UInt64?, at now: MonotonicTime
+        _ followers: [Follower], last: LogIndex, allowed: UInt64, congestedRate: UInt64?, at now: MonotonicTime
     ) {
         let lagging = followers.filter {
             let lag = lag(of: $0.match, at: now)
             return now >= ignoredUntil[$0.id] ?? .zero && lag > allowed && lag < Self.longestLag
         }
         guard let present = pause, let awaited = lagging.first(where: { $0.id == present.follower }) else {
-            guard let congestedRate, let next = lagging.first else { return pause = nil }
+            guard let congestedRate, let next = lagging.min(by: { $0.match < $1.match }) else { return pause = nil }
             pause = Pause(
-                follower: next.id, beganAt: now, bytes: bytes(upTo: next.match), expectedRate: congestedRate / 2)
+                follower: next.id, last: last, beganAt: now, bytes: bytes(upTo: next.match), followers: followers,
+                expectedRate: congestedRate / 2)
+            return
+        }
+        if othersUseUplink(during: present, followers, at: now) {
+            let received = bytes(upTo: awaited.match)
+            pause?.beganAt = now
+            pause?.bytes = received
+            pause?.followers = followers
             return
         }
         guard !present.isUseful(withBytes: bytes(upTo: awaited.match), at: now) else { return }
         ignoredUntil = ignoredUntil.filter { $0.value > now }
         ignoredUntil[awaited.id] = now.advanced(byMilliseconds: Self.backOffMilliseconds)
         pause = nil
+    }
+
+    /// Whether the other followers still receive entries from before the pause at the expected rate. Until then, the straggler's rate shows only
+    /// its share of the uplink, and not whether it is slow by itself.
+    private func othersUseUplink(during pause: Pause, _ followers: [Follower], at now: MonotonicTime) -> Bool {
+        var received = 0
+        for before in pause.followers where before.id != pause.follower && before.match < pause.last {
+            guard let present = followers.first(where: { $0.id == before.id }) else { continue }
+            received &+= bytes(upTo: min(present.match, pause.last)) &- bytes(upTo: before.match)
+        }
+        return Double(received) > Double(now.since(pause.beganAt)) / 1e9 * Double(pause.expectedRate)
     }
 
     /// The nanoseconds for which a follower with this log has lacked a committed entry.
@@ -95,7 +121,7 @@ extension Replica {
         let voters = votersWithIdleDisks
         let followers = raft.status.peers.filter { voters.contains($0.id) }.map { (id: $0.id, match: $0.match) }
         let allowed = commands[.short].window.horizon / 2
-        commands.stragglers.review(followers, allowed: allowed, congestedRate: rate, at: now)
+        commands.stragglers.review(followers, last: raft.lastIndex, allowed: allowed, congestedRate: rate, at: now)
         let isPausing = commands.stragglers.isPausing
         for kind in CommandLane.Kind.allCases { commands[kind].pausesHeavyCallers = isPausing }
     }

@@ -1,24 +1,44 @@
 import Raft
 import TupleSpace
 
+/// One user writes twice what the links carry.
+struct Flood {
+    /// The speed of each link, in bytes per second.
+    var speed: UInt64
+    /// The size of each write.
+    var bytes: Int
+    /// The server that gets the writes; nil for all.
+    var target: Int?
+    /// The servers' shares of each uplink; nil if the links are independent.
+    var weights: [UInt64]?
+}
+
 /// Checks that one user who writes more than the links carry does not starve another.
 extension SimulatedCluster {
     private static let stepMilliseconds: UInt64 = 100
 
-    func checkFlood() {
+    func drawFlood() -> Flood {
+        var flood = Flood(
+            speed: faultRandom.pick([100_000, 250_000]) ?? 100_000,
+            bytes: faultRandom.pick([2_000, 10_000, 30_000]) ?? 30_000)
+        if faultRandom.chance(percent: 70) { flood.target = faultRandom.below(servers.count) }
+        if servers.count > 2, faultRandom.chance(percent: 50) {
+            flood.weights = servers.map { _ in UInt64(faultRandom.within(1...4)) }
+        }
+        return flood
+    }
+
+    func checkFlood(_ shape: Flood) {
         awaitLeader()
         beginSteadyLoad(bytes: 500)
         load?.interval = 200_000_000
         let flood = SteadyLoad(client: addScriptedClient(), bytes: 0, random: random.fork())
-        let speed: UInt64 = faultRandom.pick([100_000, 250_000]) ?? 100_000
-        let bytes = faultRandom.pick([2_000, 10_000, 30_000]) ?? 30_000
-        let target = faultRandom.chance(percent: 70) ? faultRandom.below(servers.count) : nil
+        let (speed, bytes, target) = (shape.speed, shape.bytes, shape.target)
         slowLinks(bytesPerSecond: speed)
         let place = target.map { name(servers[$0]) } ?? "all servers"
         trace.fault(
             now, "links carry \(speed) bytes a second, and one user writes twice that at \(place), \(bytes) at a time")
-        if servers.count > 2, faultRandom.chance(percent: 50) {
-            let weights = servers.map { _ in UInt64(faultRandom.within(1...4)) }
+        if let weights = shape.weights {
             sharedUplinks = SharedUplinks(bytesPerSecond: speed * UInt64(servers.count - 1), weights: weights)
             trace.fault(now, "each server's links share one uplink, in the proportion \(weights)")
         }

@@ -17,7 +17,7 @@ package enum Simulator {
         let cluster = SimulatedCluster(seed: seed, options: drawn)
         switch cluster.faults {
         case .slowMachines: cluster.checkSlowMachine(cluster.drawSlowMachine())
-        case .floods: cluster.checkFlood()
+        case .floods: cluster.checkFlood(cluster.drawFlood())
         case .newVolumes: cluster.checkNewVolumes()
         default: runRandomFaults(cluster, options)
         }
