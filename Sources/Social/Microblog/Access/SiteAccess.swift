@@ -12,9 +12,10 @@ package enum SiteAccess: String, Sendable, CaseIterable {
     case closed
 
     static let layout = RecordLayout<ChoiceColumn>(
-        "access", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+        "access", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
     static let copyLayout = RecordLayout<ChoiceColumn>(
-        "access", in: BlogSpaces.accounts, onAccountDeletion: .unaffected,
+        "access", in: BlogSpaces.accounts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("follows `access` in the settings"))
     static let template = layout.template(last: .string)
 

@@ -7,6 +7,7 @@ package struct Account: Equatable, Sendable, Identifiable {
     enum Column: CaseIterable { case key, name, role, standing, profile }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.accounts,
+        limits: .servers(.full, .onePer("account")),
         onAccountDeletion: .keep(because: "nobody else may get the name; the profile is erased"),
         afterRestore: .fromLatestState)
 

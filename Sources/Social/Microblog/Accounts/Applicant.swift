@@ -26,11 +26,13 @@ package struct Applicant: Sendable, Identifiable {
 
     enum Column: CaseIterable { case key, map }
     static let layout = RecordLayout<Column>(
-        "sign-up", in: BlogSpaces.reports, onAccountDeletion: .keep(because: "an applicant has no account yet"),
+        "sign-up", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.applicants, per: "site")),
+        onAccountDeletion: .keep(because: "an applicant has no account yet"),
         afterRestore: .ifInLatestState)
     enum PasswordColumn: CaseIterable { case key, hash }
     static let passwordLayout = RecordLayout<PasswordColumn>(
-        "sign-up", in: BlogSpaces.credentials, onAccountDeletion: .keep(because: "an applicant has no account yet"),
+        "sign-up", in: BlogSpaces.credentials, limits: .servers(.small, .atMost(BlogLimits.applicants, per: "site")),
+        onAccountDeletion: .keep(because: "an applicant has no account yet"),
         afterRestore: .ifInLatestState)
 
     /// Finds the applicant in `BlogSpaces.reports`, and their password in `BlogSpaces.credentials`.

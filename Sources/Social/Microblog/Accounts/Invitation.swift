@@ -6,10 +6,12 @@ import TupleSpace
 package struct Invitation: Equatable, Sendable, Identifiable {
     enum Column: CaseIterable { case digest, role, host, map }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.invitations, onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+        nil, in: BlogSpaces.invitations, limits: .servers(.large, .atMost(Invitation.limit, per: "host")),
+        onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
     enum FormerColumn: CaseIterable { case digest, role, host }
     static let formerLayout = RecordLayout<FormerColumn>(
-        nil, in: BlogSpaces.invitations, onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+        nil, in: BlogSpaces.invitations, limits: .servers(.tiny, .atMost(Invitation.limit, per: "host")),
+        onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
 
     package static let placeLimit = 1_000
     package static let dayLimit = 365

@@ -2,7 +2,8 @@
 enum SetupMark {
     enum Column: CaseIterable { case founder }
     static let layout = RecordLayout<Column>(
-        "set-up", in: BlogSpaces.settings, onAccountDeletion: .keep(because: "it shows that the site has been set up"),
+        "set-up", in: BlogSpaces.settings, limits: .servers(.tiny, .one),
+        onAccountDeletion: .keep(because: "it shows that the site has been set up"),
         afterRestore: .fromBackup)
 }
 
@@ -10,11 +11,13 @@ enum SetupMark {
 enum SetupTurn {
     enum Column: CaseIterable { case first, second }
     static let layout = RecordLayout<Column>(
-        "setting-up", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "setting-up", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Who may sign up: a `SignUpRule`.
 enum SignUpSetting {
     static let layout = RecordLayout<ChoiceColumn>(
-        "sign-up", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+        "sign-up", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
 }

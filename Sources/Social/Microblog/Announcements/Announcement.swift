@@ -10,7 +10,9 @@ package struct Announcement: Equatable, Sendable {
     package var end: UInt64?
 
     static let layout = RecordLayout<MapColumn>(
-        "announcement", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "announcement", in: BlogSpaces.settings,
+        limits: .servers(.large, .atMost(BlogLimits.announcements, per: "site")), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     static let template = layout.template(last: .map)
 
     var fields: [Value] {

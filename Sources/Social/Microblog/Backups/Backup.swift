@@ -4,9 +4,11 @@ import TupleSpace
 /// until there is a new one.
 package struct Backup: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
-        "backup", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+        "backup", in: BlogSpaces.settings, limits: .servers(.medium, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
     static let lostLayout = RecordLayout<MapColumn>(
-        "lost backup", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "lost backup", in: BlogSpaces.settings, limits: .servers(.medium, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     /// The server that checks whether the backup still exists.
     package struct Keeper: Equatable, Sendable {
@@ -72,7 +74,8 @@ package struct Backup: Equatable, Sendable {
 /// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
 package struct BackupProblem: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
-        "backup problem", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "backup problem", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     package var text: String
 

@@ -4,7 +4,8 @@ import TupleSpace
 /// How admins want the nightly backups. Kept as `("backup plan", map)` in the settings.
 package struct BackupPlan: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
-        "backup plan", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "backup plan", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     package static let retentionRange = 2...60
 

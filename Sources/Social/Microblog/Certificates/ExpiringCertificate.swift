@@ -13,7 +13,8 @@ package struct ExpiringCertificate: Equatable, Sendable {
 
     enum Column: CaseIterable { case server, map }
     static let layout = RecordLayout<Column>(
-        "certificate expires", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "certificate expires", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
     static let all = Template([.literal(layout.tag), .type(.string), .type(.map)])
 
     package init(server: String, time: UInt64) {

@@ -60,7 +60,8 @@ package struct OrderAttempts: Equatable, Sendable {
 
     enum Column: CaseIterable { case host, map }
     static let layout = RecordLayout<Column>(
-        "certificate order", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "certificate order", in: BlogSpaces.settings, limits: .servers(.full, .onePer("host")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
         guard Self.layout.matches(fields), let entries = fields[2].entries else { return nil }

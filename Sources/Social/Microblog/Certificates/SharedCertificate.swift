@@ -89,7 +89,8 @@ package struct SharedCertificate: Equatable, Sendable {
 
     enum Column: CaseIterable { case host, map }
     static let layout = RecordLayout<Column>(
-        "certificate", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "certificate", in: BlogSpaces.settings, limits: .servers(.large, .onePer("host")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
         guard Self.layout.matches(fields) else { return nil }

@@ -3,7 +3,8 @@ import TupleSpace
 package struct AuditRecord: Sendable, Identifiable {
     enum Column: CaseIterable { case what, who, about, detail }
     static let layout: RecordLayout<Column> = RecordLayout<Column>(
-        nil, in: BlogSpaces.audit, onAccountDeletion: signIns, afterRestore: .fromBackup)
+        nil, in: BlogSpaces.audit, limits: .servers(.full, .passing), onAccountDeletion: signIns,
+        afterRestore: .fromBackup)
 
     package var id: TupleID
     package var what: String

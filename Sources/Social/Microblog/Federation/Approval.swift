@@ -60,7 +60,8 @@ struct Approval: Sendable {
 enum GrantedApproval {
     enum Column: CaseIterable { case author, post, token, activity }
     static let layout = RecordLayout<Column>(
-        "granted", in: BlogSpaces.relations, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        "granted", in: BlogSpaces.relations, limits: .owner(.small, .perOwner(100_000)),
+        onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .ifInLatestState)
 
     private static func key(_ token: String, _ post: UInt64, _ author: AccountName) -> [Value] {

@@ -5,7 +5,7 @@ import TupleSpace
 enum FederationKey {
     enum Column: CaseIterable { case sealed }
     static let layout = RecordLayout<Column>(
-        "federation key", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        "federation key", in: BlogSpaces.settings, limits: .servers(.small, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
 }
 
@@ -13,7 +13,8 @@ enum FederationKey {
 enum FederationMark {
     enum Column: CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
-        nil, in: FederationSpaces.marks, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        nil, in: FederationSpaces.marks, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     static func template(_ digest: [UInt8]) -> Template { layout.template([.digest: .bytes(digest)]) }
 }
@@ -22,31 +23,36 @@ enum FederationMark {
 enum AwaitedParent {
     enum Column: CaseIterable { case digest, reply }
     static let layout = RecordLayout<Column>(
-        nil, in: FederationSpaces.marks, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        nil, in: FederationSpaces.marks, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Leads from the digest of an activity's id to the fields of its `Fact`, because an `Undo` may name only the id.
 enum UndoRecord {
     enum Column: CaseIterable { case digest, fields }
     static let layout = RecordLayout<Column>(
-        "fact", at: 1, in: FederationSpaces.marks, onAccountDeletion: .keep(because: "it expires by itself"),
+        "fact", at: 1, in: FederationSpaces.marks, limits: .servers(.small, .passing),
+        onAccountDeletion: .keep(because: "it expires by itself"),
         afterRestore: .fromBackup)
 }
 
 /// When remote posts were last checked for their age.
 enum LastSweep {
     static let layout = RecordLayout<TimeColumn>(
-        "swept", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "swept", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Says that no remote post has a lease of an earlier release.
 enum LeasesRemoved {
     static let layout = RecordLayout<NoColumns>(
-        "leases removed", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "leases removed", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Says that the domain of the accounts does not redirect to this site.
 enum MissingRedirect {
     static let layout = RecordLayout<NoColumns>(
-        "no redirect", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "no redirect", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }

@@ -37,7 +37,7 @@ package struct FederationSetting: Equatable, Sendable {
     package var site: SiteAddress? { SiteAddress(address, accountDomain: accountDomain) }
 
     static let layout = RecordLayout<MapColumn>(
-        "federation", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        "federation", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("backup, with the stricter choices of the latest state"))
     static let template = layout.template(last: .map)
 

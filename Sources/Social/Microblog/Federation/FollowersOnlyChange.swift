@@ -5,7 +5,8 @@ import TupleSpace
 enum FollowersOnlyChange {
     enum Column: CaseIterable { case time }
     static let layout = RecordLayout<Column>(
-        "followers-only change", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "followers-only change", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 extension BlogDatabase {

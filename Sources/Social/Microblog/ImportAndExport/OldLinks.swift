@@ -10,10 +10,12 @@ package struct OldLinks: BlogService {
 
     enum Column: CaseIterable { case key, oldID, post }
     static let layout = RecordLayout<Column>(
-        "old link", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
+        "old link", in: BlogSpaces.settings, limits: .servers(.small, .onePer("imported post")),
+        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
     enum TrustColumn: CaseIterable { case key, choice }
     static let trustLayout = RecordLayout<TrustColumn>(
-        "old links", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
+        "old links", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
+        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
 
     private static func links(of name: AccountName?, from old: UInt64? = nil) -> Template {
         layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string(String($0)) }])

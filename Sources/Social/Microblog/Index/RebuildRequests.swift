@@ -3,7 +3,8 @@ import TupleSpace
 /// An operator's wish that all servers rebuild their index. The tuple stays, so a server also hears of it after a stop or a crash.
 struct RebuildRequests {
     static let layout = RecordLayout<NoColumns>(
-        "rebuild index", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "rebuild index", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     private var tuples = Latest<Void>()
     /// The id of the newest request that there was when the index was built.

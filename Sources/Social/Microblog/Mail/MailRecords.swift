@@ -2,7 +2,8 @@
 enum UsedMailQuota {
     enum Column: CaseIterable { case user, kind, number }
     static let layout = RecordLayout<Column>(
-        "mail quota", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "mail quota", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 }
 
@@ -10,7 +11,8 @@ enum UsedMailQuota {
 enum MailMarker {
     enum Column: CaseIterable { case user, kind, newest }
     static let layout = RecordLayout<Column>(
-        "mail marker", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "mail marker", in: BlogSpaces.credentials, limits: .servers(.tiny, .onePer("account and kind")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 }
 
@@ -18,5 +20,7 @@ enum MailMarker {
 enum PasswordRequest {
     enum Column: CaseIterable { case sealed }
     static let layout = RecordLayout<Column>(
-        "password request", in: BlogSpaces.credentials, onAccountDeletion: .unaffected, afterRestore: .dropped)
+        "password request", in: BlogSpaces.credentials,
+        limits: .servers(.large, .atMost(BlogLimits.waitingMails, per: "site")), onAccountDeletion: .unaffected,
+        afterRestore: .dropped)
 }

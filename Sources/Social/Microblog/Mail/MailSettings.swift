@@ -6,10 +6,12 @@ import TupleSpace
 /// The site's mail server and sender. Kept as `("mail", map)` in the credentials, which `/v1` never serves.
 package struct MailSettings: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
-        "mail", in: BlogSpaces.credentials, onAccountDeletion: .unaffected, afterRestore: .replacedFromLatestState)
+        "mail", in: BlogSpaces.credentials, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
+        afterRestore: .replacedFromLatestState)
     enum MarkerColumn: CaseIterable { case isOn }
     static let markerLayout = RecordLayout<MarkerColumn>(
-        "mail", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .replacedFromLatestState)
+        "mail", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .replacedFromLatestState)
 
     package var server = SMTPServer()
     package var sender = ""

@@ -5,11 +5,13 @@ import TupleSpace
 package struct Mailbox: Equatable, Sendable {
     enum Column: CaseIterable { case user, address, map }
     static let layout = RecordLayout<Column>(
-        "mailbox", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromLatestState)
     enum UnconfirmedColumn: CaseIterable { case user, digest, map }
     static let unconfirmedLayout = RecordLayout<UnconfirmedColumn>(
-        "new mailbox", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "new mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
 
     package var name: AccountName

@@ -6,10 +6,13 @@ import TupleSpace
 package struct QueuedMail: Equatable, Sendable {
     enum Column: CaseIterable { case user, number, map }
     static let layout = RecordLayout<Column>(
-        "mail", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "mail", in: BlogSpaces.credentials, limits: .servers(.full, .atMost(BlogLimits.waitingMails, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .custom("becomes a `failed mail`"))
     static let failedLayout = RecordLayout<Column>(
-        "failed mail", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "failed mail", in: BlogSpaces.credentials,
+        limits: .servers(.full, .atMost(BlogLimits.failedMails, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 
     /// The account for which the mail is.

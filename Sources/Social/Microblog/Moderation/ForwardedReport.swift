@@ -12,7 +12,8 @@ package struct ForwardedReport: Equatable, Sendable {
     package var comment: String
 
     static let layout = RecordLayout<MapColumn>(
-        "forwarded", in: BlogSpaces.reports, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "forwarded", in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     static let template = layout.template(last: .map)
 
     init(about person: String, _ posts: [String], comment: String) {

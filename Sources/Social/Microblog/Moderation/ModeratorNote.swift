@@ -10,7 +10,8 @@ package struct ModeratorNote: Sendable, Identifiable {
 
     enum Column: CaseIterable { case user, map }
     static let layout = RecordLayout<Column>(
-        "note", in: BlogSpaces.reports, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
+        "note", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.moderatorNotes, per: "account")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
 
     static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
 

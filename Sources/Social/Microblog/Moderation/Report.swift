@@ -6,12 +6,14 @@ package struct Report: Sendable, Identifiable {
     enum Column: CaseIterable { case user, reporter, category, comment, posts }
     static let layout: RecordLayout<Column> = RecordLayout(
         nil, in: BlogSpaces.reports,
+        limits: .servers(.full, .atMost(BlogLimits.reportsPerPerson, per: "reporter")),
         onAccountDeletion: .custom("stays until it is resolved; `reporter` becomes a pseudonym") {
             try await $1.hideReporter($0, in: Report.layout, .reporter)
         }, afterRestore: .fromBackup)
     enum ResolvedColumn: CaseIterable { case user, reporter, category, comment, posts, id }
     static let resolvedLayout: RecordLayout<ResolvedColumn> = RecordLayout(
-        nil, in: BlogSpaces.reports, onAccountDeletion: withUser, afterRestore: .fromBackup)
+        nil, in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: withUser,
+        afterRestore: .fromBackup)
     private static let withUser = DeletionRule<ResolvedColumn>.custom(
         "goes with `user`; `reporter` becomes a pseudonym"
     ) { name, accounts in

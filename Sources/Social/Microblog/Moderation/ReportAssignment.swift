@@ -2,6 +2,7 @@
 enum ReportAssignment {
     enum Column: CaseIterable { case report, moderator }
     static let layout = RecordLayout<Column>(
-        "assigned", in: BlogSpaces.reports, onAccountDeletion: .remove(whereNamedIn: [.moderator]),
+        "assigned", in: BlogSpaces.reports, limits: .servers(.tiny, .onePer("report")),
+        onAccountDeletion: .remove(whereNamedIn: [.moderator]),
         afterRestore: .fromBackup)
 }

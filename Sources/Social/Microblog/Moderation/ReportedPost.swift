@@ -5,6 +5,7 @@ struct ReportedPost: Sendable {
     enum Column: CaseIterable { case user, reporter, post, map }
     static let layout: RecordLayout<Column> = RecordLayout(
         nil, in: BlogSpaces.reports,
+        limits: .servers(.full, .onePer("reported post")),
         onAccountDeletion: .custom("stays with its report; `reporter` becomes a pseudonym") {
             try await $1.hideReporter($0, in: ReportedPost.layout, .reporter)
         }, afterRestore: .fromBackup)

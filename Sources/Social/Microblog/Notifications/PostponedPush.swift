@@ -14,7 +14,9 @@ package struct PostponedPush: Hashable, Sendable {
 
     enum Column: CaseIterable { case user, subscription, notification, attempts, due }
     static let layout = RecordLayout<Column>(
-        "postponed push", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "postponed push", in: BlogSpaces.settings,
+        limits: .servers(.small, .atMost(BlogLimits.postponedPushes, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
     /// The time that servers have for the next attempt. After that, the notification is too old to be sent.
     private static let timeout: UInt64 = 3_600_000

@@ -22,7 +22,8 @@ package struct PushProblem: Hashable, Sendable {
     package static let milliseconds: UInt64 = 3_600_000
     enum Column: CaseIterable { case server, host, cause }
     static let layout = RecordLayout<Column>(
-        "push problem", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "push problem", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server and push service")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     package init(of server: String, with host: String, _ cause: Cause) {
         self.server = server

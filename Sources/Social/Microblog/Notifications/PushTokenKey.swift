@@ -8,7 +8,8 @@ import TupleSpace
 package final class PushTokenKey: BlogService {
     enum Column: CaseIterable { case purpose, map }
     static let layout = RecordLayout<Column>(
-        "sealed key", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "sealed key", in: BlogSpaces.settings, limits: .servers(.small, .onePer("purpose")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
     private static let purpose = Value.string("push tokens")
     static let template = layout.template([.purpose: purpose])
 

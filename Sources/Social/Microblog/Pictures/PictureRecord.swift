@@ -6,7 +6,8 @@ import TupleSpace
 package struct PictureRecord: Equatable, Sendable {
     enum Column: CaseIterable { case owner, type, description, width, height, content }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.media, onAccountDeletion: .remove(whereNamedIn: [.owner]), afterRestore: .fromBackup)
+        nil, in: BlogSpaces.media, limits: .servers(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.owner]),
+        afterRestore: .fromBackup)
 
     /// The blobs with the picture's bytes, and what is known about them.
     package struct Files: Equatable, Sendable {

@@ -6,6 +6,7 @@ enum PictureUse: String {
     enum Column: CaseIterable { case user, picture }
     var layout: RecordLayout<Column> {
         RecordLayout(
-            rawValue, in: BlogSpaces.own, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
+            rawValue, in: BlogSpaces.own, limits: .owner(.tiny, .perOwner(100_000)),
+            onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
     }
 }

@@ -5,12 +5,14 @@ import TupleSpace
 struct LimitedPost: Hashable, Sendable {
     enum Column: CaseIterable { case author, topic, message, id, map }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.limited, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState
+        nil, in: BlogSpaces.limited, limits: .servers(.full, .share),
+        onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState
     )
     enum DeletedColumn: CaseIterable { case author, topic, message, id, map, deleter }
     /// A post that was deleted a moment ago: see `PostService.restore`.
     static let deletedLayout = RecordLayout<DeletedColumn>(
-        nil, in: BlogSpaces.limited, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromBackup)
+        nil, in: BlogSpaces.limited, limits: .servers(.full, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromBackup)
 
     /// The id of the tuple. The post has another id if it was imported, or was in `blog` before.
     var tuple: TupleID

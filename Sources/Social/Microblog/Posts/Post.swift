@@ -7,7 +7,8 @@ import TupleSpace
 package struct Post: Hashable, Sendable, Identifiable {
     enum Column: CaseIterable { case author, topic, message }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.posts, onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState)
+        nil, in: BlogSpaces.posts, limits: .owner(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.author]),
+        afterRestore: .fromLatestState)
 
     package var id: TupleID
     package var user: AccountName

@@ -5,7 +5,8 @@ import TupleSpace
 struct PostRemains: Sendable {
     enum Column: CaseIterable { case post, author, pictures }
     static let layout = RecordLayout<Column>(
-        "post remains", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .fromBackup)
 
     let post: TupleID

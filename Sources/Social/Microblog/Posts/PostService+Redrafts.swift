@@ -4,7 +4,8 @@ import TupleSpace
 enum RedraftMark {
     enum Column: CaseIterable { case user }
     static let layout = RecordLayout<Column>(
-        "redraft", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup
+        "redraft", in: BlogSpaces.settings, limits: .servers(.small, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup
     )
 }
 

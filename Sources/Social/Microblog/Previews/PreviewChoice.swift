@@ -8,7 +8,8 @@ package enum PreviewChoice: String, Sendable {
     case usual
 
     static let layout = RecordLayout<ChoiceColumn>(
-        "link previews", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "link previews", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     fileprivate static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {

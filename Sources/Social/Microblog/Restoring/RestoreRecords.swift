@@ -2,12 +2,14 @@
 enum FoundBackups {
     enum Column: CaseIterable { case server }
     static let layout = RecordLayout<Column>(
-        "found backups", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "found backups", in: BlogSpaces.settings, limits: .servers(.small, .onePer("server")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }
 
 /// One of `count` parts of the list of tokens that came with a backup. `time` is that of the restore.
 enum RestoredTokenList {
     enum Column: CaseIterable { case time, number, count, digests }
     static let layout = RecordLayout<Column>(
-        "restored tokens", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "restored tokens", in: BlogSpaces.settings, limits: .servers(.full, .onePer("part of the list")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }

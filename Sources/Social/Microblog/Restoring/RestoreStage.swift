@@ -9,7 +9,8 @@ package enum RestoreStage: String, Sendable {
     case awaitsAdmin = "awaits admin"
 
     static let layout = RecordLayout<ChoiceColumn>(
-        "restoring", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .custom("replaced"))
+        "restoring", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .custom("replaced"))
 
     /// The steps that begin a stage, or open the site.
     static func steps(to stage: RestoreStage?) -> [Transaction.Step] {

@@ -19,7 +19,7 @@ package struct RestoredData: Sendable {
 /// The cluster in which a restored site began. Kept as `("origin", map)` in the settings; other sites have no such tuple.
 struct SiteOrigin: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
-        "origin", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        "origin", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced, with the same cluster"))
 
     var cluster: String

@@ -4,7 +4,8 @@ import TupleSpace
 /// settings.
 package struct UndoneAction: Equatable, Sendable, Identifiable {
     static let layout: RecordLayout<MapColumn> = RecordLayout<MapColumn>(
-        "undone", in: BlogSpaces.settings, onAccountDeletion: withAccount,
+        "undone", in: BlogSpaces.settings, limits: .servers(.full, .atMost(BlogLimits.undoneActions, per: "site")),
+        onAccountDeletion: withAccount,
         afterRestore: .custom("replaced by the actions that this restore undid"))
 
     package enum Kind: String, Sendable, CaseIterable {

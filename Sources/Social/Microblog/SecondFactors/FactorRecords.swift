@@ -2,14 +2,16 @@
 enum UsedTicket {
     enum Column: CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
-        "used ticket", in: BlogSpaces.credentials, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "used ticket", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// One attempt to enter an app's code. `password` is the id of the password's tuple.
 enum CodeAttempt {
     enum Column: CaseIterable { case key, password, number }
     static let layout = RecordLayout<Column>(
-        "code attempt", in: BlogSpaces.credentials, onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup
+        "code attempt", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup
     )
 }
 
@@ -17,6 +19,6 @@ enum CodeAttempt {
 enum FactorRestoreMark {
     enum Column: CaseIterable { case time, isDone }
     static let layout = RecordLayout<Column>(
-        "restored factors", in: BlogSpaces.credentials, onAccountDeletion: .unaffected,
+        "restored factors", in: BlogSpaces.credentials, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced"))
 }

@@ -8,7 +8,8 @@ import TupleSpace
 package struct SecondFactors: Equatable, Sendable {
     enum Column: CaseIterable { case key, version, map }
     static let layout = RecordLayout<Column>(
-        "second factors", in: BlogSpaces.credentials, onAccountDeletion: .removeByKey(in: .key),
+        "second factors", in: BlogSpaces.credentials, limits: .servers(.full, .onePer("account")),
+        onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .fromLatestState)
 
     let key: String
@@ -87,11 +88,13 @@ package struct SecondFactors: Equatable, Sendable {
 /// Whether staff need a second factor, and who has one. The index reads both from the settings, because it does not follow the credentials.
 struct StaffFactorRule: Sendable {
     static let layout = RecordLayout<ChoiceColumn>(
-        "second factor required", in: BlogSpaces.settings, onAccountDeletion: .unaffected,
+        "second factor required", in: BlogSpaces.settings, limits: .servers(.tiny, .one),
+        onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
     enum MarkerColumn: CaseIterable { case key }
     static let markerLayout = RecordLayout<MarkerColumn>(
-        "has second factor", in: BlogSpaces.settings, onAccountDeletion: .removeByKey(in: .key),
+        "has second factor", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
+        onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .custom("follows `second factors`"))
     static let requirement = layout.fields(.string("staff"))
 

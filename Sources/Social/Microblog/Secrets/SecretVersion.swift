@@ -7,7 +7,8 @@ import TupleSpace
 enum SecretVersion {
     enum Column: CaseIterable { case number, bytes }
     static let layout = RecordLayout<Column>(
-        "secret version", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .addedFromLatestState)
+        "secret version", in: BlogSpaces.settings, limits: .servers(.small, .onePer("replacement of the secrets")),
+        onAccountDeletion: .unaffected, afterRestore: .addedFromLatestState)
 
     static func read(_ fields: [Value]) -> (number: Int, bytes: [UInt8])? {
         guard let row = layout.row(fields), let number = row[.number].int, let bytes = row[.bytes].bytes else {

@@ -4,7 +4,8 @@ import TupleSpace
 struct AuthorizationCode {
     enum Column: CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
     static let layout = RecordLayout<Column>(
-        "code", in: BlogSpaces.sessions, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
+        "code", in: BlogSpaces.sessions, limits: .servers(.large, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
 
     let user: AccountName
     let grant: ApplicationGrant

@@ -2,7 +2,8 @@
 enum PasswordRecord {
     enum Column: CaseIterable { case key, rounds, blockSize, parallelism, salt, hash }
     static let layout = RecordLayout<Column>(
-        "scrypt", at: 1, in: BlogSpaces.credentials, onAccountDeletion: .removeByKey(in: .key),
+        "scrypt", at: 1, in: BlogSpaces.credentials, limits: .servers(.tiny, .onePer("account")),
+        onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .fromLatestState)
 }
 
@@ -10,7 +11,8 @@ enum PasswordRecord {
 enum PasswordLink {
     enum Column: CaseIterable { case digest, user, maker }
     static let layout = RecordLayout<Column>(
-        "choose", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "choose", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
 }
 
@@ -18,7 +20,8 @@ enum PasswordLink {
 enum DataTicket {
     enum Column: CaseIterable { case digest, user, maker }
     static let layout = RecordLayout<Column>(
-        "data", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped
+        "data", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped
     )
 }
 
@@ -27,6 +30,7 @@ enum DataTicket {
 enum PendingSignInRecord {
     enum Column: CaseIterable { case digest, user, salt }
     static let layout = RecordLayout<Column>(
-        "pending sign-in", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "pending sign-in", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
 }

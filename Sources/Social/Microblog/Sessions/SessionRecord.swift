@@ -5,7 +5,8 @@ import TupleSpace
 package struct SessionRecord: Equatable, Sendable, Identifiable {
     enum Column: CaseIterable { case digest, user, kind, application, scopes, origin }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.sessions, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromLatestState)
+        nil, in: BlogSpaces.sessions, limits: .servers(.large, .share),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromLatestState)
 
     package enum Kind: String, Sendable {
         /// A browser's cookie.

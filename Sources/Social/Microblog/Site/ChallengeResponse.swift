@@ -2,5 +2,6 @@
 enum ChallengeResponse {
     enum Column: CaseIterable { case token, response }
     static let layout = RecordLayout<Column>(
-        nil, in: "acme-challenges", onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        nil, in: "acme-challenges", limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }

@@ -5,7 +5,8 @@ package enum FirstStep: String, CaseIterable, Sendable {
     case name, rules, about, previews, look, access, announcement, security, mail, people, servers, backup
 
     static let layout = RecordLayout<ChoiceColumn>(
-        "first step", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "first step", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("step")), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 extension SiteService {

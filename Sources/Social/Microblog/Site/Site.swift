@@ -78,10 +78,12 @@ package struct Site: Equatable, Sendable {
 
     /// The first field of `("privacy", Markdown)` in the settings. Older programs would drop the text from the site's own tuple.
     static let layout = RecordLayout<MapColumn>(
-        "site", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "site", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     enum PrivacyColumn: CaseIterable { case text }
     static let privacyLayout = RecordLayout<PrivacyColumn>(
-        "privacy", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "privacy", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     static let template = layout.template(last: .map)
 
     var fields: [Value] {

@@ -19,7 +19,8 @@ struct ServedAddress: Equatable, Sendable {
     }
 
     static let layout = RecordLayout<MapColumn>(
-        "public-address", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "public-address", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server")),
+        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
     static let template = layout.template(last: .map)
 
     var fields: [Value] {

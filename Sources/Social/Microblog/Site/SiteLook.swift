@@ -12,7 +12,8 @@ package struct SiteLook: Sendable {
     /// The first field of `("accent", 0xRRGGBB)` in the settings.
     enum AccentColumn: CaseIterable { case colour }
     static let accentLayout = RecordLayout<AccentColumn>(
-        "accent", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "accent", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// A picture of the site. It belongs to no user, so it outlasts the admin who uploaded it. Its record's description names its kind.

@@ -10,12 +10,14 @@ enum TopicRight {
     static let shapes =
         [restricted, isPrivate].map {
             RecordShape(
-                [.tag($0), .column("topic")], in: BlogSpaces.topics, onAccountDeletion: .unaffected,
+                [.tag($0), .column("topic")], in: BlogSpaces.topics, limits: .servers(.small, .onePer("topic")),
+                onAccountDeletion: .unaffected,
                 afterRestore: .addedFromLatestState)
         }
         + [poster, reader].map {
             RecordShape(
                 [.tag($0), .column("topic"), .column("user")], in: BlogSpaces.topics,
+                limits: .servers(.small, .onePer("topic and account")),
                 onAccountDeletion: .remove(whereNamedIn: ["user"]), afterRestore: .ifInLatestState)
         }
 

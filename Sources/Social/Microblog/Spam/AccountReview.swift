@@ -11,7 +11,8 @@ enum AccountReview: String, Sendable {
     enum Column: CaseIterable { case actor }
     var layout: RecordLayout<Column> {
         RecordLayout(
-            rawValue, in: FederationSpaces.rules, onAccountDeletion: .unaffected,
+            rawValue, in: FederationSpaces.rules, limits: .servers(.small, .onePer("remote actor")),
+            onAccountDeletion: .unaffected,
             afterRestore: self == .held ? .addedFromLatestState : .ifInLatestState)
     }
 

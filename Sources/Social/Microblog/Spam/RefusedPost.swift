@@ -37,7 +37,9 @@ package struct RefusedPost: Sendable {
 
     enum Column: CaseIterable { case author, reason, detail, excerpt }
     static let layout = RecordLayout<Column>(
-        "refused post", in: BlogSpaces.settings, onAccountDeletion: .remove(whereNamedIn: [.author]),
+        "refused post", in: BlogSpaces.settings,
+        limits: .servers(.large, .atMost(BlogLimits.refusedPosts, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .fromBackup)
 
     static func template(by author: AccountName? = nil) -> Template {

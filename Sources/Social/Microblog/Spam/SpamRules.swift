@@ -24,7 +24,8 @@ package struct SpamRules: Equatable, Sendable {
     package internal(set) var version = 0
 
     static let layout = RecordLayout<MapColumn>(
-        "spam rules", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+        "spam rules", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
     static let template = layout.template()
 
     init() {}

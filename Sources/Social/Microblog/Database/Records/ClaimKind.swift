@@ -30,7 +30,8 @@ enum ClaimKind: String, CaseIterable, Sendable {
         RecordShape(
             [self == .conversion ? .prefix(rawValue) : .tag(rawValue)]
                 + (columns + ["state", "claimant"]).map { .column($0) },
-            in: space, onAccountDeletion: .unaffected, afterRestore: self == .backup ? .custom("removed") : .fromBackup)
+            in: space, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
+            afterRestore: self == .backup ? .custom("removed") : .fromBackup)
     }
 
     /// The first fields of the claim's tuple.

@@ -2,17 +2,20 @@
 enum ClusterSecret {
     enum Column: CaseIterable { case bytes }
     static let layout = RecordLayout<Column>(
-        "secret", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "secret", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Tuples in `BlogSpaces.limited` count only if they are newer than this one.
 enum LimitedSpaceMark {
     static let layout = RecordLayout<ChoiceColumn>(
-        "limited", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "limited", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }
 
 /// Expires at once, and is written only for its id.
 enum TimeProbe {
     static let layout = RecordLayout<NoColumns>(
-        "time", in: BlogSpaces.settings, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "time", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 }

@@ -23,6 +23,16 @@ enum FactKind: String, OwnedKind {
         }
     }
 
+    var limits: RecordLimits {
+        switch self {
+        case .boost, .favourite, .reply, .quote, .quotePolicy, .withdrawnQuote, .bookmark: .owner(.tiny, .perPost(20))
+        case .details: .owner(.large, .perPost(20))
+        case .edit: .owner(.large, .perPost(1_000))
+        case .cleared, .topic, .follow: .owner(.tiny, .perOwner(20_000))
+        case .mute, .block, .dismissed: .owner(.tiny, .perOwner(100_000))
+        }
+    }
+
     /// A bookmark does not name the post's author, so the index must find it.
     private static let withBookmarkedPost = DeletionRule<String>.custom("goes with `owner`, or the post's author") {
         name, accounts in

@@ -1,8 +1,10 @@
 import TupleSpace
 
-/// A kind of tuple that begins with its tag and its owner: a `Fact` or a `PersonalRecord`. The owner's programs may write these, too.
+/// A kind of tuple that begins with its tag and its owner: a `Fact` or a `PersonalRecord`. The owner's programs may write most of these, too.
 protocol OwnedKind: RawRepresentable<String>, CaseIterable, Sendable {
     var layout: OwnedLayout { get }
+    /// `RecordRule.standard` must say the same, so a change needs a new feature level.
+    var limits: RecordLimits { get }
 }
 
 struct OwnedLayout: Sendable {
@@ -60,7 +62,7 @@ extension OwnedKind {
         let layout = layout
         return RecordShape(
             [.tag(rawValue), .column("owner")] + layout.columns.map { .column($0.rawValue) }, in: layout.space,
-            onAccountDeletion: layout.onAccountDeletion, afterRestore: layout.afterRestore)
+            limits: limits, onAccountDeletion: layout.onAccountDeletion, afterRestore: layout.afterRestore)
     }
 
     /// Finds the tuples of this kind. Nil matches anything.

@@ -44,6 +44,30 @@ extension PersonalRecord.Kind: OwnedKind {
         }
     }
 
+    /// The numbers are above those of `BlogLimits`, because they include records that no longer count there, such as the pin of a deleted post.
+    var limits: RecordLimits {
+        switch self {
+        case .closedBoost: .servers(.tiny, .onePer("boost"))
+        case .severed, .undelivered, .overQuota, .notice: .servers(.small, .passing)
+        case .vote: .owner(.tiny, .perPost(20))
+        case .pin, .featuredTopic, .endorsement, .collected, .marker, .approvesFollowers, .acceptingFollowers:
+            .owner(.tiny, .perOwner(1_000))
+        case .mutedThread, .listMember, .blockedHost, .announcementRead, .announcementReaction:
+            .owner(.tiny, .perOwner(20_000))
+        case .acceptedNotifications, .refusedNotifications, .formerFollower, .conversation:
+            .owner(.tiny, .perOwner(100_000))
+        case .approvedFollower, .heldFollower: .owner(.tiny, .perOwner(1_000_000))
+        case .collection, .list, .alias, .successor, .push, .autoDeletion: .owner(.small, .perOwner(200))
+        case .followOptions: .owner(.small, .perOwner(20_000))
+        case .approval: .owner(.small, .perOwner(100_000))
+        case .notificationPolicy, .preferences, .furtherPreferences: .owner(.medium, .perOwner(100))
+        case .note: .owner(.medium, .perOwner(20_000))
+        case .filter: .owner(.large, .perOwner(200))
+        case .scheduled: .owner(.large, .perOwner(1_000))
+        case .notificationNumbers: .owner(.large, .perOwner(20_000))
+        }
+    }
+
     /// A vote does not name the poll's author, so the index must find it.
     private static let withPoll = DeletionRule<String>.custom("goes with `owner`, or the poll's author") {
         name, accounts in

@@ -1,10 +1,11 @@
 import TupleSpace
 
-/// The declaration of one kind of stored tuple: its space, its fields, and what the deletion of an account and a restore do to it.
+/// The declaration of one kind of stored tuple: its space, its fields, its limits, and what the deletion of an account and a restore do to it.
 ///
 ///     enum Column: CaseIterable { case digest, user, maker }
 ///     static let layout = RecordLayout<Column>(
-///         "data", in: BlogSpaces.credentials, onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
+///         "data", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+///         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
 ///
 /// The tuple is the tag, followed by the columns in the order of their cases. Services name columns instead of counting fields:
 /// `layout.template([.user: .name(name)])` finds tuples, and `layout.row(stored)?[.maker]` reads one. Each layout must be in `Records.all`.
@@ -17,7 +18,8 @@ struct RecordLayout<Column: CaseIterable & Equatable & Sendable>: Sendable {
     ///   - tag: the string that tells these tuples from others with as many fields; nil if there are no others in the space.
     ///   - tagIndex: the position of the tag among the fields.
     init(
-        _ tag: String?, at tagIndex: Int = 0, in space: String, onAccountDeletion: DeletionRule<Column>,
+        _ tag: String?, at tagIndex: Int = 0, in space: String, limits: RecordLimits,
+        onAccountDeletion: DeletionRule<Column>,
         afterRestore: RestoreRule
     ) {
         columns = Array(Column.allCases)
@@ -25,7 +27,8 @@ struct RecordLayout<Column: CaseIterable & Equatable & Sendable>: Sendable {
         var fields = columns.map { RecordShape.Field.column("\($0)") }
         if let tag { fields.insert(.tag(tag), at: tagIndex) }
         shape = RecordShape(
-            fields, in: space, onAccountDeletion: onAccountDeletion.map { "\($0)" }, afterRestore: afterRestore)
+            fields, in: space, limits: limits, onAccountDeletion: onAccountDeletion.map { "\($0)" },
+            afterRestore: afterRestore)
     }
 
     var space: String { shape.space }

@@ -11,12 +11,17 @@ struct RecordShape: Sendable, CustomStringConvertible {
 
     let fields: [Field]
     let space: String
+    let limits: RecordLimits
     let onAccountDeletion: DeletionRule<String>
     let afterRestore: RestoreRule
 
-    init(_ fields: [Field], in space: String, onAccountDeletion: DeletionRule<String>, afterRestore: RestoreRule) {
+    init(
+        _ fields: [Field], in space: String, limits: RecordLimits, onAccountDeletion: DeletionRule<String>,
+        afterRestore: RestoreRule
+    ) {
         self.fields = fields
         self.space = space
+        self.limits = limits
         self.onAccountDeletion = onAccountDeletion
         self.afterRestore = afterRestore
     }
@@ -41,6 +46,9 @@ struct RecordShape: Sendable, CustomStringConvertible {
                 }
             }
     }
+
+    /// Whether a tuple is larger than this kind may be. Releases before 0.4.0 stored such tuples.
+    func isOversized(_ fields: [Value]) -> Bool { fields.encodedBytes > limits.size.rawValue }
 
     /// Finds the tuples that go when an account is deleted, unless a custom rule decides that.
     func removals(of name: AccountName) -> [(template: Template, space: String)] {

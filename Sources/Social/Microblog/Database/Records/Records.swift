@@ -124,6 +124,21 @@ package enum Records {
 
     private static let bySpace = Dictionary(grouping: all, by: \.space)
 
+    private static let ownedSpaces = Fact.arities.map(\.space)
+    private static let ownedByTag = Dictionary(grouping: all.filter { ownedSpaces.contains($0.space) }, by: \.tag)
+
+    /// The declaration that limits a tuple; nil for an unknown kind. In `own` and `relations` the tag decides, as it does for `Fact`.
+    static func shape(of fields: [Value], in space: String) -> RecordShape? {
+        guard ownedSpaces.contains(space) else { return bySpace[space]?.first { $0.matches(fields) } }
+        return (3...5).contains(fields.count) ? ownedByTag[fields[0].text]?.first : nil
+    }
+
+    /// Whether a tuple is larger than its kind may be. For a small tuple, this looks nothing up.
+    static func isOversized(_ fields: [Value], in space: String) -> Bool {
+        fields.encodedBytes > RecordLimits.Size.tiny.rawValue
+            && shape(of: fields, in: space)?.isOversized(fields) == true
+    }
+
     /// The tuples that an operation writes to the microblog's spaces without a declared layout, as text.
     package static func undeclaredTuples(in operation: Operation) -> [String] {
         var written: [(space: String, fields: [Value])] = []

@@ -35,10 +35,12 @@ package struct RuleImport: Sendable {
 
     enum PartColumn: CaseIterable { case id, number, count, rules }
     static let partLayout = RecordLayout<PartColumn>(
-        "import", in: FederationSpaces.rules, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "import", in: FederationSpaces.rules, limits: .servers(.full, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
     enum ConfirmedColumn: CaseIterable { case id }
     static let confirmedLayout = RecordLayout<ConfirmedColumn>(
-        "import", in: FederationSpaces.rules, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+        "import", in: FederationSpaces.rules, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
 
     static func template(ofPartsOf id: String) -> Template {
         partLayout.template([.id: .string(id)])

@@ -11,7 +11,8 @@ package struct BlocklistSubscription: Equatable, Sendable {
 
         enum Column: CaseIterable { case id, rules }
         static let layout = RecordLayout<Column>(
-            "blocklist part", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+            "blocklist part", in: FederationSpaces.hosts, limits: .servers(.full, .onePer("part of a blocklist")),
+            onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
         var template: Template { Self.layout.template([.id: .string(id)]) }
     }
@@ -92,7 +93,8 @@ struct BlocklistSubscriptions: Sendable {
 
     enum Column: CaseIterable { case list, isSettled }
     static let layout = RecordLayout<Column>(
-        "blocklists", in: FederationSpaces.hosts, onAccountDeletion: .unaffected, afterRestore: .fromLatestState)
+        "blocklists", in: FederationSpaces.hosts, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromLatestState)
     static let template = layout.template()
 
     init(_ stored: [Value]?) {

@@ -76,7 +76,8 @@ package struct Decision: Equatable, Sendable, Identifiable {
 
     enum Column: CaseIterable { case user, map }
     static let layout = RecordLayout<Column>(
-        "decision", in: BlogSpaces.reports, onAccountDeletion: .remove(whereNamedIn: [.user]),
+        "decision", in: BlogSpaces.reports, limits: .servers(.full, .onePer("decision")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromLatestState)
 
     static func template(about name: AccountName?) -> Template { layout.template([.user: name.map { .name($0) }]) }
