@@ -106,6 +106,7 @@ struct FormatPageTests {
             "raise the feature level to 4": .raiseLevel(4),
             "remove what ann wrote": .clear(user: "ann"), "limit the memory to 1 GiB": .limitMemory(1 << 30),
             "limit the disk to 1 TiB": .limitDisk(1 << 40),
+            "drop ann's hidden tuples": .dropHidden(user: "ann"),
             "drop what is held of b before 258": .dropHeld(space: "b", before: TupleID(258)),
             "write nil to b under key k": .keyed(key: "k", digest: [0xAA, 0xBB], .write(.null, in: "b")),
         ]

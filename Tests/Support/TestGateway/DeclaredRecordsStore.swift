@@ -21,7 +21,7 @@ struct DeclaredRecordsStore: SharedTupleStore, TupleStoreWrapper {
 
     func acting(as credential: Credential) -> any TupleStore {
         let store = whole.acting(as: credential)
-        return credential == .user(BlogSpaces.server) ? Checked(base: store) : store
+        return Credential.isServer(credential.text) ? Checked(base: store) : store
     }
 
     func find(_ ids: [TupleID], matching template: Template, in space: String, as credential: Credential)

@@ -78,6 +78,9 @@ public indirect enum Operation: Equatable, Sendable {
     case limitDisk(UInt64)
     /// Prevents held tuples with an id below `before` from returning to the space. For admins. Replies `count`.
     case dropHeld(space: String, before: TupleID)
+    /// Prevents a user's hidden tuples from appearing: all of them in the servers' spaces, and elsewhere those that the user has both written and
+    /// delayed or reserved. For admins. Replies `count`. Repeat this until it is 0.
+    case dropHidden(user: String)
     /// Does nothing but deliver the header's acknowledgements. Replies `done`.
     case acknowledge
     /// Runs an operation under an idempotency key. It must change tuples, and must not hold any. The same caller, key and digest get the same reply

@@ -30,6 +30,7 @@ enum OperationCode {
     static let extendedStatement: UInt8 = 26
     static let releaseLater: UInt8 = 27
     static let limitDisk: UInt8 = 28
+    static let dropHidden: UInt8 = 29
 }
 
 extension Operation {
@@ -118,6 +119,9 @@ extension Operation {
         case .removeToken(let digest):
             writer.write(OperationCode.removeToken)
             writer.write(digest.text)
+        case .dropHidden(let user):
+            writer.write(OperationCode.dropHidden)
+            writer.write(user)
         case .clear(let user):
             writer.write(OperationCode.clear)
             writer.write(user)
@@ -213,6 +217,7 @@ extension Operation {
             return .setPolicy(space: space, try reader.readBool("policy") ? try Policy(from: &reader) : nil)
         case OperationCode.setToken: return .setToken(try TokenRecord(from: &reader))
         case OperationCode.removeToken: return .removeToken(try TokenDigest(from: &reader))
+        case OperationCode.dropHidden: return .dropHidden(user: try reader.readString("user"))
         case OperationCode.clear: return .clear(user: try reader.readString("user"))
         case OperationCode.limitMemory: return .limitMemory(try reader.readUInt64("memory limit"))
         case OperationCode.limitDisk: return .limitDisk(try reader.readUInt64("disk limit"))

@@ -37,8 +37,7 @@ extension Operation {
         case .releaseLater(_, let milliseconds):
             guard milliseconds <= Limits.leaseMilliseconds else { throw .delayTooLong(milliseconds) }
         case .endSession, .expireSessions, .raiseLevel, .limitMemory, .limitDisk, .cancel, .release, .acknowledge,
-            .removeToken,
-            .clear:
+            .removeToken, .clear, .dropHidden:
             return
         case .reserve(let space, let template, let timeout, let reservation):
             try SpaceName.validate(space)

@@ -68,6 +68,7 @@ extension StateMachine {
     func refusalToKeep(_ growth: Footprint, for caller: Caller) -> Failure? {
         if let failure = refusalToKeep(growth.memory, for: caller) { return failure }
         guard growth.disk > 0 else { return nil }
+        let caller = caller.charged
         let kept = Int(clamping: effectiveDiskLimit / Limits.memoryKept)
         let shared = Int(clamping: effectiveDiskLimit) - kept
         let own = tuples.diskUse[CallerCounts.owner(caller.name)]

@@ -229,7 +229,7 @@ enum OperationView {
             return .reservation(id: id, action)
         case OperationCode.setPolicy, OperationCode.leave, OperationCode.setToken, OperationCode.removeToken,
             OperationCode.raiseLevel, OperationCode.dropHeld, OperationCode.clear, OperationCode.limitMemory,
-            OperationCode.limitDisk:
+            OperationCode.limitDisk, OperationCode.dropHidden:
             var reader = ByteReader(scan.bytes, from: scan.offset - 1)
             guard (try? Operation(from: &reader)) != nil else { return nil }
             defer { scan.offset = reader.offset }

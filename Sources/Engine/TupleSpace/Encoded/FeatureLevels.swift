@@ -47,6 +47,12 @@ public enum FeatureLevels {
     /// A server that has lost its state, but not its log, can ask its peers for a snapshot.
     public static let stateRepair: UInt32 = 11
 
+    /// A server can charge its writes to the user for whom it works.
+    public static let payers: UInt32 = 11
+
+    /// Admins can remove the hidden tuples of a user.
+    public static let dropsHidden: UInt32 = 11
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 11
 
@@ -54,7 +60,8 @@ public enum FeatureLevels {
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.
     public static func needed(byCommand command: UnsafeRawBufferPointer) -> UInt32 {
         let command = CommandView(command)
-        return command.isMalformed ? 0 : needed(byOperation: command.operation)
+        guard !command.isMalformed else { return 0 }
+        return max(Credential.payer(in: command.credential) == nil ? 0 : payers, needed(byOperation: command.operation))
     }
 
     /// Whether a leader of the first release takes a command while the cluster is still at level 1, that is, until all servers have reported.
@@ -80,6 +87,7 @@ public enum FeatureLevels {
         }
         if [OperationCode.clear, OperationCode.limitMemory].contains(operation.first) { return memory }
         if operation.first == OperationCode.limitDisk { return disk }
+        if operation.first == OperationCode.dropHidden { return dropsHidden }
         if operation.first == OperationCode.dropHeld { return dropsHeld }
         if [OperationCode.extendedStatement, OperationCode.releaseLater].contains(operation.first) { return queues }
         guard operation.first == OperationCode.setPolicy else { return 0 }

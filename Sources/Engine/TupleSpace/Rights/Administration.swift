@@ -3,7 +3,7 @@ extension Operation {
     public static func administers(code: UInt8) -> Bool {
         [
             OperationCode.setPolicy, OperationCode.setToken, OperationCode.removeToken, OperationCode.dropHeld,
-            OperationCode.clear,
+            OperationCode.clear, OperationCode.dropHidden,
         ].contains(code)
     }
 

@@ -21,6 +21,27 @@ public enum Credential: Hashable, Sendable {
     /// The user name that servers use for work that no user may do. It cannot be an account's name, because those have no hyphens.
     public static let serverName = "starling-server"
 
+    /// A server that works for a user. It has the servers' rights, but what it stores must fit into that user's shares, and counts against them.
+    /// This needs `FeatureLevels.payers`. No client can send it, because it is no valid name.
+    package static func server(chargingTo user: String) -> Credential { .user(payerMark + user) }
+
+    /// Whether a credential, as it stands in a command, has the servers' rights.
+    package static func isServer(_ text: String) -> Bool {
+        text == serverName || text.utf8.starts(with: payerMark.utf8)
+    }
+
+    /// The user whom `server(chargingTo:)` names; nil for any other credential.
+    static func payer(in credential: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
+        guard credential.first == operatorMark, credential.starts(with: payerMark.utf8) else { return nil }
+        return UnsafeRawBufferPointer(rebasing: credential[payerMark.utf8.count...])
+    }
+
+    /// Whether a credential stands for an `Identity`. Any other one is a user's name, even if it begins with the operators' mark.
+    static func hasIdentity(_ credential: UnsafeRawBufferPointer) -> Bool {
+        credential.first == tokenMark
+            || credential.first == operatorMark && (credential.count == 1 || payer(in: credential) != nil)
+    }
+
     func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         Array(text.utf8).withUnsafeBytes(body)
     }
@@ -28,6 +49,7 @@ public enum Credential: Hashable, Sendable {
     // No user's name begins with one of these marks.
     static let tokenMark = UInt8(ascii: "#")
     static let operatorMark = UInt8(ascii: "!")
+    private static let payerMark = "!for "
 }
 
 /// The SHA-256 of a token, in 64 lower-case hexadecimal digits. The cluster never sees the token itself.

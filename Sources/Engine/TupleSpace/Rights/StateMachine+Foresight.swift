@@ -83,7 +83,7 @@ extension StateMachine {
         switch operation {
         case .setPolicy(let name, _):
             return Array(name.utf8).withUnsafeBytes { mayAdminister($0, caller) } ? nil : .notAdmin
-        case .setToken, .removeToken, .dropHeld, .clear: return .notAdmin
+        case .setToken, .removeToken, .dropHeld, .dropHidden, .clear: return .notAdmin
         case .leave(let tuples):
             return tuples.lazy.compactMap { one in
                 one.encodedTuple.withUnsafeBytes { tuple in

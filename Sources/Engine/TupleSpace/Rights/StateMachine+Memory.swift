@@ -45,6 +45,7 @@ extension StateMachine {
     /// - Parameter growth: bytes by `MemoryCost`.
     func refusalToKeep(_ growth: Int, for caller: Caller) -> Failure? {
         guard memoryLimit > 0, growth > 0 else { return nil }
+        let caller = caller.charged
         let kept = Int(clamping: memoryLimit / Limits.memoryKept)
         let shared = Int(clamping: memoryLimit) - kept
         let own = memoryUse(of: CallerCounts.owner(caller.name))
@@ -87,6 +88,7 @@ extension StateMachine {
     /// that fills the memory.
     func refusalToKeepReply(for caller: Caller) -> Failure? {
         guard memoryLimit > 0, featureLevel >= FeatureLevels.keptReplies else { return nil }
+        let caller = caller.charged
         let limit = min(Int(clamping: memoryLimit), .max / 2)
         let extra = limit / Int(Limits.memoryForCommands)
         return refusal(
@@ -107,18 +109,16 @@ extension StateMachine {
     // MARK: - Owners of memory
 
     /// The user whose share of the memory a tuple takes: its writer. If a server writes the tuple for a user, it counts for the user whom the tuple
-    /// names, provided that the space's policy says in which field.
+    /// names, provided that the space's policy says in which field, and otherwise for the payer.
+    /// - Parameter payer: `CallerCounts.owner` of the user for whom a server works.
     /// - Returns: 0 if the tuple counts for no user.
     func owner(
-        of tuple: UnsafeRawBufferPointer, in space: UInt16, writtenBy caller: UnsafeRawBufferPointer
+        of tuple: UnsafeRawBufferPointer, in space: UInt16, writtenBy caller: UnsafeRawBufferPointer, payer: UInt64 = 0
     ) -> UInt64 {
         guard featureLevel >= FeatureLevels.memory, rights.hasPolicies, !caller.isEmpty else { return 0 }
         guard caller.elementsEqual(Credential.serverName.utf8) else { return CallerCounts.key(caller) }
-        guard let number = rights.policy(of: space)?.ownersField,
-            let field = EncodedTuple.field(number, of: tuple)
-        else { return 0 }
-        var scan = ByteScan(field)
-        return scan.byte() == ValueTag.string ? CallerCounts.owner(scan.prefixed()) : 0
+        guard let name = rights.policy(of: space)?.owner(of: tuple) else { return payer }
+        return payer != 0 && name.elementsEqual(caller) ? payer : CallerCounts.owner(name)
     }
 
     /// How many bytes a transaction adds. The tuples that it takes make room for those that it writes.
@@ -194,8 +194,15 @@ extension StateMachine {
 }
 
 extension Policy {
+    /// The user whom a tuple names as its owner; nil if the policy or the tuple has no such field.
+    func owner(of tuple: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
+        guard let number = ownersField, let field = EncodedTuple.field(number, of: tuple) else { return nil }
+        var scan = ByteScan(field)
+        return scan.byte() == ValueTag.string ? scan.prefixed() : nil
+    }
+
     /// The number of the field that names the tuple's owner.
-    fileprivate var ownersField: Int? {
+    private var ownersField: Int? {
         for rule in [take, read, write] {
             for condition in rule.clauses.joined() {
                 if case .fieldIsCaller(let number) = condition { return number }

@@ -7,17 +7,26 @@ struct Caller {
     /// The user's name in UTF-8; empty for an anonymous caller.
     var name: UnsafeRawBufferPointer
     var roles = UnsafeBufferPointer<String>(start: nil, count: 0)
+    /// The name of the user for whom a server works; empty for all other callers.
+    var payer = UnsafeRawBufferPointer(start: nil, count: 0)
 
     var isAdmin: Bool { roles.contains(TokenRecord.adminRole) }
+    /// The caller whose shares this one uses.
+    var charged: Caller { payer.isEmpty ? self : Caller(name: payer) }
 }
 
 /// Owns the memory that a `Caller` points to.
 struct Identity {
     var name: [UInt8]
     var roles: [String]
+    var payer: [UInt8] = []
 
     func use<Result>(_ body: (Caller) -> Result) -> Result {
-        name.withUnsafeBytes { name in roles.withUnsafeBufferPointer { body(Caller(name: name, roles: $0)) } }
+        name.withUnsafeBytes { name in
+            roles.withUnsafeBufferPointer { roles in
+                payer.withUnsafeBytes { body(Caller(name: name, roles: roles, payer: $0)) }
+            }
+        }
     }
 }
 
@@ -59,16 +68,15 @@ extension StateMachine {
     /// Calls `body` with the caller that a credential stands for. Returns nil if the cluster does not know the token.
     /// - Parameter credential: as it stands in a command.
     func identify<Result>(_ credential: UnsafeRawBufferPointer, _ body: (Caller) -> Result) -> Result? {
-        switch credential.first {
-        case Credential.tokenMark: return identity(of: credential)?.use(body)
-        case Credential.operatorMark where credential.count == 1: return identity(of: credential)?.use(body)
-        default: return body(Caller(name: credential))
-        }
+        Credential.hasIdentity(credential) ? identity(of: credential)?.use(body) : body(Caller(name: credential))
     }
 
-    /// The identity behind a token or an operator's mark; nil if the cluster does not know the token. Use this and not `identify` to change the state
+    /// The identity behind a token or a mark; nil if the cluster does not know the token. Use this and not `identify` to change the state
     /// machine on a caller's behalf: a change within the closure of `identify` would copy the whole state.
     func identity(of credential: UnsafeRawBufferPointer) -> Identity? {
+        if let payer = Credential.payer(in: credential) {
+            return Identity(name: Array(Credential.serverName.utf8), roles: [], payer: Array(payer))
+        }
         guard credential.first == Credential.tokenMark else {
             return Identity(name: [], roles: [TokenRecord.adminRole])
         }

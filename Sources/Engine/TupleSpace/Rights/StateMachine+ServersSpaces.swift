@@ -15,7 +15,7 @@ extension StateMachine {
 }
 
 extension Policy {
-    fileprivate var namesServers: Bool {
+    var namesServers: Bool {
         [write, read, take].contains { $0.clauses.joined().contains(.user(Credential.serverName)) }
     }
 }

@@ -11,6 +11,8 @@ struct IdempotencyTable: Sendable {
         var caller: UnsafeRawBufferPointer
         var key: UnsafeRawBufferPointer
         var reply: UnsafeRawBufferPointer
+        /// The user whose shares the record takes.
+        var payer: UnsafeRawBufferPointer { Credential.payer(in: caller) ?? caller }
 
         init(_ record: UnsafeRawBufferPointer) {
             var scan = ByteScan(record)
@@ -110,9 +112,10 @@ struct IdempotencyTable: Sendable {
         writer.writePrefixed(reply)
         lastID += 1
         writer.bytes.withUnsafeBytes { records.append(lastID, label: 0, $0) }
-        memory.add(writer.count + MemoryCost.idempotencyKey, to: CallerCounts.owner(caller))
+        let payer = Credential.payer(in: caller) ?? caller
+        memory.add(writer.count + MemoryCost.idempotencyKey, to: CallerCounts.owner(payer))
         replied.insert(Self.hash(caller, key), lastID)
-        shares.add(1, to: CallerCounts.key(caller))
+        shares.add(1, to: CallerCounts.key(payer))
     }
 
     /// Removes the oldest reply if it expires at or before `time`.
@@ -120,11 +123,11 @@ struct IdempotencyTable: Sendable {
         guard let first = records.first else { return false }
         let (hash, expiry, share) = records.withBytes(first.place) { record in
             let view = View(record)
-            return (Self.hash(view.caller, view.key), view.expiry, CallerCounts.key(view.caller))
+            return (Self.hash(view.caller, view.key), view.expiry, CallerCounts.key(view.payer))
         }
         guard expiry <= time else { return false }
         records.withBytes(first.place) { record in
-            memory.remove(record.count + MemoryCost.idempotencyKey, from: CallerCounts.owner(View(record).caller))
+            memory.remove(record.count + MemoryCost.idempotencyKey, from: CallerCounts.owner(View(record).payer))
         }
         shares.remove(1, from: share)
         replied.remove(hash, first.id)
@@ -139,9 +142,9 @@ struct IdempotencyTable: Sendable {
         }
         lastID = id
         records.append(id, label: 0, record)
-        memory.add(record.count + MemoryCost.idempotencyKey, to: CallerCounts.owner(view.caller))
+        memory.add(record.count + MemoryCost.idempotencyKey, to: CallerCounts.owner(view.payer))
         replied.insert(Self.hash(view.caller, view.key), id)
-        shares.add(1, to: CallerCounts.key(view.caller))
+        shares.add(1, to: CallerCounts.key(view.payer))
     }
 
     /// - Parameter id: the highest id that was ever given to a record.

@@ -81,9 +81,7 @@ extension StateMachine {
         let command = CommandView(bytes)
         guard !command.isMalformed else { return note(.malformedCommand, UInt64(bytes.count)) }
         if command.session == 0 { return applyLeadersOwn(command, into: &applied) }
-        guard command.isMarked else { return applyClients(command, of: bytes.count, into: &applied) }
-        // `!` marks an operator only if it stands alone. A longer credential that begins with it is a user's name.
-        guard command.credential.first == Credential.tokenMark || command.credential.count == 1 else {
+        guard Credential.hasIdentity(command.credential) else {
             return applyClients(command, of: bytes.count, into: &applied)
         }
         guard let identity = identity(of: command.credential) else {
@@ -181,6 +179,7 @@ extension StateMachine {
         case .setToken(let token)?: return setToken(token, command)
         case .removeToken(let digest)?: return removeToken(digest, command)
         case .clear(let user)?: return clear(user, command)
+        case .dropHidden(let user)?: return dropHidden(of: user, command)
         case .dropHeld(let space, let id)?: return dropHeld(in: space, before: id, command)
         default: return .failed(.notForClients)
         }

@@ -13,7 +13,12 @@ extension StateMachine {
             return .failed(.idempotencyKey)
         }
         guard let operation = OperationView(keyed.operation), operation.isKeyable else { return .failed(.notKeyable) }
-        switch keys.find(caller: command.caller, key: keyed.key, waiters: waiters) {
+        var standing = keys.find(caller: command.caller, key: keyed.key, waiters: waiters)
+        // A server's key for a user is stored under the whole credential, so that the user pays for it, but cannot fetch its reply.
+        let hasPayer = !command.who.payer.isEmpty
+        let holder = hasPayer ? command.credential : command.caller
+        if hasPayer, standing == nil { standing = keys.find(caller: holder, key: keyed.key, waiters: waiters) }
+        switch standing {
         case .replied(let id):
             return keys.record(id) { record in
                 record.digest.isSame(as: keyed.digest)
@@ -23,12 +28,12 @@ extension StateMachine {
         case nil: break
         }
         let full = refusal(
-            for: command.who, having: keys.shares[CallerCounts.key(command.caller)], of: keys.count,
+            for: command.who.charged, having: keys.shares[CallerCounts.key(command.who.charged.name)], of: keys.count,
             limit: Limits.idempotencyKeys, .idempotencyFull)
         if let full { return .failed(full) }
         if replyAddsMemory(operation), let failure = refusalToKeepReply(for: command.who) { return .failed(failure) }
         let outcome = perform(operation, command, slot: slot, key: (keyed.key, keyed.digest), into: &applied)
-        keep(outcome, caller: command.caller, key: (keyed.key, keyed.digest))
+        keep(outcome, caller: holder, key: (keyed.key, keyed.digest))
         return outcome
     }
 

@@ -24,7 +24,7 @@ extension StateMachine {
         let position = enter(id, space: write.space, write.tuple, lease: write.lease, caller: command.caller)
         if write.lease == 0 { return .written(id: id, position) }
         FieldKeys.with(tuple: write.tuple, space: write.space) { fields in
-            place(id, write, in: space, keys: fields, caller: command.caller, into: &applied)
+            place(id, write, in: space, keys: fields, caller: command.who, into: &applied)
         }
         return .written(id: id, position)
     }
@@ -32,10 +32,10 @@ extension StateMachine {
     /// Makes a tuple visible, or gives it to a waiter. This is a separate function: within the closure, the search would copy the whole table.
     private mutating func place(
         _ id: UInt64, _ write: OperationView.Write, in space: UInt16, keys: UnsafeBufferPointer<UInt64>,
-        caller: UnsafeRawBufferPointer, into applied: inout Applied
+        caller: Caller, into applied: inout Applied
     ) {
         let end = write.lease.map(leaseEnd)
-        let owner = owner(of: write.tuple, in: space, writtenBy: caller)
+        let owner = owner(of: write.tuple, in: space, writtenBy: caller.name, payer: CallerCounts.owner(caller.payer))
         guard waiters.count > 0, let waiter = waiters.oldest(matching: write.tuple, in: write.space, keys: keys) else {
             return tuples.insert(
                 id, space: space, tuple: write.tuple, keys: keys, held: false, leaseEnd: end, owner: owner)
@@ -69,12 +69,11 @@ extension StateMachine {
     /// Writes a tuple that stays hidden until the caller offers it, which it must unless the lease is 0.
     mutating func store(
         _ id: UInt64, _ tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ number: UInt16,
-        lease: UInt64?,
-        caller: UnsafeRawBufferPointer
+        lease: UInt64?, caller: UnsafeRawBufferPointer, payer: UInt64 = 0
     ) -> Position {
         let position = enter(id, space: space, tuple, lease: lease, caller: caller)
         if lease == 0 { return position }
-        let owner = owner(of: tuple, in: number, writtenBy: caller)
+        let owner = owner(of: tuple, in: number, writtenBy: caller, payer: payer)
         FieldKeys.with(tuple: tuple, space: space) { fields in
             tuples.insert(
                 id, space: number, tuple: tuple, keys: fields, held: true, leaseEnd: lease.map(leaseEnd), owner: owner)
@@ -103,20 +102,23 @@ extension StateMachine {
             return write(
                 .init(space: replacement.space, lease: nil, tuple: replacement.tuple), command, into: &applied)
         }
-        let position = exchange(id, for: replacement.tuple, space: replacement.space, caller: command.caller)
+        let position = exchange(
+            id, for: replacement.tuple, space: replacement.space, caller: command.caller,
+            payer: CallerCounts.owner(command.who.payer))
         offerAll([id], into: &applied)
         return .written(id: id, position)
     }
 
     /// Replaces a tuple by another under the same id. The new tuple is hidden until the caller offers it, which it must: waiters may match it.
     mutating func exchange(
-        _ id: UInt64, for tuple: UnsafeRawBufferPointer, space: UnsafeRawBufferPointer, caller: UnsafeRawBufferPointer
+        _ id: UInt64, for tuple: UnsafeRawBufferPointer, space: UnsafeRawBufferPointer, caller: UnsafeRawBufferPointer,
+        payer: UInt64
     ) -> Position {
         note(.replaced, id)
         tuples.hold(id)
         if mutations.contains(.replacementsForgetTheLease) { tuples.setLeaseEnd(of: id, nil) }
         let number = tuples.spaces.number(of: space)
-        tuples.rewrite(id, tuple, owner: number.map { owner(of: tuple, in: $0, writtenBy: caller) } ?? 0)
+        tuples.rewrite(id, tuple, owner: number.map { owner(of: tuple, in: $0, writtenBy: caller, payer: payer) } ?? 0)
         return emit(.replace, id, space: space, caller: caller, tuple: tuple)
     }
 }

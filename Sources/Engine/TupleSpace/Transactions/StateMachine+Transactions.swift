@@ -58,11 +58,11 @@ extension StateMachine {
             case .write(let id, let space, let tuple, let lease, let delay, let isByClock):
                 if lease != 0, delay == 0 { offered.append(id) }
                 if lease != 0, delay > 0 { hidden.append((id, delay, isByClock)) }
-                let position = write(id, space, tuple, lease, caller: caller)
+                let position = write(id, space, tuple, lease, caller: caller, payer: plan.payer)
                 encode(.written(id: id, position), into: &reply)
             case .replace(let id, let tuple):
                 offered.append(id)
-                let position = replace(id, tuple, caller: caller)
+                let position = replace(id, tuple, caller: caller, payer: plan.payer)
                 encode(.written(id: id, position), into: &reply)
             }
         }
@@ -85,22 +85,24 @@ extension StateMachine {
     }
 
     private mutating func write(
-        _ id: UInt64, _ space: String, _ tuple: [UInt8], _ lease: UInt64?, caller: UnsafeRawBufferPointer
+        _ id: UInt64, _ space: String, _ tuple: [UInt8], _ lease: UInt64?, caller: UnsafeRawBufferPointer, payer: UInt64
     ) -> Position {
         Array(space.utf8).withUnsafeBytes { space in
             tuple.withUnsafeBytes { tuple in
                 guard let number = addSpace(space, ownedBy: caller) else {
                     preconditionFailure("the plan has room for its spaces")
                 }
-                return store(id, tuple, in: space, number, lease: lease, caller: caller)
+                return store(id, tuple, in: space, number, lease: lease, caller: caller, payer: payer)
             }
         }
     }
 
-    private mutating func replace(_ id: UInt64, _ tuple: [UInt8], caller: UnsafeRawBufferPointer) -> Position {
+    private mutating func replace(_ id: UInt64, _ tuple: [UInt8], caller: UnsafeRawBufferPointer, payer: UInt64)
+        -> Position
+    {
         let space = tuples.with(id) { space, _ in [UInt8](space) } ?? []
         return tuple.withUnsafeBytes { tuple in
-            space.withUnsafeBytes { exchange(id, for: tuple, space: $0, caller: caller) }
+            space.withUnsafeBytes { exchange(id, for: tuple, space: $0, caller: caller, payer: payer) }
         }
     }
 

@@ -17,6 +17,8 @@ struct TransactionPlan {
 
     /// The number of the alternative, from 0.
     var alternative: Int
+    /// `CallerCounts.owner` of the user for whom a server runs the transaction.
+    var payer: UInt64
     /// The guard's step comes first.
     var steps: [Step] = []
 }
@@ -75,7 +77,7 @@ private struct TransactionPlanner {
     init(machine: StateMachine, caller: Caller, alternative: Int) {
         self.machine = machine
         self.caller = caller
-        plan = TransactionPlan(alternative: alternative)
+        plan = TransactionPlan(alternative: alternative, payer: CallerCounts.owner(caller.payer))
         lastID = machine.lastTupleID
     }
 

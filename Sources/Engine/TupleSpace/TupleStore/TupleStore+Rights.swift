@@ -73,10 +73,18 @@ extension TupleStore {
 
     /// Removes all tuples that a user wrote to spaces without a policy of their own.
     /// - Returns: how many tuples were removed.
-    public func clear(_ user: String) async throws(Failure) -> UInt64 {
+    public func clear(_ user: String) async throws(Failure) -> UInt64 { try await repeatUntilZero(.clear(user: user)) }
+
+    /// Prevents a user's delayed, reserved and held tuples from appearing: see `Operation.dropHidden`.
+    /// - Returns: how many tuples were affected.
+    package func dropHidden(of user: String) async throws(Failure) -> UInt64 {
+        try await repeatUntilZero(.dropHidden(user: user))
+    }
+
+    private func repeatUntilZero(_ operation: Operation) async throws(Failure) -> UInt64 {
         var total: UInt64 = 0
         while true {
-            let (reply, _) = try await perform(.clear(user: user), key: nil)
+            let (reply, _) = try await perform(operation, key: nil)
             guard case .count(let count) = reply else { throw .unexpected(reply) }
             if count == 0 { return total }
             total += count

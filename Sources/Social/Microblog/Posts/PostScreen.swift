@@ -29,7 +29,7 @@ package final class PostScreen: Sendable {
     package func refusal(
         of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine
     ) -> Failure? {
-        guard Self.mayWritePosts(operation), header.caller != BlogSpaces.server else { return nil }
+        guard Self.mayWritePosts(operation), !Credential.isServer(header.caller) else { return nil }
         var reader = ByteReader(operation)
         // The state machine refuses a malformed operation.
         guard let decoded = try? Operation(from: &reader) else { return nil }

@@ -22,7 +22,7 @@ enum WrittenPost {
         case .openSession, .endSession, .expireSessions, .raiseLevel, .renew, .takeByID, .takeAll, .take, .cancel,
             .release, .releaseLater, .reserve, .reservation, .setPolicy, .setToken, .removeToken, .clear, .limitMemory,
             .limitDisk,
-            .dropHeld, .acknowledge:
+            .dropHeld, .dropHidden, .acknowledge:
             []
         }
     }

@@ -39,6 +39,7 @@ extension TupleSpace.Operation {
         case .setPolicy(let space, let policy): "\(policy == nil ? "remove" : "set") the policy of \(space)"
         case .setToken(let token): "set a token of \(token.user)"
         case .removeToken: "remove a token"
+        case .dropHidden(let user): "drop the hidden tuples of \(user)"
         case .clear(let user): "remove the tuples of \(user)"
         case .limitDisk(let bytes): "limit the disk to \(bytes) bytes"
         case .limitMemory(let bytes): "limit the memory to \(bytes) bytes"

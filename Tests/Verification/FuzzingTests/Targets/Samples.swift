@@ -128,7 +128,7 @@ enum Samples {
         .leave([FailureTuple(tuples[1], to: "s"), FailureTuple(tuples[2], to: "t", lease: .milliseconds(5))]),
         .setPolicy(space: "s", policy), .setPolicy(space: "", nil), .setToken(token), .removeToken(token.digest),
         .dropHeld(space: "s", before: TupleID(9)),
-        .raiseLevel(4), .limitMemory(1 << 30), .limitDisk(1 << 40), .clear(user: "ann"),
+        .raiseLevel(4), .limitMemory(1 << 30), .limitDisk(1 << 40), .clear(user: "ann"), .dropHidden(user: "ann"),
     ]
     static let policy = Policy(
         write: Rule([[.signedIn], [.fieldIsCaller(0), .role("moderator")]]),
