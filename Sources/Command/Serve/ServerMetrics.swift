@@ -204,7 +204,7 @@ enum ServerMetrics {
                 Double(status.tuplesInFile)),
             .counter(
                 "starling_long_entries_total",
-                "Log entries that read so much of the tuple file that later ones waited.", number(status.longEntries)),
+                "Log entries that another thread applied, because they might take long.", number(status.longEntries)),
             .gauge("starling_waiters", "Takes that wait for a tuple.", Double(status.cluster.waiters)),
             .gauge("starling_watches", "Reads that wait for a tuple at this server.", Double(status.watches)),
             .gauge("starling_subscriptions", "Subscribers at this server.", Double(status.subscriptions)),

@@ -167,6 +167,7 @@ public enum Notice: Sendable, Equatable {
     /// A member has discarded the snapshot that it was being sent, for this reason. This server checks its file again.
     case snapshotRefused(LogIndex, by: NodeID, String)
     case sessionsExpired(Int)
+    case costlyCommand(CostlyCaller)
     case diverged(NodeID, at: LogIndex)
     case configurationChanged(LogIndex)
     /// The name of a member, because the configuration no longer has it once the member has left.

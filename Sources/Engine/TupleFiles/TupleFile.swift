@@ -18,6 +18,8 @@ final class TupleFile: TupleSource {
     /// A scan reads rows up to one of these limits at once. Between two pages, it is not in the way of a checkpoint.
     private static let pageRows = 256
     private static let pageBytes = 1 << 20
+    /// Rows that a search reads ahead may be of no use, so it reads less than a scan.
+    private static let aheadBytes = 32 << 10
 
     let name: UInt64
     let database: DatabaseFile
@@ -79,6 +81,24 @@ final class TupleFile: TupleSource {
             return ids
         }
         return ids ?? []
+    }
+
+    func tuples(under key: UInt64, from id: UInt64, descending: Bool, limit: Int) -> [FileTuple] {
+        let statement =
+            descending
+            ? "SELECT p.id, space, owner, bytes FROM postings p CROSS JOIN tuples t WHERE key = ? AND p.id <= ? AND t.id = p.id ORDER BY p.id DESC"
+            : "SELECT p.id, space, owner, bytes FROM postings p CROSS JOIN tuples t WHERE key = ? AND p.id >= ? AND t.id = p.id ORDER BY p.id"
+        let rows = read { (database) throws(StorageError) in
+            var (rows, bytes) = ([FileTuple](), 0)
+            try database.forEachRow(statement, .word(key), .word(id)) { row in
+                let tuple = FileTuple(row)
+                bytes += tuple.bytes.count
+                rows.append(tuple)
+                return rows.count < limit && bytes < Self.aheadBytes
+            }
+            return rows
+        }
+        return rows ?? []
     }
 
     /// Uses the first connection that is free, so that the usual one has the pages in its cache.

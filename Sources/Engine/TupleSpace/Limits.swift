@@ -28,8 +28,12 @@ public enum Limits {
     public static let eventRingBytes = 32 << 20
     /// Events are dropped after one to two such periods, even if the ring has room.
     public static let purgeMilliseconds: UInt64 = 2 * 86_400_000
-    /// Tuples that an operation may examine without a match. Then it fails with `template-too-broad`.
+    /// Tuples that an operation may examine without a match, in all its steps. Then it fails with `template-too-broad`.
     public static let examinedCandidates = 200_000
+    /// The work of one command with all that it wakes, by `WorkPrices`. It is enough to examine `examinedCandidates` old posts.
+    public static let workPerCommand = 1_000_000_000
+    /// A command with at most this much work is cheap: it is never refused for its work, and counts against no share.
+    public static let freeWork = 250_000
     /// Limits of a regular expression in a template: its bytes, its size in characters with all repetitions expanded, the count of one repetition,
     /// and the depth of nested groups.
     public static let regexBytes = 256

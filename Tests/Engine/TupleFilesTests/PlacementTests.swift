@@ -21,7 +21,9 @@ private struct RandomRun {
 
     init(seed: UInt64, mutations: TupleMutations) throws {
         random = SeededRandom(seed: seed)
-        site = try TestSite(seed: seed, mutations: mutations)
+        site = try TestSite(
+            seed: seed, mutations: mutations,
+            level: seed.isMultiple(of: 2) ? FeatureLevels.disk : FeatureLevels.workBudget)
         site.examined = 4
         site.settings.rowsPerCommit = 7
         site.lead(.limitMemory(30_000))

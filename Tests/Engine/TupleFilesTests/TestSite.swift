@@ -18,6 +18,7 @@ final class TestSite {
     var machine: StateMachine
     /// The first command whose outcomes differed.
     private(set) var difference: String?
+    private(set) var lastApplied = Applied()
     var newest: SnapshotPlace?
     private var failures = Failures()
     private var directory: LogDirectory<SimulatedFileSystem>?
@@ -64,6 +65,13 @@ final class TestSite {
         return apply(header(of: user, keeps: keeps), operation)
     }
 
+    /// Sends a command again under its number.
+    func repeated(_ number: UInt64, _ operation: Operation, as user: String = "ann") -> Reply? {
+        var header = header(of: user, keeps: true)
+        header.sequence = number
+        return apply(header, operation)
+    }
+
     var lastSequence: UInt64 { sequence }
 
     private func header(of user: String, keeps: Bool) -> CommandHeader {
@@ -93,7 +101,10 @@ final class TestSite {
             plain.apply(batch, at: index, into: &expected)
             machine.apply(batch, at: index, into: &found)
         }
-        if expected.bytes.bytes != found.bytes.bytes || plain.digest != machine.digest { note("\(operation)") }
+        if expected.bytes.bytes != found.bytes.bytes || plain.digest != machine.digest || expected.work != found.work {
+            note("\(operation)")
+        }
+        lastApplied = found
         return found.outcomes.last.flatMap { outcome in
             found.bytes.bytes[outcome.range].withUnsafeBytes { bytes in
                 var reader = ByteReader(bytes)

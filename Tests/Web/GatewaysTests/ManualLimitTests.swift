@@ -5,7 +5,7 @@ import HTTPServer
 import Microblog
 import Pictures
 import Testing
-import TupleSpace
+@testable import TupleSpace
 import WebBasics
 
 /// docs/administration/limits.md has the limits that servers keep.
@@ -98,6 +98,14 @@ struct ManualLimitTests {
         "tuples on one page of `read-all`": Limits.pageTuples,
         "bytes that one `take-all` takes": Limits.takeAllBytes,
         "tuples that one request examines without a match": Limits.examinedCandidates,
+        "examining a job, or another tuple in memory": WorkPrices.comparison,
+        "examining a post, or another tuple that counts against the disk": WorkPrices.tupleOnDisk(bytes: 0),
+        "each byte of such a tuple": WorkPrices.tupleOnDisk(bytes: 1) - WorkPrices.tupleOnDisk(bytes: 0),
+        "passing over a post that has only some of the template's values": WorkPrices.leap,
+        "passing over a byte of a list or map": WorkPrices.nestedByte,
+        "each byte of a text under a regex": WorkPrices.regex(.init(size: 1, choices: 0)).byte,
+        "each tuple that a transaction finds or writes": WorkPrices.step(bytes: 0),
+        "each byte that a transaction finds or writes": WorkPrices.step(bytes: 1) - WorkPrices.step(bytes: 0),
         "alternatives of a transaction": Limits.alternatives,
         "steps of an alternative": Limits.steps,
         "variables of a transaction": Limits.formals,

@@ -247,6 +247,7 @@ extension Notice {
             "the file of the snapshot at log index \(index) cannot be read or is damaged: a new snapshot will replace it"
         case .snapshotRefused(let index, let by, let reason):
             "\(name(by)) discarded the pieces it received of the snapshot at log index \(index): \(reason)"
+        case .costlyCommand(let caller): "\(caller). See docs/administration/limits.md"
         case .sessionsExpired(let count): "\(count) silent session\(count == 1 ? "" : "s") end"
         case .diverged(let id, let index): "the state of \(name(id)) differs at log index \(index)"
         case .configurationChanged(let index): "the members changed at log index \(index)"

@@ -94,6 +94,7 @@ struct ApplyQueue: Sendable {
     var offsetInEntry = 0
     /// The index of the first entry while another thread applies it.
     var apart: LogIndex?
+    var costly = CostlyCommandLog()
     /// When the present series of such entries began, and until when it extends the time limits of requests.
     var holdUp: (since: MonotonicTime, until: MonotonicTime)?
     /// The last entry that answered clients of other servers, if the leader has not announced its commit yet.

@@ -4,6 +4,9 @@ import Raft
 import TupleSpace
 
 extension Replica {
+    /// Applying a byte takes about this many nanoseconds.
+    private static let workPerByte = 100
+
     /// Applies entries in log order, with a limit of bytes for each pass, so that a server that has much to catch up with still sends its heartbeats.
     /// While a snapshot is being loaded, everything waits.
     ///
@@ -49,6 +52,10 @@ extension Replica {
     mutating func publishApplied(of entry: Entry) {
         snapshots.appliedCommands += applied.outcomes.count
         answer(entry.index)
+        applying.bytesInPass += applied.work / Self.workPerByte
+        for caller in applied.costlyCallers where applying.costly.admits(caller, at: now) {
+            effects.notices.append(.costlyCommand(caller))
+        }
         for session in applied.sessionsOpened {
             sessions.opened(session.id, timeoutMilliseconds: session.timeoutMilliseconds, at: now)
         }

@@ -2,7 +2,7 @@ import Raft
 import StarlingCollections
 import TupleSpace
 
-/// An entry that reads much of the tuple file, and the state to apply it to, on any thread.
+/// An entry that may take long, and the state to apply it to, on any thread.
 package final class EntryToApply: Sendable {
     package final class Result: Sendable {
         let index: LogIndex
@@ -47,7 +47,7 @@ extension Replica {
 
     /// - Returns: whether another thread applies the entry.
     mutating func leavesToAnotherThread(_ entry: Entry) -> Bool {
-        guard entry.kind == .command, machine.tuplesInFile > 0, let limit = settings.tupleFile?.readsPerEntry else {
+        guard entry.kind == .command, let limit = settings.tupleFile?.readsPerEntry else {
             return false
         }
         let machine = machine

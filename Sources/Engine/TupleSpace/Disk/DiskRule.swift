@@ -122,6 +122,19 @@ struct SpaceRule: Sendable {
         let fields = Int(truncatingIfNeeded: scan.varint())
         guard concerns(fields: fields) else { return false }
         guard tagged >> UInt64(fields - 1) & 1 == 1 else { return true }
+        return hasTag(at: &scan, fields: fields)
+    }
+
+    /// Whether the rule includes the tuples that match a template; nil if it may include some and not others.
+    /// - Precondition: the rule concerns the template's number of fields.
+    func includesMatches(of template: UnsafeRawBufferPointer) -> Bool? {
+        var scan = ByteScan(template)
+        let fields = Int(truncatingIfNeeded: scan.varint())
+        guard tagged >> UInt64(fields - 1) & 1 == 1 else { return true }
+        return scan.skips(FieldTag.literal) ? hasTag(at: &scan, fields: fields) : nil
+    }
+
+    private func hasTag(at scan: inout ByteScan, fields: Int) -> Bool {
         guard scan.skips(ValueTag.string) else { return false }
         let first = scan.prefixed()
         return tags.contains { $0.fields == fields && $0.tag.withUnsafeBytes(first.isSame(as:)) }

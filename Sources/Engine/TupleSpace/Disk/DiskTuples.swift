@@ -55,6 +55,11 @@ struct DiskTuples: Sendable {
         mayRead() ? file?.ids(under: key, from: id, descending: descending, limit: limit) ?? [] : []
     }
 
+    /// Includes rows that do not count.
+    func rows(under key: UInt64, from id: UInt64, descending: Bool, limit: Int) -> [FileTuple] {
+        mayRead(pages: limit) ? file?.tuples(under: key, from: id, descending: descending, limit: limit) ?? [] : []
+    }
+
     private func mayRead(pages: Int = 1) -> Bool { meter?.spend(pages * ReadMeter.read) ?? true }
 
     /// All noted ids, ascending.

@@ -11,13 +11,18 @@ package enum FileKeys {
             return false
         }
         tuple.bytes.withUnsafeBytes { bytes in
-            var scan = ByteScan(bytes)
-            let fields = Int(truncatingIfNeeded: scan.varint())
-            let keys = rule.spaces[tuple.space].withUnsafeBytes { FieldKeys(space: $0, arity: fields) }
-            for position in 0..<fields { visit(key(&scan, keys, at: position).key) }
-            visit(keys.shape)
+            rule.spaces[tuple.space].withUnsafeBytes { forEach(of: bytes, in: $0, visit) }
         }
         return true
+    }
+
+    /// - Parameter tuple: a valid tuple.
+    static func forEach(of tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ visit: (UInt64) -> Void) {
+        var scan = ByteScan(tuple)
+        let fields = Int(truncatingIfNeeded: scan.varint())
+        let keys = FieldKeys(space: space, arity: fields)
+        for position in 0..<fields { visit(key(&scan, keys, at: position).key) }
+        visit(keys.shape)
     }
 
     /// The keys that all tuples have that match a template. Those that probably have few ids come first: numbers, and then later fields.
@@ -26,6 +31,7 @@ package enum FileKeys {
         let fields = Int(truncatingIfNeeded: scan.varint())
         let keys = FieldKeys(space: space, arity: fields)
         var found: [UInt64] = []
+        found.reserveCapacity(fields)
         var numbers = 0
         for position in 0..<fields where EncodedTemplate.skipUnlessLiteral(&scan) {
             let (key, isNumber) = key(&scan, keys, at: position)
@@ -36,7 +42,7 @@ package enum FileKeys {
     }
 
     /// Moves past a valid value.
-    private static func key(_ scan: inout ByteScan, _ keys: FieldKeys, at position: Int) -> (
+    static func key(_ scan: inout ByteScan, _ keys: FieldKeys, at position: Int) -> (
         key: UInt64, isNumber: Bool
     ) {
         var ahead = scan

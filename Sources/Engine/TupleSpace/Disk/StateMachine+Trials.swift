@@ -1,10 +1,12 @@
 import ByteCoding
 
-/// Finds out whether an operation would read much of the tuple file. The thread that owns the state must then leave it to another one: a thousand
+/// Finds out whether an operation would do much work, or read much of the tuple file. The thread that owns the state must then leave it to another one: a thousand
 /// reads of a cold disk can outlast the election timeout. Where an operation runs never changes its result.
 extension StateMachine {
     /// The reads of the file that a query may make without another thread.
     public static let readsPerQuery = 8
+    /// The work that an entry may do without another thread.
+    private static let workPerEntry = 30_000_000
 
     /// Runs `body` on a copy of the state that can read the file only so often.
     /// - Returns: nil if that was not enough.
@@ -16,21 +18,33 @@ extension StateMachine {
         return meter.isSpent ? nil : (result, meter.reads)
     }
 
-    /// Estimates how often a batch will read the file, by searching as its commands will. It leaves out waiting transactions that the batch wakes.
-    /// - Returns: nil if that is more often than `limit`.
+    /// Estimates how often a batch will read the file, by searching as its commands will.
+    /// - Returns: nil if that is more often than `limit`, or if the batch may take long for another reason.
     package func fileReads(of batch: UnsafeRawBufferPointer, atMost limit: Int) -> Int? {
-        guard tuples.disk.count > 0, BatchFrame.isValid(batch) else { return 0 }
-        var scan = ByteScan(batch, at: BatchFrame.headBytes)
-        var reads = 0
+        var terms = termsOfWork
+        guard !waiters.searching.mayTakeLong(withBudget: terms.isEnforced) else { return nil }
+        guard tuples.disk.count > 0 || terms.hasShares || !terms.isEnforced, BatchFrame.isValid(batch) else { return 0 }
+        var scan = ByteScan(batch, at: 1)
+        terms.leaseTime = max(leaseTime, scan.word())
+        scan.offset = BatchFrame.headBytes
+        var copy: StateMachine?
+        var workLeft = Self.workPerEntry
         while scan.remaining > 0 {
             let length = BatchFrame.commandLength(&scan)
             let command = CommandView(UnsafeRawBufferPointer(rebasing: batch[scan.offset..<scan.offset + length]))
             scan.offset += length
-            guard !command.isMalformed, mayReadFile(command.operation) else { continue }
-            guard let made = trial(reads: limit - reads, { $0.search(for: command) })?.reads else { return nil }
-            reads += made
+            guard !command.isMalformed, needsTrial(command, terms) else { continue }
+            if copy == nil {
+                copy = self
+                copy?.tuples.disk.meter = ReadMeter(reads: limit)
+                copy?.work.terms = terms
+            }
+            guard let work = copy?.work(of: command, atMost: workLeft), copy?.tuples.disk.meter?.isSpent == false else {
+                return nil
+            }
+            workLeft -= work
         }
-        return reads
+        return copy?.tuples.disk.meter?.reads ?? 0
     }
 
     /// False for the commands of queues, without decoding them.
@@ -38,52 +52,67 @@ extension StateMachine {
         tuples.spaces.rule.isSpaceNamed(in: operation)
     }
 
-    private func mayReadFile(_ operation: UnsafeRawBufferPointer) -> Bool {
-        switch operation.first {
-        case OperationCode.write, OperationCode.writeLeased: false
-        case OperationCode.clear: true
-        default: mayConcernDisk(operation)
+    /// A trial doubles the searches. So in memory, it is spared for operators, servers and clusters without policies, whose budget bounds them.
+    private func needsTrial(_ command: CommandView, _ terms: WorkBudget.Terms) -> Bool {
+        switch command.operation.first {
+        case OperationCode.write, OperationCode.writeLeased, OperationCode.acknowledge: return false
+        case OperationCode.clear: return true
+        case OperationCode.extendedStatement where !terms.isEnforced, OperationCode.keyed where !terms.isEnforced:
+            return true
+        default:
+            let isOperator = command.isMarked && command.credential.count == 1
+            return terms.hasShares && !isOperator && WorkBudget.Payer(Caller(name: command.credential)).hasShare
+                || tuples.disk.count > 0 && mayConcernDisk(command.operation)
         }
     }
 
-    private func search(for command: CommandView) {
-        guard let operation = OperationView(command.operation) else { return }
-        _ = identify(command.credential) { search(for: operation, by: $0) }
+    /// - Returns: nil if the command will do more work than `limit`.
+    private func work(of command: CommandView, atMost limit: Int) -> Int? {
+        guard let operation = OperationView(command.operation) else { return 0 }
+        let result = identify(command.credential) { caller -> (work: Int, isCut: Bool) in
+            var allowance = work.allowance(for: .init(caller))
+            let isLowered = limit < allowance.limit
+            allowance.lower(to: limit)
+            search(for: operation, by: caller, &allowance)
+            return (allowance.used, isLowered && allowance.shortage != nil && allowance.shortage != .misses)
+        }
+        return result?.isCut == true ? nil : result?.work ?? 0
     }
 
-    private func search(for operation: OperationView, by caller: Caller) {
+    private func search(for operation: OperationView, by caller: Caller, _ allowance: inout WorkAllowance) {
+        func find(_ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ page: Page) {
+            let permission = permission(.read, .take, in: space, for: caller)
+            guard permission.failure == nil else { return }
+            var found = 0
+            _ = search(template, in: space, .init(page), permission, for: caller, &allowance) { _, _ in
+                found += 1
+                // A take-all also looks for the first tuple after its page.
+                return found <= page.limit
+            }
+        }
         switch operation {
-        case .take(let take): search(take.template, in: take.space, Page(limit: 1), by: caller)
-        case .reserve(let reserve): search(reserve.take.template, in: reserve.take.space, Page(limit: 1), by: caller)
+        case .take(let take): find(take.template, in: take.space, Page(limit: 0))
+        case .reserve(let reserve): find(reserve.take.template, in: reserve.take.space, Page(limit: 0))
         case .takeAll(let takeAll):
-            if let (page, template) = takeAll.parts { search(template, in: takeAll.space, page, by: caller) }
+            if let (page, template) = takeAll.parts { find(template, in: takeAll.space, page) }
         case .takeByID(_, let id): _ = tuples.shape(of: id)
         case .renew(let renewal): _ = tuples.shape(of: renewal.id)
         case .replace(let replacement): _ = tuples.shape(of: replacement.id)
         case .statement(let bytes, _):
-            guard let transaction = Transaction(encoded: bytes, extended: true), transaction.refusal == nil else {
-                return
-            }
-            for number in transaction.alternatives.indices {
-                guard case .noMatch = plan(transaction, alternative: number, for: caller) else { return }
-            }
+            guard let transaction = Transaction(encoded: bytes, extended: true), transaction.refusal == nil,
+                case .noMatch = plan(transaction, for: caller, &allowance), transaction.timeout != .none
+            else { return }
+            // A later command of the same entry may wake it.
+            var waiting = SearchingWaiters()
+            waiting.insert(0, transaction, rule: tuples.spaces.rule)
+            if waiting.mayTakeLong(withBudget: work.terms.isEnforced) { _ = allowance.spend(.max) }
         case .keyed(let keyed):
-            if let inner = OperationView(keyed.operation), inner.isKeyable { search(for: inner, by: caller) }
+            if let inner = OperationView(keyed.operation), inner.isKeyable {
+                search(for: inner, by: caller, &allowance)
+            }
         case .rare(let bytes):
             if caller.isAdmin, case .clear(let user)? = Operation(encoded: bytes) { _ = tuplesToClear(of: user) }
         case .write, .reservation, .cancel, .release, .openSession, .endSession, .expireSessions, .acknowledge: return
-        }
-    }
-
-    private func search(
-        _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ page: Page, by caller: Caller
-    ) {
-        let permission = permission(.read, .take, in: space, for: caller)
-        guard permission.failure == nil else { return }
-        var found = 0
-        _ = tuples.search(template, in: space, .init(page), where: { allows(permission, $0, for: caller) }) { _, _ in
-            found += 1
-            return found < page.limit
         }
     }
 }

@@ -12,6 +12,15 @@ package protocol TupleSource: AnyObject, Sendable {
 
     /// The first ids under one of the `FileKeys`, beginning with `id` if it is among them.
     func ids(under key: UInt64, from id: UInt64, descending: Bool, limit: Int) -> [UInt64]
+
+    /// The tuples with those ids. It may return fewer if they are large, but at least one.
+    func tuples(under key: UInt64, from id: UInt64, descending: Bool, limit: Int) -> [FileTuple]
+}
+
+extension TupleSource {
+    package func tuples(under key: UInt64, from id: UInt64, descending: Bool, limit: Int) -> [FileTuple] {
+        ids(under: key, from: id, descending: descending, limit: limit).compactMap(tuple)
+    }
 }
 
 /// A row of a tuple file. It is never held, and has no lease.

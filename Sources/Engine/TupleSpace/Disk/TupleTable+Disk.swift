@@ -51,44 +51,71 @@ extension TupleTable {
 
     /// `search` among tuples of which some may be in the file.
     ///
-    /// A tuple counts toward the limit only if it has all literals of the template. Which other tuples are examined depends on where they are.
+    /// From `FeatureLevels.disk` on, a tuple counts as a miss only if it has all literals of the template.
     func searchWithFile(
         _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ number: UInt16, _ bounds: Bounds,
-        examining limit: Int, where isAllowed: (UnsafeRawBufferPointer) -> Bool,
+        _ allowance: inout WorkAllowance, _ rightsPrice: Int, where isAllowed: (UnsafeRawBufferPointer) -> Bool,
         _ visit: (UInt64, UnsafeRawBufferPointer) -> Bool
     ) -> UInt64? {
-        var (misses, goesOn) = (0, true)
-        var gaveUp: UInt64?
-        func examine(_ id: UInt64, _ tuple: UnsafeRawBufferPointer) -> Bool {
-            if EncodedTemplate.matches(template, tuple) {
-                if isAllowed(tuple) { return visit(id, tuple) }
-            } else if !EncodedTemplate.literalsMatch(template, tuple) {
-                return disk.meter?.spend(1) ?? true
+        let (resident, keys) = lists(for: template, in: space, number)
+        guard allowance.spend(keys == nil ? WorkPrices.search : WorkPrices.searchOnDisk) else { return bounds.start }
+        var movable = keys.map { MovableCandidates(keys: $0, within: bounds, index: index) }
+        var ahead = ReadAhead(under: keys?.first ?? 0, isDescending: bounds.descending)
+        // See `inFile`: no row counts for a shape of which the state has none in the file.
+        let isInFile = disk.counts[.init(space: number, tuple: template)] != nil
+        let fileSpace = isInFile ? spaces.rules[Int(number)].fileSpace : nil
+        var (price, last, goesOn) = (SearchPrice(template), bounds.start, true)
+        func examine(_ id: UInt64, _ tuple: UnsafeRawBufferPointer, isInSpace: Bool, isMovable: Bool) -> Bool {
+            last = id
+            let base = isMovable ? WorkPrices.tupleOnDisk(bytes: tuple.count) : WorkPrices.comparison
+            guard let isMatch = price.matches(tuple, base: base, &allowance) else { return false }
+            guard isInSpace else { return true }
+            if isMatch {
+                return allowance.spend(rightsPrice) && (isAllowed(tuple) ? visit(id, tuple) : allowance.miss())
             }
-            misses += 1
-            if misses > limit { gaveUp = id }
-            return gaveUp == nil
+            guard mayHaveFile else { return allowance.miss() }
+            // This comparison can pass over fields that the first did not reach.
+            guard isMovable || allowance.spend(tuple.count) else { return false }
+            return EncodedTemplate.literalsMatch(template, tuple) ? allowance.miss() : disk.meter?.spend(1) ?? true
         }
-        let shape = ReservationTable.Shape(space: number, fields: UInt8(EncodedTuple.arity(template)))
-        var inFile =
-            disk.counts[shape] == nil
-            ? nil : FileCandidates(keys: FileKeys.of(template: template, in: space), within: bounds, upTo: disk.lastID)
-        func examineFile(upTo end: UInt64?) {
-            while goesOn, let id = inFile?.take(upTo: end, from: disk) {
-                guard records.place(of: id) == nil, let row = self.inFile(id), row.space == number else { continue }
-                goesOn = row.tuple.bytes.withUnsafeBytes { examine(id, $0) }
+        func examine(_ id: UInt64, isMovable: Bool) {
+            if let place = records.place(of: id) {
+                let isMovable = isMovable && !mutations.contains(.pricesDependOnPlace)
+                goesOn = records.withBytes(place) {
+                    examine(id, $0, isInSpace: records.label(place) == number, isMovable: isMovable)
+                }
+            } else if let row = ahead.row(id, in: disk) {
+                goesOn = row.bytes.withUnsafeBytes {
+                    examine(id, $0, isInSpace: row.space == fileSpace, isMovable: true)
+                }
             }
         }
-        index.candidates(template, space: space, number).forEach(
-            above: bounds.above, below: bounds.below, descending: bounds.descending
-        ) { id in
-            examineFile(upTo: id)
-            guard goesOn, let place = records.place(of: id), records.label(place) == number else { return goesOn }
-            goesOn = records.withBytes(place) { examine(id, $0) }
+        func examineMovable(upTo end: UInt64?) {
+            while goesOn, let id = movable?.take(upTo: end, from: disk, &allowance) { examine(id, isMovable: true) }
+            if goesOn, allowance.shortage != nil { (last, goesOn) = (movable?.place ?? last, false) }
+        }
+        resident.forEach(above: bounds.above, below: bounds.below, descending: bounds.descending) { id in
+            examineMovable(upTo: id)
+            if goesOn { examine(id, isMovable: false) }
             return goesOn
         }
-        examineFile(upTo: nil)
-        return gaveUp
+        examineMovable(upTo: nil)
+        return allowance.shortage == nil ? nil : last
+    }
+
+    /// The resident tuples that may match, and the keys of the movable ones; nil if no movable tuple can match.
+    private func lists(
+        for template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ number: UInt16
+    ) -> (resident: PostingIndex.Posting, keys: [UInt64]?) {
+        guard mayHaveFile else {
+            let (resident, key) = index.shortestLists(template, space: space, number)
+            return (resident, [key])
+        }
+        let areMovable = spaces.rules[Int(number)].includesMatches(of: template)
+        return (
+            areMovable == true ? .none : index.candidates(template, space: space, number),
+            areMovable == false ? nil : FileKeys.of(template: template, in: space)
+        )
     }
 
     // MARK: - Between memory and the file
@@ -113,9 +140,7 @@ extension TupleTable {
         row.bytes.withUnsafeBytes { tuple in
             records.insert(id, label: space, tuple, owner: row.owner)
             disk.add(-1, of: .init(space: space, tuple: tuple), bytes: -MemoryCost.of(tuple: tuple))
-            spaces.names[Int(space)].withUnsafeBytes { name in
-                FieldKeys.with(tuple: tuple, space: name) { index.insert(id, space: space, keys: $0) }
-            }
+            index.insert(id, movable: tuple, in: space, named: spaces.names[Int(space)])
         }
         return records.place(of: id)
     }
@@ -139,7 +164,7 @@ extension TupleTable {
             guard let place = records.place(of: id) else { continue }
             let space = records.label(place)
             records.withBytes(place) { tuple in
-                index.remove(id, space: space, named: spaces.names[Int(space)], tuple: tuple)
+                index.remove(id, tuple, in: space, of: spaces)
                 disk.add(1, of: .init(space: space, tuple: tuple), bytes: MemoryCost.of(tuple: tuple))
             }
             records.remove(place)

@@ -66,6 +66,17 @@ enum EncodedTemplate {
         }
     }
 
+    static func forEachRegex(_ template: UnsafeRawBufferPointer, _ visit: (UnsafeRawBufferPointer) -> Void) {
+        var scan = ByteScan(template)
+        for _ in 0..<scan.varint() {
+            if scan.skips(FieldTag.regex) {
+                visit(scan.prefixed())
+            } else if skipUnlessLiteral(&scan) {
+                EncodedValue.skip(&scan)
+            }
+        }
+    }
+
     /// Whether every field matches anything, so that only the number of fields matters.
     static func isAllAny(_ template: UnsafeRawBufferPointer) -> Bool {
         var scan = ByteScan(template)
@@ -101,7 +112,7 @@ enum EncodedTemplate {
     }
 
     @inline(__always)
-    private static func matchField(_ pattern: inout ByteScan, _ scan: inout ByteScan) -> Bool {
+    static func matchField(_ pattern: inout ByteScan, _ scan: inout ByteScan) -> Bool {
         switch pattern.byte() {
         case FieldTag.any:
             EncodedValue.skip(&scan)

@@ -53,6 +53,9 @@ public enum FeatureLevels {
     /// Admins can remove the hidden tuples of a user.
     public static let dropsHidden: UInt32 = 11
 
+    /// Each command has a `WorkBudget`, and each caller a share of the work.
+    public static let workBudget: UInt32 = 11
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 11
 

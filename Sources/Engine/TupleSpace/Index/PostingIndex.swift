@@ -17,6 +17,16 @@ struct PostingIndex: Sendable {
             }
         }
 
+        /// The first id from `start` on, which is above 0 and below `UInt64.max`.
+        func first(from start: UInt64, descending: Bool) -> UInt64? {
+            var found: UInt64?
+            forEach(above: descending ? nil : start - 1, below: descending ? start + 1 : nil, descending: descending) {
+                found = $0
+                return false
+            }
+            return found
+        }
+
         /// Calls `visit` with the ids strictly between the bounds, in order, until it returns false.
         @inline(__always)
         func forEach(

@@ -62,6 +62,8 @@ struct Permission {
 
     static let everything = Permission()
     var isEverything: Bool { failure == nil && clauses.isEmpty }
+    /// The price of checking one tuple.
+    var price: Int { clauses.reduce(0) { $0 + $1.count * WorkPrices.condition } }
 }
 
 extension StateMachine {

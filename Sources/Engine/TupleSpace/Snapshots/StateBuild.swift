@@ -99,6 +99,9 @@ struct StateBuild {
         case .tupleFile: try readTupleFile(&reader)
         case .diskShares: while !reader.isAtEnd { try readDiskShare(&reader) }
         case .changedTuples: while !reader.isAtEnd { try readChangedTuple(&reader) }
+        case .workDebts:
+            while !reader.isAtEnd { try machine.work.shares.restoreDebt(from: &reader) }
+            if machine.mutations.contains(.snapshotsForgetDebts) { machine.work.shares = WorkShares() }
         }
         try reader.requireEnd("block")
     }
@@ -203,7 +206,15 @@ struct StateBuild {
         guard isNext else { throw MalformedBytes("guards of a waiting statement", at: start) }
         let count = waiter.ordinal + 1
         guards = count == waiter.siblings ? nil : (waiter.session, waiter.sequence, count, waiter.siblings)
+        guard waiter.indexKey == 0 || waiter.hasValidIndexKey else {
+            throw MalformedBytes("index key of a waiter", at: start)
+        }
         machine.waiters.insert(id, waiter)
+        if waiter.isTransaction, waiter.ordinal == 0,
+            let transaction = Transaction(encoded: waiter.transaction, extended: true)
+        {
+            machine.waiters.searching.insert(id, transaction, rule: machine.tuples.spaces.rule)
+        }
         if waiter.isKeyed, waiter.ordinal == 0 { machine.keys.addPending(id, caller: waiter.caller, key: waiter.key) }
     }
 

@@ -10,6 +10,7 @@ enum ImageBlock: UInt8 {
     case purges, diskLimit
     /// Only thin snapshots have these.
     case tupleFile, diskShares, changedTuples
+    case workDebts
 }
 
 enum ImageFormat {
@@ -60,6 +61,7 @@ public struct StateImage: Sendable {
     let lastWills: LastWillTable
     let corrections: ClockCorrections
     let purges: PurgeSchedule
+    let workShares: WorkShares
 
     init(_ machine: StateMachine) {
         appliedIndex = machine.appliedIndex
@@ -82,6 +84,7 @@ public struct StateImage: Sendable {
         lastWills = machine.lastWills
         corrections = machine.corrections
         purges = machine.purges
+        workShares = machine.work.shares
     }
 
     /// The tuple file that has a part of the tuples; nil if memory has all.
@@ -131,8 +134,10 @@ public struct StateImage: Sendable {
                 try blocks.begin(block, emit)
                 blocks.writer.write(record.id)
                 blocks.writer.writePrefixed(record.bytes)
-                // A restore chooses the waiter's index key again. So leave it out, or equal states could give different streams.
-                if block == .waiters { blocks.clearWord(record.bytes.count - WaiterView.indexKeyOffset) }
+                // Below this level, a restore chooses the waiter's index key again. So leave it out, or equal states could give different streams.
+                if block == .waiters, featureLevel < FeatureLevels.workBudget {
+                    blocks.clearWord(record.bytes.count - WaiterView.indexKeyOffset)
+                }
                 return true
             }
         }
@@ -161,6 +166,11 @@ public struct StateImage: Sendable {
             blocks.writer.write(diskLimit)
         }
         if isThin { try encodeTupleFile(into: &blocks, emit) }
+        for debt in workShares.debts {
+            try blocks.begin(.workDebts, emit)
+            blocks.writer.write(debt.caller)
+            blocks.writer.write(debt.paidAt)
+        }
         blocks.begin(.end)
         try blocks.finish(emit)
     }

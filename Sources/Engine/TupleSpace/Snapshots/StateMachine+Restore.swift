@@ -7,7 +7,7 @@ extension StateMachine {
         var index = TupleIndex()
         /// The number of tuples that are indexed completely.
         var count = 0
-        private var postings = GatheredPostings()
+        private var postings = TupleIndex.Gathered()
         private var gathered = 0
 
         public init() {}

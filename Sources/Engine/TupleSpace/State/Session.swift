@@ -19,6 +19,13 @@ enum Outcome: Sendable {
         }
     }
 
+    /// Whether the command must wait for its share of work. Clients repeat it under the same number, so its session must not remember this.
+    @inline(__always)
+    var isBusy: Bool {
+        guard case .encoded(let bytes) = self else { return false }
+        return bytes.first == ReplyCode.failed && bytes[1] == Failure.Code.busy.wireCode
+    }
+
     /// The tuple that is hidden until the command is acknowledged or released.
     var heldTuple: UInt64? {
         switch self {
@@ -130,6 +137,13 @@ struct Session: Sendable {
         guard let index = find(sequence) else { return }
         keptReplyBytes += outcome.retainedBytes - commands[index].outcome.retainedBytes
         commands[index].outcome = outcome
+    }
+
+    /// Forgets a command as if it had never arrived.
+    mutating func forget(_ sequence: UInt64) {
+        guard let index = find(sequence) else { return }
+        guard index > head else { return dropFirst() }
+        keptReplyBytes -= commands.remove(at: index).outcome.retainedBytes
     }
 
     private mutating func closeUp() {

@@ -102,7 +102,7 @@ struct TupleTable: Sendable {
         charge(tuple, in: space, isPinned: held || leaseEnd != nil, to: owner)
         spaces.grow(Int(space))
         if let leaseEnd { leases.insert(Deadline(time: leaseEnd, id: id)) }
-        if held { heldCount += 1 } else { index.insert(id, space: space, keys: keys) }
+        if held { heldCount += 1 } else { index.insert(id, tuple, keys: keys, in: space, of: spaces) }
     }
 
     /// Restores a tuple from a snapshot. Ids must ascend. Searches find the tuple once an index with its batch is adopted.
@@ -115,10 +115,12 @@ struct TupleTable: Sendable {
         spaces.grow(Int(space))
         if let leaseEnd, !hasPassed { leases.insert(Deadline(time: leaseEnd, id: id)) }
         guard !held else { return heldCount += 1 }
+        let isMovable = spaces.rules[Int(space)].includes(tuple)
         spaces.names[Int(space)].withUnsafeBytes { name in
+            guard !isMovable else { return FileKeys.forEach(of: tuple, in: name) { batch.keys.append($0) } }
             FieldKeys.with(tuple: tuple, space: name) { batch.keys.append(contentsOf: $0) }
         }
-        batch.tuples.append((id, space, batch.keys.count))
+        batch.tuples.append((id, space, isMovable, batch.keys.count))
     }
 
     /// Counts tuples that a snapshot leaves to the file.
@@ -136,14 +138,14 @@ struct TupleTable: Sendable {
     mutating func hold(_ id: UInt64) {
         guard let place = placeToChange(id), !records.isHeld(place) else { return }
         let space = records.label(place)
-        records.withBytes(place) { index.remove(id, space: space, named: spaces.names[Int(space)], tuple: $0) }
+        records.withBytes(place) { index.remove(id, $0, in: space, of: spaces) }
         setHeld(place, true)
     }
 
     /// Makes a held tuple visible.
-    mutating func unhold(_ id: UInt64, keys: UnsafeBufferPointer<UInt64>) {
+    mutating func unhold(_ id: UInt64, _ tuple: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>) {
         guard let place = placeToChange(id), records.isHeld(place) else { return }
-        index.insert(id, space: records.label(place), keys: keys)
+        index.insert(id, tuple, keys: keys, in: records.label(place), of: spaces)
         setHeld(place, false)
     }
 
@@ -175,7 +177,7 @@ struct TupleTable: Sendable {
             heldCount -= 1
         } else {
             let space = records.label(place)
-            records.withBytes(place) { index.remove(id, space: space, named: spaces.names[Int(space)], tuple: $0) }
+            records.withBytes(place) { index.remove(id, $0, in: space, of: spaces) }
         }
         records.remove(place)
     }
@@ -279,6 +281,9 @@ extension TupleTable {
         var below: UInt64?
         var descending = false
 
+        /// The id after which a search begins.
+        var start: UInt64 { descending ? below ?? .max : above ?? 0 }
+
         init() {}
 
         init(_ page: Page) {
@@ -300,37 +305,36 @@ extension TupleTable {
         where isAllowed: (UnsafeRawBufferPointer) -> Bool = { _ in true },
         _ visit: (UInt64, UnsafeRawBufferPointer) -> Bool
     ) -> UInt64? {
+        var allowance = WorkAllowance(misses: limit ?? examinedCandidates)
+        return search(template, in: space, bounds, within: &allowance, rightsPrice: 0, where: isAllowed, visit)
+    }
+
+    /// The same search, which also gives up when its allowance of work is not enough. The tuple at which it does so may match.
+    /// - Parameter rightsPrice: the price of one call of `isAllowed`.
+    func search(
+        _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ bounds: Bounds,
+        within allowance: inout WorkAllowance, rightsPrice: Int, where isAllowed: (UnsafeRawBufferPointer) -> Bool,
+        _ visit: (UInt64, UnsafeRawBufferPointer) -> Bool
+    ) -> UInt64? {
         guard let number = spaces.number(of: space) else { return nil }
-        let limit = limit ?? examinedCandidates
-        if mayHaveFile, spaces.rules[Int(number)].concerns(fields: EncodedTuple.arity(template)) {
-            return searchWithFile(template, in: space, number, bounds, examining: limit, where: isAllowed, visit)
+        if spaces.rules[Int(number)].concerns(fields: EncodedTuple.arity(template)) {
+            return searchWithFile(template, in: space, number, bounds, &allowance, rightsPrice, where: isAllowed, visit)
         }
-        var misses = 0
-        var gaveUp: UInt64?
+        guard allowance.spend(WorkPrices.search) else { return bounds.start }
+        var price = SearchPrice(template)
+        var last: UInt64 = 0
         index.candidates(template, space: space, number).forEach(
             above: bounds.above, below: bounds.below, descending: bounds.descending
         ) { id in
             guard let place = records.place(of: id) else { return true }
+            last = id
             return records.withBytes(place) { tuple in
-                if records.label(place) == number, EncodedTemplate.matches(template, tuple), isAllowed(tuple) {
-                    return visit(id, tuple)
-                }
-                misses += 1
-                if misses > limit { gaveUp = id }
-                return gaveUp == nil
+                guard let isMatch = price.matches(tuple, base: WorkPrices.comparison, &allowance) else { return false }
+                guard isMatch, records.label(place) == number else { return allowance.miss() }
+                return allowance.spend(rightsPrice) && (isAllowed(tuple) ? visit(id, tuple) : allowance.miss())
             }
         }
-        return gaveUp
-    }
-
-    /// - Returns: the lowest id of a matching tuple; 0 if there is none; nil if the template is too broad.
-    func oldest(_ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer) -> UInt64? {
-        var found: UInt64 = 0
-        let gaveUp = search(template, in: space) { id, _ in
-            found = id
-            return false
-        }
-        return gaveUp == nil ? found : nil
+        return allowance.shortage == nil ? nil : last
     }
 
     /// - Returns: how many tuples match a template that asks only for a number of fields; nil for any other template.

@@ -20,7 +20,7 @@ struct WaiterView {
     var session: UInt64
     var sequence: UInt64
     var deadline: UInt64
-    /// The waiter's key in the index of templates. Not part of a snapshot.
+    /// The waiter's key in the index of templates. It decides which writes examine the waiter, so it is replicated state from `FeatureLevels.workBudget` on.
     var indexKey: UInt64
     var flags: UInt8
     /// The user's name in UTF-8.
@@ -132,6 +132,28 @@ struct WaiterView {
         return isKnown && isPlaced && holds == 0 ? waiter : nil
     }
 
+    /// Whether every tuple that matches has the index key.
+    var hasValidIndexKey: Bool {
+        var isValid = indexKey == FieldKeys(space: space, arity: EncodedTuple.arity(template)).shape
+        EncodedTemplate.forEachLiteral(template, space: space) { key, _ in
+            isValid = isValid || key == indexKey
+            return !isValid
+        }
+        return isValid
+    }
+
+    /// - Returns: nil if the allowance is not enough.
+    fileprivate func matches(
+        _ tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ allowance: inout WorkAllowance
+    ) -> Bool? {
+        var price = SearchPrice(template)
+        guard allowance.spend(WorkPrices.comparison), let isMatch = price.matches(tuple, base: 0, &allowance) else {
+            return nil
+        }
+        guard isMatch, self.space.isSame(as: space) else { return false }
+        return allowance.spend(WorkPrices.waking(transactionBytes: transaction.count) + template.count / 8) ? true : nil
+    }
+
     func encode(into writer: inout ByteWriter) {
         writer.write(session)
         writer.write(sequence)
@@ -177,14 +199,16 @@ struct WaiterTable: Sendable {
     private(set) var count = 0
     private(set) var shares = CallerCounts()
     private(set) var memory = MemoryUse()
+    var searching = SearchingWaiters()
 
     /// The earliest finite deadline.
     var firstDeadline: Deadline? { deadlines.first }
 
     /// - Parameter id: above all earlier ids.
+    /// - Parameter waiter: gets an index key unless it has one.
     mutating func insert(_ id: UInt64, _ waiter: WaiterView) {
         var waiter = waiter
-        waiter.indexKey = indexKey(waiter.template, space: waiter.space)
+        if waiter.indexKey == 0 { waiter.indexKey = indexKey(waiter.template, space: waiter.space) }
         writer.reset()
         waiter.encode(into: &writer)
         writer.bytes.withUnsafeBytes { records.append(id, label: 0, $0) }
@@ -198,7 +222,20 @@ struct WaiterTable: Sendable {
         if waiter.deadline != WaiterView.forever { deadlines.insert(Deadline(time: waiter.deadline, id: id)) }
     }
 
-    /// The key of the literal with the fewest waiters now, or of the shape if there is no literal. The choice affects only the speed.
+    /// Chooses all index keys again. Below `FeatureLevels.workBudget`, they depend on when each server has last loaded a snapshot.
+    mutating func reindex() {
+        var table = WaiterTable()
+        table.searching = searching
+        records.forEach { record in
+            var waiter = WaiterView(record.bytes)
+            waiter.indexKey = 0
+            table.insert(record.id, waiter)
+            return true
+        }
+        self = table
+    }
+
+    /// The key of the literal with the fewest waiters now, or of the shape if there is no literal.
     private func indexKey(_ template: UnsafeRawBufferPointer, space: UnsafeRawBufferPointer) -> UInt64 {
         var best: (key: UInt64, count: Int)?
         EncodedTemplate.forEachLiteral(template, space: space) { key, _ in
@@ -231,6 +268,7 @@ struct WaiterTable: Sendable {
             return (waiter.indexKey, waiter.deadline)
         }
         index.remove(key, id)
+        searching.remove(id)
         if deadline != WaiterView.forever { deadlines.remove(Deadline(time: deadline, id: id)) }
         records.remove(place)
     }
@@ -244,17 +282,21 @@ struct WaiterTable: Sendable {
         }
     }
 
-    /// The oldest waiter after `last` whose template matches.
+    /// The oldest waiter after `last` whose template matches. Each waiter pays for its comparison, and for being woken.
     /// - Parameter keys: the tuple's keys, from `FieldKeys.with`.
     func oldest(
         matching tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>,
-        after last: UInt64 = 0
+        after last: UInt64, _ work: inout WorkBudget, refusing refused: inout [(waiter: UInt64, failure: Failure)]
     ) -> UInt64? {
         var best = UInt64.max
         for position in keys.indices where positions.contains(position, shape: keys[keys.count - 1]) {
             index[keys[position]].forEach(above: last > 0 ? last : nil, below: best) { id in
-                let matches = with(id) {
-                    $0.space.isSame(as: space) && EncodedTemplate.matches($0.template, tuple)
+                let matches = with(id) { waiter in
+                    var allowance = work.allowance(for: .init(waiter))
+                    let matches = waiter.matches(tuple, in: space, &allowance)
+                    work.charge(allowance, to: .init(waiter))
+                    if matches == nil { refused.append((id, allowance.failure)) }
+                    return matches == true
                 }
                 guard matches == true else { return true }
                 best = id

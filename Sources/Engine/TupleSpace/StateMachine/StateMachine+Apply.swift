@@ -4,7 +4,7 @@ import ByteCoding
 enum Decision: UInt64 {
     case batch = 1, malformedBatch, malformedCommand, reply, written, taken, held, gaveBack, waits, abandoned
     case sessionOpened, sessionEnded, keyExpired, settled, leased, leaseEnded, replaced, transaction
-    case reserved, lastWill, notDeposited, policy, token, level, dropped, memoryLimit, diskLimit
+    case reserved, lastWill, notDeposited, policy, token, level, dropped, memoryLimit, diskLimit, work
 }
 
 extension StateMachine {
@@ -37,7 +37,9 @@ extension StateMachine {
         while scan.remaining > 0, count < limit {
             let length = BatchFrame.commandLength(&scan)
             let end = scan.offset + length
+            work.terms = termsOfWork
             applyCommand(UnsafeRawBufferPointer(rebasing: batch[scan.offset..<end]), into: &applied)
+            finishWork(into: &applied)
             scan.offset = end
             count += 1
         }
@@ -68,8 +70,26 @@ extension StateMachine {
         }
         note(.batch, leaseTime)
         ring.trim()
+        work.shares.forgetPaid(at: leaseTime)
+        work.terms = termsOfWork
         expire(into: &applied)
+        finishWork(into: &applied)
         return true
+    }
+
+    @inline(__always)
+    var termsOfWork: WorkBudget.Terms {
+        .init(
+            isEnforced: featureLevel >= FeatureLevels.workBudget && !mutations.contains(.workIsUnlimited),
+            hasShares: rights.hasPolicies, misses: tuples.examinedCandidates, leaseTime: leaseTime)
+    }
+
+    @inline(__always)
+    private mutating func finishWork(into applied: inout Applied) {
+        guard work.spent > 0 else { return }
+        // Debts come only from costly commands. Servers that count them differently must notice it at once.
+        if work.spent > Limits.freeWork, work.terms.isEnforced { note(.work, UInt64(work.spent)) }
+        work.finish(into: &applied)
     }
 
     @inline(__always)
@@ -142,7 +162,7 @@ extension StateMachine {
             } else {
                 Outcome.failed(.malformed(command.operation))
             }
-        table[slot].add(command.sequence, outcome)
+        if !outcome.isBusy { table[slot].add(command.sequence, outcome) }
         repeatReply(outcome, session: command.session, sequence: command.sequence, into: &applied)
     }
 
@@ -192,6 +212,7 @@ extension StateMachine {
             endSessions(ids.prefix(Limits.expiriesPerEntry).map(\.rawValue), by: nil, into: &applied)
         case .raiseLevel(let level)?:
             note(.level, UInt64(level))
+            if featureLevel < FeatureLevels.workBudget, level >= FeatureLevels.workBudget { waiters.reindex() }
             featureLevel = max(featureLevel, level)
         case .limitMemory(let bytes)?:
             note(.memoryLimit, bytes)

@@ -37,11 +37,32 @@ extension StateMachine {
         keys: UnsafeBufferPointer<UInt64>, into applied: inout Applied
     ) {
         var last: UInt64 = 0
-        while waiters.count > 0, let waiter = waiters.oldest(matching: tuple, in: space, keys: keys, after: last) {
+        while waiters.count > 0,
+            let waiter = oldestWaiter(matching: tuple, in: space, keys: keys, after: last, into: &applied)
+        {
             guard give(id, to: waiter, space: space, tuple: tuple, into: &applied) else { return }
             last = waiter
         }
-        tuples.unhold(id, keys: keys)
+        tuples.unhold(id, tuple, keys: keys)
+    }
+
+    /// Ends the waiters that cannot pay for their comparison: one that went on waiting would have missed a tuple.
+    mutating func oldestWaiter(
+        matching tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>,
+        after last: UInt64, into applied: inout Applied
+    ) -> UInt64? {
+        while true {
+            var refused: [(waiter: UInt64, failure: Failure)] = []
+            let oldest = waiters.oldest(matching: tuple, in: space, keys: keys, after: last, &work, refusing: &refused)
+            for (waiter, failure) in refused {
+                waiters.record(waiter)?.withUnsafeBytes { record in
+                    let view = WaiterView(record)
+                    settle(waiter - UInt64(view.ordinal), view, .failed(failure), keeps: false, into: &applied)
+                }
+            }
+            // The match may be another guard of a transaction that has just ended.
+            guard !refused.isEmpty, let oldest, waiters.records.place(of: oldest) == nil else { return oldest }
+        }
     }
 
     /// - Returns: whether the tuple must still be offered to other waiters.

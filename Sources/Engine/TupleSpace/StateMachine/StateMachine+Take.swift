@@ -18,27 +18,37 @@ extension StateMachine {
         }
         let permission = permission(.read, .take, in: take.space, for: command.who)
         if let failure = permission.failure { return .failed(failure) }
-        guard let id = oldest(take.template, in: take.space, permission, for: command.who) else {
-            return .failed(.templateTooBroad)
+        var allowance = work.allowance(for: .init(command.who))
+        var id: UInt64 = 0
+        let isComplete = search(take.template, in: take.space, .init(), permission, for: command.who, &allowance) {
+            found, _ in
+            id = found
+            return false
         }
+        work.charge(allowance, to: .init(command.who))
+        guard isComplete else { return .failed(allowance.failure) }
         let hold: Hold = milliseconds.map { .reservation($0) } ?? (take.holds ? .session : .none)
         if id > 0 { return takeOut(id, hold, caller: command.caller) }
         if take.timeout == 0 { return .noMatch }
         return wait(take, hold, command, slot: slot, key: key)
     }
 
-    /// - Returns: the lowest id of a tuple that matches and that the caller may take; 0 if there is none; nil if the template is too broad.
-    func oldest(
-        _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ permission: Permission,
-        for caller: Caller
-    ) -> UInt64? {
-        if permission.isEverything { return tuples.oldest(template, in: space) }
-        var found: UInt64 = 0
-        let gaveUp = tuples.search(template, in: space, where: { allows(permission, $0, for: caller) }) { id, _ in
-            found = id
-            return false
+    /// The search of all commands. Calls `visit` with the matching tuples that the caller may have, until it returns false.
+    /// - Returns: false if the search gave up: `allowance.failure` says why.
+    @inline(__always)
+    func search(
+        _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ bounds: TupleTable.Bounds,
+        _ permission: Permission, for caller: Caller, _ allowance: inout WorkAllowance,
+        _ visit: (UInt64, UnsafeRawBufferPointer) -> Bool
+    ) -> Bool {
+        // A closure that captures the state machine may copy it.
+        if permission.isEverything {
+            return tuples.search(
+                template, in: space, bounds, within: &allowance, rightsPrice: 0, where: { _ in true }, visit) == nil
         }
-        return gaveUp == nil ? found : nil
+        return tuples.search(
+            template, in: space, bounds, within: &allowance, rightsPrice: permission.price,
+            where: { allows(permission, $0, for: caller) }, visit) == nil
     }
 
     mutating func takeByID(_ id: UInt64, in space: UnsafeRawBufferPointer, _ command: CommandView) -> Outcome {
@@ -47,7 +57,7 @@ extension StateMachine {
         return takeOut(id, caller: command.caller)
     }
 
-    /// The page ends at its limit of tuples or bytes, or after too many tuples that do not match.
+    /// The page ends at its limit of tuples or bytes, or when its allowance is used up.
     mutating func takeAll(_ take: OperationView.TakeAll, _ command: CommandView, slot: Int) -> Outcome {
         guard SpaceName.isValid(take.space) else { return .failed(.invalidSpace) }
         guard let (page, template) = take.parts else { return .failed(.malformed(command.operation)) }
@@ -61,10 +71,9 @@ extension StateMachine {
         reply.write(UInt32(0))
         var taken: [UInt64] = []
         var more = false
-        let gaveUp = tuples.search(
-            template, in: take.space, TupleTable.Bounds(page),
-            where: { allows(permission, $0, for: caller) }
-        ) { id, tuple in
+        var allowance = work.allowance(for: .init(caller))
+        let isComplete = search(template, in: take.space, .init(page), permission, for: caller, &allowance) {
+            id, tuple in
             let fits =
                 taken.count < page.limit
                 && (taken.isEmpty || reply.count + tuple.count + 8 <= Limits.takeAllBytes)
@@ -77,10 +86,11 @@ extension StateMachine {
             taken.append(id)
             return true
         }
-        guard gaveUp == nil || !taken.isEmpty else { return .failed(.templateTooBroad) }
+        work.charge(allowance, to: .init(caller))
+        guard isComplete || !taken.isEmpty else { return .failed(allowance.failure) }
         let left = mutations.contains(.takeAllLeavesOne) && taken.count > 1 ? 1 : 0
         for id in taken.dropLast(left) { _ = takeOut(id, caller: command.caller) }
-        if more || gaveUp != nil { reply.bytes[1] = 1 }
+        if more || !isComplete { reply.bytes[1] = 1 }
         reply.patch(UInt32(taken.count), at: 2)
         return .encoded(reply.bytes)
     }

@@ -47,7 +47,11 @@ extension StateMachine {
         if keeps, view.isKeyed { keep(outcome, caller: view.caller, key: (view.key, view.digest)) }
         if let slot = table.slot(of: view.session) {
             table[slot].waiting -= 1
-            table[slot].change(view.sequence, to: outcome)
+            if outcome.isBusy {
+                table[slot].forget(view.sequence)
+            } else {
+                table[slot].change(view.sequence, to: outcome)
+            }
         }
         repeatReply(outcome, session: view.session, sequence: view.sequence, into: &applied)
     }

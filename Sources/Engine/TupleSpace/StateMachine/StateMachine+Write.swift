@@ -36,7 +36,9 @@ extension StateMachine {
     ) {
         let end = write.lease.map(leaseEnd)
         let owner = owner(of: write.tuple, in: space, writtenBy: caller.name, payer: CallerCounts.owner(caller.payer))
-        guard waiters.count > 0, let waiter = waiters.oldest(matching: write.tuple, in: write.space, keys: keys) else {
+        guard waiters.count > 0,
+            let waiter = oldestWaiter(matching: write.tuple, in: write.space, keys: keys, after: 0, into: &applied)
+        else {
             return tuples.insert(
                 id, space: space, tuple: write.tuple, keys: keys, held: false, leaseEnd: end, owner: owner)
         }

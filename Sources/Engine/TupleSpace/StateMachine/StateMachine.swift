@@ -41,6 +41,7 @@ public struct StateMachine: Sendable {
     var reservations = ReservationTable()
     var lastWills = LastWillTable()
     var rights = RightsTable()
+    var work = WorkBudget()
     let mutations: TupleMutations
 
     public init(mutations: TupleMutations = []) { self.init(mutations: mutations, rule: .standard) }
@@ -146,12 +147,17 @@ public struct Applied: Sendable {
     public var bytes = ByteWriter()
     public var sessionsOpened: [(id: SessionID, timeoutMilliseconds: UInt64)] = []
     public var sessionsEnded: [SessionID] = []
+    /// The work of all commands, and of the costliest, in nanoseconds of a nominal machine.
+    public var work = 0
+    public var mostWork = 0
+    public var costlyCallers: [CostlyCaller] = []
 
     public init() {}
 
     public mutating func reset() {
         outcomes.removeAll(keepingCapacity: true)
         bytes.reset()
+        (work, mostWork, costlyCallers) = (0, 0, [])
         sessionsOpened.removeAll(keepingCapacity: true)
         sessionsEnded.removeAll(keepingCapacity: true)
     }

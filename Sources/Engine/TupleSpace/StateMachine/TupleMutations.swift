@@ -94,4 +94,17 @@ public struct TupleMutations: OptionSet, Sendable {
     public static let changedTuplesAreEvicted = TupleMutations(rawValue: 1 << 33)
     /// Only the tuples in memory count against the limit of the disk.
     public static let evictedTuplesAreFree = TupleMutations(rawValue: 1 << 34)
+
+    // MARK: The budget of work
+
+    /// Commands have no budget.
+    public static let workIsUnlimited = TupleMutations(rawValue: 1 << 40)
+    /// A transaction takes a search that gave up for one that found nothing.
+    public static let exhaustionIsAbsence = TupleMutations(rawValue: 1 << 41)
+    /// The work of woken transactions is not charged.
+    public static let wokenWorkIsFree = TupleMutations(rawValue: 1 << 42)
+    /// A movable tuple costs less while it is in memory.
+    public static let pricesDependOnPlace = TupleMutations(rawValue: 1 << 43)
+    /// A snapshot restores no debts of work.
+    public static let snapshotsForgetDebts = TupleMutations(rawValue: 1 << 44)
 }

@@ -10,18 +10,17 @@ extension StateMachine {
         }
         if let failure = transaction.refusal { return .failed(failure) }
         guard table[slot].keptReplyBytes <= Limits.keptReplyBytes else { return .failed(.keepsTooMuch) }
-        for turn in transaction.alternatives.indices {
-            let isLastFirst = mutations.contains(.alternativesBackwards)
-            let number = isLastFirst ? transaction.alternatives.count - 1 - turn : turn
-            switch plan(transaction, alternative: number, for: command.who) {
-            case .noMatch: continue
-            case .failed(let failure): return .failed(failure)
-            case .planned(let plan):
-                if let failure = refusalToKeep(growth(plan, keepsReply: key != nil), for: command.who) {
-                    return .failed(failure)
-                }
-                return execute(plan, caller: command.caller, into: &applied)
+        var allowance = work.allowance(for: .init(command.who))
+        let verdict = plan(transaction, for: command.who, &allowance)
+        work.charge(allowance, to: .init(command.who))
+        switch verdict {
+        case .noMatch: break
+        case .failed(let failure): return .failed(failure)
+        case .planned(let plan):
+            if let failure = refusalToKeep(growth(plan, keepsReply: key != nil), for: command.who) {
+                return .failed(failure)
             }
+            return execute(plan, caller: command.caller, into: &applied)
         }
         if transaction.timeout == .none { return .noMatch }
         return wait(transaction, bytes, command, slot: slot, key: key)
@@ -137,6 +136,7 @@ extension StateMachine {
                 }
             }
         }
+        waiters.searching.insert(first, transaction, rule: tuples.spaces.rule)
         if let key { keys.addPending(first, caller: command.caller, key: key.key) }
         table[slot].waiting += 1
         return .pending(waiter: first)
@@ -155,11 +155,13 @@ extension StateMachine {
             settle(first, view, .failed(.malformed(view.transaction)), keeps: false, into: &applied)
             return true
         }
+        var allowance = work.allowance(for: .init(view))
         let verdict = identify(view) { caller -> TransactionVerdict in
-            let verdict = plan(transaction, alternative: Int(view.alternative), for: caller, candidate: id)
+            let verdict = plan(transaction, alternative: Int(view.alternative), for: caller, candidate: id, &allowance)
             guard case .planned(let plan) = verdict else { return verdict }
             return refusalToKeep(growth(plan, keepsReply: view.isKeyed), for: caller).map { .failed($0) } ?? verdict
         }
+        if !mutations.contains(.wokenWorkIsFree) { work.charge(allowance, to: .init(view)) }
         switch verdict ?? .failed(.unknownToken) {
         case .noMatch: return true
         case .failed(let failure):

@@ -32,11 +32,23 @@ enum TransactionVerdict {
 }
 
 extension StateMachine {
+    /// Plans the first alternative whose guard finds a match.
+    func plan(_ transaction: Transaction, for caller: Caller, _ allowance: inout WorkAllowance) -> TransactionVerdict {
+        for turn in transaction.alternatives.indices {
+            let number = mutations.contains(.alternativesBackwards) ? transaction.alternatives.count - 1 - turn : turn
+            let verdict = plan(transaction, alternative: number, for: caller, candidate: nil, &allowance)
+            guard case .noMatch = verdict else { return verdict }
+        }
+        return .noMatch
+    }
+
     /// - Parameter candidate: a hidden tuple that the guard matches. If it is nil, the guard searches for a tuple.
     func plan(
-        _ transaction: Transaction, alternative number: Int, for caller: Caller, candidate: UInt64? = nil
+        _ transaction: Transaction, alternative number: Int, for caller: Caller, candidate: UInt64?,
+        _ allowance: inout WorkAllowance
     ) -> TransactionVerdict {
-        var planner = TransactionPlanner(machine: self, caller: caller, alternative: number)
+        var planner = TransactionPlanner(machine: self, caller: caller, alternative: number, allowance)
+        defer { allowance = planner.allowance }
         let alternative = transaction.alternatives[number]
         do throws(TransactionPlanner.Stop) {
             try planner.guarded(alternative.guarded, candidate)
@@ -59,13 +71,25 @@ private struct TransactionPlanner {
         case failed(Failure)
     }
 
+    private struct Search: Hashable {
+        let space: [UInt8]
+        let template: [UInt8]
+        let takes: Bool
+    }
+
+    /// Transactions that have found less than this need no precautions against their size.
+    private static let few = (tuples: 4, bytes: 4_096)
+
     private let machine: StateMachine
     private let caller: Caller
     private(set) var plan: TransactionPlan
+    private(set) var allowance: WorkAllowance
     private var variables: [Int: Value] = [:]
     /// The id of each step's tuple.
     private var ids: [UInt64?] = []
     private var used: Set<UInt64> = []
+    /// The tuple that each search has found last. Without this, each of many equal steps would pass over the tuples of all before it.
+    private var lastFound: [Search: UInt64] = [:]
     /// The spaces without tuples that the transaction writes to.
     private var newSpaces: Set<String> = []
     private var lastID: UInt64
@@ -74,7 +98,8 @@ private struct TransactionPlanner {
     private var foundBytes = 0
     private var writtenBytes = 0
 
-    init(machine: StateMachine, caller: Caller, alternative: Int) {
+    init(machine: StateMachine, caller: Caller, alternative: Int, _ allowance: WorkAllowance) {
+        self.allowance = allowance
         self.machine = machine
         self.caller = caller
         plan = TransactionPlan(alternative: alternative, payer: CallerCounts.owner(caller.payer))
@@ -86,6 +111,10 @@ private struct TransactionPlanner {
             Failure(
                 .statementFailed,
                 "Alternative \(plan.alternative + 1), step \(ids.count): \(what); nothing of the statement was done."))
+    }
+
+    private mutating func spend(_ price: Int) throws(Stop) {
+        guard allowance.spendAfterwards(price) else { throw .failed(allowance.failure) }
     }
 
     private mutating func finish(_ step: TransactionPlan.Step, _ id: UInt64?) {
@@ -106,13 +135,12 @@ private struct TransactionPlanner {
         case .take(let name, let expression): (space, template, step) = (name, expression, { .take($0) })
         case .hold(let name, let expression): (space, template, step) = (name, expression, { .hold($0) })
         }
-        let permission = try permission(takes, in: space)
         let found: UInt64
         if let candidate {
-            guard isAllowed(candidate, permission) else { throw .noMatch }
+            guard isAllowed(candidate, try permission(takes, in: space)) else { throw .noMatch }
             found = candidate
         } else {
-            guard let id = try oldest(template, space, permission) else { throw .noMatch }
+            guard let id = try oldest(template, space, takes: takes) else { throw .noMatch }
             found = id
         }
         try use(found, template)
@@ -132,12 +160,12 @@ private struct TransactionPlanner {
             let id = try find(template, space, takes: false)
             finish(.read(id), id)
         case .takeIfAny(let space, let template):
-            let id = try oldest(template, space, try permission(true, in: space))
+            let id = try oldest(template, space, takes: true)
             if let id { try use(id, template) }
             finish(id.map { .take($0) } ?? .nothing, nil)
         case .absent(let space, let template):
             let isChecked = !machine.mutations.contains(.absenceIsNotChecked)
-            if isChecked, try oldest(template, space, try permission(false, in: space)) != nil {
+            if isChecked, try oldest(template, space, takes: false) != nil {
                 throw failure("a tuple in space \(space) matches")
             }
             finish(.nothing, nil)
@@ -187,7 +215,7 @@ private struct TransactionPlanner {
     private mutating func find(
         _ template: Transaction.TemplateExpression, _ space: String, takes: Bool
     ) throws(Stop) -> UInt64 {
-        guard let id = try oldest(template, space, try permission(takes, in: space)) else {
+        guard let id = try oldest(template, space, takes: takes) else {
             throw failure("no tuple in space \(space) matches")
         }
         try use(id, template)
@@ -195,28 +223,50 @@ private struct TransactionPlanner {
     }
 
     /// The oldest match that this transaction has not used yet.
-    private func oldest(
-        _ expression: Transaction.TemplateExpression, _ space: String, _ permission: Permission
+    private mutating func oldest(
+        _ expression: Transaction.TemplateExpression, _ space: String, takes: Bool
     ) throws(Stop) -> UInt64? {
-        var writer = ByteWriter()
-        let knows = !machine.mutations.contains(.formalsMatchAnything)
-        expression.template { knows ? value($0) : nil }.encode(into: &writer)
-        var found: UInt64?
-        var name = space
-        let gaveUp = writer.bytes.withUnsafeBytes { template in
+        let permission = try permission(takes, in: space)
+        let template = try encode(expression)
+        let hasBudget = machine.work.terms.isEnforced
+        if !hasBudget { allowance.missesLeft = machine.work.terms.misses }
+        let search =
+            hasBudget && used.count >= Self.few.tuples
+            ? Search(space: Array(space.utf8), template: template, takes: takes) : nil
+        var bounds = TupleTable.Bounds()
+        bounds.above = search.flatMap { lastFound[$0] }
+        var (name, left, found) = (space, allowance, UInt64?.none)
+        let isComplete = template.withUnsafeBytes { template in
             name.withUTF8 { name in
-                machine.tuples.search(
-                    template, in: UnsafeRawBufferPointer(name),
-                    where: { machine.allows(permission, $0, for: caller) }
-                ) { id, _ in
+                machine.search(template, in: UnsafeRawBufferPointer(name), bounds, permission, for: caller, &left) {
+                    id, _ in
                     guard !used.contains(id) || machine.mutations.contains(.statementsFindTwice) else { return true }
                     found = id
                     return false
                 }
             }
         }
-        guard gaveUp == nil else { throw .failed(.templateTooBroad) }
+        allowance = left
+        guard isComplete || machine.mutations.contains(.exhaustionIsAbsence) else { throw .failed(allowance.failure) }
+        if let search, let found { lastFound[search] = found }
         return found
+    }
+
+    private mutating func encode(_ expression: Transaction.TemplateExpression) throws(Stop) -> [UInt8] {
+        let knows = !machine.mutations.contains(.formalsMatchAnything)
+        let template = expression.template { knows ? value($0) : nil }
+        var writer = ByteWriter()
+        // Each field may repeat a large variable, so the allowance is checked field by field.
+        if foundBytes > Self.few.bytes {
+            for case .literal(let value) in template.fields {
+                value.encode(into: &writer)
+                try spend(writer.count * WorkPrices.templateByte)
+                writer.reset()
+            }
+        }
+        template.encode(into: &writer)
+        try spend(writer.count * WorkPrices.templateByte)
+        return writer.bytes
     }
 
     /// - Throws: if the caller has no rights in the space.
@@ -251,6 +301,7 @@ private struct TransactionPlanner {
         guard foundBytes <= Limits.statementBytes else {
             throw failure("what the statement finds exceeds the limit of \(Limits.statementBytes) bytes")
         }
+        try spend(WorkPrices.step(bytes: bytes.count))
         let binds = expression.fields.contains { if case .bind = $0 { true } else { false } }
         guard binds else { return }
         let tuple = bytes.withUnsafeBytes { raw in
@@ -302,6 +353,7 @@ private struct TransactionPlanner {
         guard writtenBytes <= Limits.statementBytes else {
             throw failure("what the statement writes exceeds the limit of \(Limits.statementBytes) bytes")
         }
+        try spend(WorkPrices.step(bytes: writer.count))
         return writer.bytes
     }
 }

@@ -32,6 +32,23 @@ public enum RegexDialect {
     }
 
     static func isValid(_ pattern: UnsafeRawBufferPointer) -> Bool { problem(in: pattern) == nil }
+
+    /// The properties of an expression on which its speed depends.
+    struct Shape {
+        /// Its characters, with all repetitions expanded.
+        let size: Int
+        /// Its classes, dots, groups of alternatives, and optional parts, also expanded. Each can double the number of its states.
+        let choices: Int
+    }
+
+    /// - Parameter pattern: a valid expression.
+    static func shape(of pattern: UnsafeRawBufferPointer) -> Shape {
+        var parser = RegexParser(Array(String(decoding: pattern, as: UTF8.self).unicodeScalars))
+        let size = (try? parser.alternatives(depth: 0)) ?? Limits.regexSize
+        // An anchored expression of a fixed length has one state for each character.
+        let isRigid = pattern.first == UInt8(ascii: "^") && !pattern.contains(where: "*+?|,".utf8.contains)
+        return Shape(size: size, choices: isRigid ? 0 : parser.choices)
+    }
 }
 
 /// A recursive descent parser over Unicode scalars. Sizes are in characters, with all repetitions expanded.
@@ -42,6 +59,7 @@ private struct RegexParser {
 
     private let scalars: [Unicode.Scalar]
     private var at = 0
+    private(set) var choices = 0
 
     init(_ scalars: [Unicode.Scalar]) { self.scalars = scalars }
 
@@ -62,6 +80,7 @@ private struct RegexParser {
     mutating func alternatives(depth: Int) throws(Problem) -> Int {
         guard depth <= Limits.regexDepth else { throw problem("groups are nested deeper than \(Limits.regexDepth)") }
         var size = try sequence(depth)
+        if next == "|" { choices += 1 }
         while accept("|") { size += 1 + (try sequence(depth)) }
         return size
     }
@@ -69,8 +88,9 @@ private struct RegexParser {
     private mutating func sequence(_ depth: Int) throws(Problem) -> Int {
         var size = 0
         while let scalar = next, scalar != "|", scalar != ")" {
+            let before = choices
             let (piece, repeats) = try atom(depth)
-            size = min(size + (try quantified(piece, repeats)), Int(Int32.max))
+            size = min(size + (try quantified(piece, repeats, choices: choices - before)), Int(Int32.max))
         }
         return size
     }
@@ -94,19 +114,22 @@ private struct RegexParser {
         case "[":
             at += 1
             try characterClass()
+            choices += 1
             return (1, true)
         case "\\": return (1, try escape())
         default:
             at += 1
+            if scalar == "." { choices += 1 }
             return (1, true)
         }
     }
 
-    private mutating func quantified(_ size: Int, _ repeats: Bool) throws(Problem) -> Int {
+    private mutating func quantified(_ size: Int, _ repeats: Bool, choices own: Int) throws(Problem) -> Int {
         guard let scalar = next, ["*", "+", "?", "{"].contains(scalar) else { return size }
         guard repeats else { throw problem("what stands before \(scalar) cannot be repeated") }
         at += 1
         let times = scalar == "{" ? try bounds() : 1
+        choices = min(choices - own + max(1, own) * times, Int(Int32.max))
         // A reluctant repetition matches the same strings.
         _ = accept("?")
         if let more = next, ["*", "+", "?", "{"].contains(more) {
@@ -150,6 +173,7 @@ private struct RegexParser {
         guard let scalar = next else { throw problem("a \\ at the end") }
         at += 1
         if scalar == "b" || scalar == "B" { return false }
+        if Self.classes.contains(scalar) { choices += 1 }
         if Self.classes.contains(scalar) || Self.isEscapable(scalar) { return true }
         at -= 1
         throw problem("\\\(scalar) is not known here")

@@ -1,0 +1,85 @@
+/// The work that one search or transaction may still do, by `WorkPrices`.
+struct WorkAllowance: Sendable {
+    enum Shortage: Sendable {
+        /// Too many tuples did not match.
+        case misses
+        /// No command may do so much.
+        case commandLimit
+        /// The caller's earlier commands have used up their share.
+        case share
+        /// Others have used up the budget of the command that woke this one.
+        case wakingCommand
+    }
+
+    private(set) var used = 0
+    private(set) var limit: Int
+    /// How many more tuples may be examined without a match.
+    var missesLeft: Int
+    /// Why something was refused. A search that has ended for this reason says nothing about absence.
+    private(set) var shortage: Shortage?
+    var staleRuns = StaleRuns()
+    private let reasonForLimit: Shortage
+
+    init(work: Int = .max, misses: Int, because reason: Shortage = .commandLimit) {
+        limit = work
+        missesLeft = misses
+        reasonForLimit = reason
+    }
+
+    /// - Returns: false if there is not enough left. The work must then be left undone.
+    @inline(__always)
+    mutating func spend(_ price: Int) -> Bool {
+        guard price <= limit &- used else {
+            shortage = reasonForLimit
+            return false
+        }
+        used &+= price
+        return true
+    }
+
+    /// Pays for work whose price was not known in advance, even beyond the limit.
+    /// - Returns: false if the limit is now exceeded.
+    @inline(__always)
+    mutating func spendAfterwards(_ price: Int) -> Bool {
+        used &+= price
+        return spend(0)
+    }
+
+    /// Counts a tuple that did not match.
+    /// - Returns: false if that was one too many.
+    @inline(__always)
+    mutating func miss() -> Bool {
+        missesLeft &-= 1
+        if missesLeft < 0 { shortage = .misses }
+        return missesLeft >= 0
+    }
+
+    mutating func lower(to work: Int) { limit = min(limit, work) }
+
+    /// The reply to a command whose allowance was not enough.
+    var failure: Failure {
+        switch shortage ?? reasonForLimit {
+        case .misses: .templateTooBroad
+        case .commandLimit: .tooMuchWork
+        case .share: .shareOfWorkIsUsed
+        case .wakingCommand: .wokenWithoutBudget
+        }
+    }
+}
+
+extension Failure {
+    static let tooMuchWork = Failure(
+        .templateTooBroad,
+        "The command needs more than the limit of \(Limits.workPerCommand / 1_000_000) ms of work, so nothing was done; use more literals, fewer steps or a simpler regex."
+    )
+
+    static let shareOfWorkIsUsed = Failure(
+        .busy,
+        "Costly commands have used up the caller's share of work, so nothing was done; try again in up to \(WorkShares.longestWaitSeconds) seconds, or use more literals."
+    )
+
+    static let wokenWithoutBudget = Failure(
+        .busy,
+        "One write woke requests that need more than the limit of \(Limits.workPerCommand / 1_000_000) ms of work together, so this one was not done; try again."
+    )
+}
