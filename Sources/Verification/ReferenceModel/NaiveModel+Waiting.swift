@@ -139,6 +139,7 @@ extension NaiveModel {
     private mutating func perform(
         _ effects: [NaiveTransaction.Effect], of transaction: Transaction, _ alternative: Int, for waiter: Waiter
     ) -> Reply {
+        audit?.noteCompleted(transaction.alternatives[alternative].steps, among: items)
         let caller = waiter.caller
         var results: [Reply] = []
         var offered: [Int] = []

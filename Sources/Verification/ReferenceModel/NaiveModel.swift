@@ -144,12 +144,16 @@ package struct NaiveModel {
     /// The number of written failure tuples.
     package internal(set) var deposited = 0
 
+    /// Nil outside a part of an entry that has a `LimitReport`.
+    var audit: LimitAudit?
+    package internal(set) var refusalsByLimits: [Failure.Code: Int] = [:]
+
     // Violations, which must never occur.
 
     /// A tuple that was given to a second taker.
     package internal(set) var doubleTake: TupleID?
     /// All commands that were performed, and one that was performed twice.
-    private var performed: Set<CommandName> = []
+    var performed: Set<CommandName> = []
     package private(set) var performedTwice: CommandName?
     /// All tuples that were written, and one that was written twice. Clients never write an equal tuple again, except copies of what they found, so
     /// this means that a command was done twice.
@@ -157,6 +161,8 @@ package struct NaiveModel {
     package private(set) var writtenTwice: Tuple?
     /// A command that came before the feature level that it needs.
     package private(set) var tooEarly: CommandName?
+    /// The first finding of a `LimitAudit`.
+    package internal(set) var brokenLimit: String?
 
     package init(grants: String = "") { self.grants = grants }
 
@@ -164,7 +170,8 @@ package struct NaiveModel {
 
     package mutating func skip(to index: UInt64) { self.index = index }
 
-    package mutating func apply(_ payload: [UInt8], at index: UInt64) {
+    package mutating func apply(_ payload: [UInt8], at index: UInt64, reports: [LimitReport] = []) {
+        var reports = reports[...]
         self.index = index
         ordinal = 0
         replies = []
@@ -175,12 +182,12 @@ package struct NaiveModel {
             else { return }
             leaseTime = max(leaseTime, lease)
             hear(wall: wall)
-            expire()
+            following(reports.popFirst()) { $0.expire() }
             while !reader.isAtEnd {
                 guard let length = try? reader.readUInt32(), let bytes = try? reader.readRaw(Int(length)) else {
                     return
                 }
-                command(bytes)
+                following(reports.popFirst()) { $0.command(bytes) }
             }
         }
     }
@@ -225,11 +232,12 @@ package struct NaiveModel {
             end([header.session], areDead: false)
             return answer(header, .done)
         }
+        if refuses(operation, name) { return }
         if !performed.insert(name).inserted { performedTwice = performedTwice ?? name }
         perform(operation, header, who)
     }
 
-    private mutating func turnAway(_ name: CommandName, _ code: Failure.Code) {
+    mutating func turnAway(_ name: CommandName, _ code: Failure.Code) {
         replies.append((name, .failed(Failure(code, ""))))
         if turnedAway[name] == nil { turnedAway[name] = index }
     }

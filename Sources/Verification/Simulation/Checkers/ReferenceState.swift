@@ -8,14 +8,22 @@ struct ReferenceState {
     private var applied = Applied()
     private var digests: [UInt64] = [0]
     private(set) var model = NaiveModel(grants: SimulatedClient.grants)
+    /// Whether commands may be refused for their work or memory.
+    private let reachesLimits: Bool
 
-    init(_ mutations: TupleMutations, rule: DiskRule) { machine = StateMachine(mutations: mutations, rule: rule) }
+    init(_ mutations: TupleMutations, rule: DiskRule, reachesLimits: Bool) {
+        machine = StateMachine(mutations: mutations, rule: rule)
+        self.reachesLimits = reachesLimits
+    }
 
     /// - Parameter level: the committed feature level.
     mutating func apply(_ entry: Entry, level: UInt32) {
-        if entry.kind == .command {
+        model.level = level
+        if entry.kind == .command, reachesLimits {
+            let reports = LimitReport.all(applying: entry.payload, at: entry.index.rawValue, to: &machine)
+            model.apply(entry.payload, at: entry.index.rawValue, reports: reports)
+        } else if entry.kind == .command {
             applied.reset()
-            model.level = level
             entry.payload.withUnsafeBytes { machine.apply($0, at: entry.index.rawValue, into: &applied) }
             model.apply(entry.payload, at: entry.index.rawValue)
         } else {

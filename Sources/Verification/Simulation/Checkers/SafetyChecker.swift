@@ -1,5 +1,6 @@
 import ByteCoding
 import Raft
+import ReferenceModel
 import Replica
 import TupleSpace
 
@@ -30,8 +31,11 @@ struct SafetyChecker {
     /// The first configuration, and every committed one after it.
     private(set) var configurations: [PlacedConfiguration]
 
-    init(_ first: Configuration, _ mutations: TupleMutations = [], rule: DiskRule = .standard) {
-        reference = ReferenceState(mutations, rule: rule)
+    init(
+        _ first: Configuration, _ mutations: TupleMutations = [], rule: DiskRule = .standard,
+        reachesLimits: Bool = false
+    ) {
+        reference = ReferenceState(mutations, rule: rule, reachesLimits: reachesLimits)
         configurations = [PlacedConfiguration(index: .zero, configuration: first)]
     }
 
@@ -196,6 +200,9 @@ struct SafetyChecker {
         committed.append(own)
         committedIn.append(max(term, committedIn.last ?? .zero))
         reference.apply(own.entry, level: self.configuration.featureLevel)
+        if let finding = reference.model.brokenLimit {
+            report("limits hold, and refuse nobody without need", "in entry \(own.entry.index), \(finding)")
+        }
         if let difference = reference.difference() {
             report("the state is that of the one order", "after entry \(own.entry.index) it has \(difference)")
         }

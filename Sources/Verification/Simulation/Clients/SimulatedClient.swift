@@ -90,6 +90,7 @@ package final class SimulatedClient {
             !operations.contains(where: \.endsSession)
         else { return }
         operationsLeft -= 1
+        if cluster.faults.reachesLimits { return submitNearLimits(in: cluster) }
         let kind = draw(cluster)
         submit(kind, in: cluster, as: credential(for: kind, cluster))
     }
@@ -210,7 +211,7 @@ package final class SimulatedClient {
             case .unknownToken where !operation.isQuery: return tokenIsUnknown(index, in: cluster)
             case .superseded: return retrySoon(operation, attempt, in: cluster)
             case .alreadyAcknowledged: return
-            default: break
+            default: if losesPatience(index, after: failure, in: cluster) { return }
             }
         }
         switch next(after: reply, to: operation) {

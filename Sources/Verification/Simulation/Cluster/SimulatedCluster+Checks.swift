@@ -167,8 +167,8 @@ extension SimulatedCluster {
         statistics.commandsAnswered += 1
         if isForeseen(reply, header) { return }
         let model = checker.reference.model
-        // Servers check rights before they look for an earlier attempt. So a repetition may get this answer, or the command may be done later.
-        if case .failed(let failure) = reply, failure.code == .unknownToken || failure.code == .notAllowed,
+        // Sessions do not remember these refusals. So a repetition may get this answer, or the command may be done later.
+        if case .failed(let failure) = reply, [.unknownToken, .notAllowed, .sessionWindowFull].contains(failure.code),
             let index = model.turnedAway[.init(session: header.session, sequence: header.sequence)],
             index <= applied.rawValue
         {

@@ -5,7 +5,8 @@ import Replica
 extension SimulatedCluster {
     static func drawFaults(_ options: SimulationOptions, _ seed: UInt64, _ random: inout SeededRandom) -> Faults {
         var drawn: Faults = []
-        for (fault, _) in Faults.names where ![.oldCopies, .overload, .tupleFiles].contains(fault) && !fault.isLasting {
+        let drawnApart: Faults = [.oldCopies, .overload, .tupleFiles, .limits]
+        for (fault, _) in Faults.names where !drawnApart.contains(fault) && !fault.isLasting {
             // Draw even if the fault is not allowed, so that this does not change the other draws.
             let isDrawn = random.chance(percent: 55)
             let isCertain = options.certainFaults.contains(fault)
@@ -27,6 +28,7 @@ extension SimulatedCluster {
         if let lasting = drawLastingFault(options, seed) { return lasting }
         if drawsOverload(options, seed) { return drawn.union(.overload).subtracting(.notWithOverload) }
         if drawsTupleFiles(options, seed) { drawn.formUnion([.tupleFiles, .snapshots]) }
+        drawn.formUnion(drawLimits(options, seed).intersection(options.allowedFaults))
         return drawsOldCopies(options, seed) ? drawn.union(.oldCopies).subtracting(.notWithOldCopies) : drawn
     }
 
@@ -44,6 +46,20 @@ extension SimulatedCluster {
         var random = SeededRandom(seed: seed ^ 0xD15C)
         return options.certainFaults.isEmpty && options.isComplete && !options.usesPlainOperations
             && random.chance(percent: 20)
+    }
+
+    private static func drawLimits(_ options: SimulationOptions, _ seed: UInt64) -> Faults {
+        var random = SeededRandom(seed: seed ^ 0xC0571)
+        guard options.certainFaults.isEmpty, options.isComplete, !options.usesPlainOperations, !options.isSmallHistory,
+            random.chance(percent: 12)
+        else { return [] }
+        return random.pick([.costlyCommands, [.costlyCommands, .tupleFiles, .snapshots], .smallMemories, .limits]) ?? []
+    }
+
+    /// It differs for each server, and the leader tells all servers the smallest value. Only `smallMemories` leaves less than a run needs.
+    func memoryForTuples(of server: SimulatedServer) -> UInt64 {
+        guard faults.contains(.smallMemories) else { return 1 << 30 + server.id.rawValue << 26 }
+        return 16 << 10 + server.id.rawValue % (48 << 10)
     }
 
     private static func drawLastingFault(_ options: SimulationOptions, _ seed: UInt64) -> Faults? {
@@ -111,7 +127,7 @@ extension SimulatedCluster {
         settings.clusterTimeoutMilliseconds = random.pick([500, 2_000, 10_000]) ?? 2_000
         settings.voteRepairMilliseconds = 1_000
         settings.mutations = options.replicaMutations
-        if faults.contains(.overload) { widenForSteadyLoad(&settings) }
+        if faults.contains(.overload) || faults.reachesLimits { widenForLargeTuples(&settings) }
         return settings
     }
 
@@ -125,8 +141,8 @@ extension SimulatedCluster {
         return settings
     }
 
-    /// Replaces the limits that are too small for the steady load even without a fault.
-    private static func widenForSteadyLoad(_ settings: inout ReplicaSettings) {
+    /// Replaces the limits that are too small for tuples of some kilobytes, even without a fault.
+    private static func widenForLargeTuples(_ settings: inout ReplicaSettings) {
         let usual = ReplicaSettings()
         settings.raft.maximumInflightRequests = max(8, settings.raft.maximumInflightRequests)
         settings.raft.catchUpBytesPerSecond = usual.raft.catchUpBytesPerSecond

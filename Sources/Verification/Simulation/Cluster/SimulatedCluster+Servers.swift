@@ -60,8 +60,7 @@ extension SimulatedCluster {
         let image = LogImage(recovered)
         check(image, recovered, report, of: server)
         settings.raft.supportedFeatureLevel = server.featureLevel
-        // This is more memory than any run needs. It differs for each server, and the leader tells all servers the smallest value.
-        settings.memoryForTuples = 1 << 30 + server.id.rawValue << 26
+        settings.memoryForTuples = memoryForTuples(of: server)
         let replica = Replica(
             id: server.id, cluster: clusterID, recovered: recovered, machine: machine, settings: settings,
             now: server.clock(now), seed: server.random.next())

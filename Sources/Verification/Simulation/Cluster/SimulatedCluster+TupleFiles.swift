@@ -85,9 +85,9 @@ extension SimulatedCluster {
         positionsInTupleFiles(server).contains { server.rottenFiles.contains($0.file) }
     }
 
-    /// Full snapshots must not show where a server keeps its tuples.
+    /// Full snapshots must not show where a server keeps its tuples, and must have the same debts of work.
     func checkFullSnapshots() {
-        guard faults.contains(.tupleFiles) else { return }
+        guard faults.contains(.tupleFiles) || faults.reachesLimits else { return }
         let expected = checker.reference.machine.comparableSnapshot
         for server in members {
             guard let process = server.process, process.replica.machine.comparableSnapshot != expected,

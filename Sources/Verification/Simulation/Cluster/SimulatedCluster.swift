@@ -94,7 +94,8 @@ package final class SimulatedCluster {
             return server
         }
         network = SimulatedNetwork(servers: count + spares, random: random.fork())
-        checker = SafetyChecker(first, options.tupleMutations, rule: Self.diskRule(self.faults))
+        checker = SafetyChecker(
+            first, options.tupleMutations, rule: Self.diskRule(self.faults), reachesLimits: self.faults.reachesLimits)
         trace = TraceLog(lines: options.traceLines)
         recorder = options.isRecorded ? Recorder() : nil
         faultRandom = random.fork()

@@ -97,6 +97,10 @@ struct Hunt: Sendable {
         .drawingAll()
     static let rottenTupleFiles = Hunt(
         certain: [.tupleFiles, .snapshots, .rot], allowed: [.crashes, .partitions], servers: 3, milliseconds: 3_000)
+    static let costly = Hunt(certain: [.costlyCommands], allowed: [], servers: 3).drawingAll()
+    static let costlyTupleFiles = Hunt(
+        certain: [.costlyCommands, .tupleFiles, .snapshots, .crashes], allowed: [], servers: 3
+    ).drawingAll()
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)

@@ -87,7 +87,7 @@ package struct KnownMutation: Sendable {
     }
 
     package static let all =
-        consensus + members + leadership + replica + storage + tuples + rights + lastingFaults + tupleFiles
+        consensus + members + leadership + replica + storage + tuples + rights + lastingFaults + tupleFiles + work
 
     static let consensus: [KnownMutation] = [
         .init("ackBeforeDurable", 1, .ackBeforeDurable, .powerLoss),
@@ -252,6 +252,14 @@ package struct KnownMutation: Sendable {
         .init(
             "anyTupleFileFits", 0, .anyTupleFileFits,
             .tupleFiles.noting("It needs rot in the newest snapshot right after a move that deleted a row.")),
+    ]
+
+    static let work: [KnownMutation] = [
+        .init("workIsUnlimited", .workIsUnlimited, .costly),
+        .init("exhaustionIsAbsence", .exhaustionIsAbsence, .costly),
+        .init("wokenWorkIsFree", .wokenWorkIsFree, .costly),
+        .init("pricesDependOnPlace", .pricesDependOnPlace, .costlyTupleFiles),
+        .init("snapshotsForgetDebts", .snapshotsForgetDebts, .costlyTupleFiles),
     ]
 
     static let storage: [KnownMutation] = [

@@ -57,10 +57,16 @@ package struct Faults: OptionSet, Sendable, Hashable {
     /// Servers move tuples to their tuple files, and take snapshots often.
     package static let tupleFiles = Faults(rawValue: 1 << 24)
 
+    /// Clients send transactions and takes that use up the budget of a command, and their shares of work.
+    package static let costlyCommands = Faults(rawValue: 1 << 25)
+    /// Servers have memory for a few hundred tuples.
+    package static let smallMemories = Faults(rawValue: 1 << 26)
+    static let limits: Faults = [.costlyCommands, .smallMemories]
+
     /// The cluster must work while one of these faults lasts, so a run with one of them has no other fault.
     static let lasting: [Faults] = [.slowMachines, .floods, .newVolumes]
 
-    package static let all = Faults(rawValue: (1 << 25) - 1)
+    package static let all = Faults(rawValue: (1 << 27) - 1)
     package static let none: Faults = []
 
     /// With these faults, a restored server might not soon hear what it had.
@@ -79,7 +85,8 @@ package struct Faults: OptionSet, Sendable, Hashable {
         (.clientDeaths, "client deaths"), (.clientLoss, "client loss"), (.rot, "rot"), (.distance, "distance"),
         (.members, "members"), (.transfers, "transfers"), (.upgrades, "upgrades"),
         (.oldCopies, "old copies"), (.overload, "overload"), (.slowMachines, "slow machines"), (.floods, "floods"),
-        (.newVolumes, "new volumes"), (.tupleFiles, "tuple files"),
+        (.newVolumes, "new volumes"), (.tupleFiles, "tuple files"), (.costlyCommands, "costly commands"),
+        (.smallMemories, "small memories"),
     ]
 
     /// The name on a command line, without spaces.
@@ -97,6 +104,7 @@ package struct Faults: OptionSet, Sendable, Hashable {
         }
     }
 
+    var reachesLimits: Bool { !isDisjoint(with: .limits) }
     var isLasting: Bool { Self.lasting.contains(self) }
 
     package var description: String {
