@@ -12,6 +12,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Never
 
+import costly
 import delayed
 import failover
 import first_clients
@@ -136,6 +137,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "video": (video.parse, video.run),
     "waiting": (waiting.parse, waiting.run),
     "delayed": (delayed.parse, delayed.run),
+    "costly": (costly.parse, costly.run),
     "queue": (work_queue.parse, run_matrix),
 }
 
