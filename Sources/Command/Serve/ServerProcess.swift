@@ -26,6 +26,7 @@ struct ServerProcess {
     private let sockets: InheritedSockets
     private let screen = PostScreen()
     private let indexKeeper: IndexKeeper
+    private let indexShares = IndexShares()
     /// Connections that arrived while no server ran wait at most this long until this server has caught up.
     private static let readyWithin = Duration.seconds(10)
 
@@ -50,7 +51,11 @@ struct ServerProcess {
     func run() async throws {
         var configuration = plan.configuration
         configuration.awaitsRestoreIfRestored = true
-        configuration.screen = { [screen] in screen.refusal(of: $1, under: $2, in: $3) }
+        configuration.screen = { [screen, indexShares] _, operation, header, machine in
+            indexShares.refusal(of: operation, under: header, in: machine) {
+                screen.refusal(of: operation, under: header, in: machine)
+            }
+        }
         configuration.derivedFile = DerivedFile(indexKeeper)
         let own = configuration.plan
         let log = self.log
@@ -249,6 +254,7 @@ struct ServerProcess {
         configuration.microblog.screen = screen
         configuration.microblog.foundPosition = { server.store.foundPosition }
         configuration.microblog.indexKeeper = indexKeeper
+        configuration.microblog.indexShares = indexShares
         if plan.configuration.isEncrypted {
             let keys = server.plan.keys
             configuration.microblog.serverKeys = .init(publicKey: keys.publicKey.bytes, secretKey: keys.secretKey)

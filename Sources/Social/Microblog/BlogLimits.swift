@@ -14,6 +14,10 @@ package enum BlogLimits {
     package static let screenedBytesPerSecond = 256 << 10
     package static let pins = 5
     package static let notifications = 1_000
+    /// So many notifications of one sender take room from other senders: see `NotificationRetention`.
+    package static let notificationShare = 100
+    /// The authors of so many of a post's newest quotes hear of its edits.
+    package static let notifiedQuotes = 1_000
     /// Thousands follow at once when somebody moves here. They must not push out the mentions that the person has not read yet.
     package static let followNotifications = 500
     package static let scheduledPosts = 300

@@ -58,6 +58,8 @@ package final class Microblog: Sendable {
         package var directory: String?
         /// Keeps the index in a file; nil for commands, and in most tests.
         package var indexKeeper: IndexKeeper?
+        /// Learns whose changes take the index's time; nil for commands, and in most tests.
+        package var indexShares: IndexShares?
         /// How long after a start or a gap in its feed readers wait for the index, before they are refused. They wait twice as long for an index
         /// that only lags. Another time only for tests.
         package var viewPatience = Duration.seconds(5)
@@ -105,7 +107,7 @@ package final class Microblog: Sendable {
             store: store,
             index: BlogIndex(
                 blobs: settings.blobs, clock: store.clock, keeper: settings.indexKeeper, log: log,
-                patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead),
+                shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead),
             log: log, foundPosition: settings.foundPosition, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,

@@ -146,6 +146,6 @@ struct IndexLoaderTests {
         }
         let state = loader.finish()
         #expect(state.person("bob").map { ids($0.favourites) } == Array(marks))
-        #expect(state.person("ann")?.notifications.map(\.id) == Array(marks.suffix(BlogLimits.notifications)))
+        #expect(state.person("ann")?.notifications.map(\.id) == Array(marks.suffix(1)))
     }
 }

@@ -8,19 +8,17 @@ struct NotificationListTests {
         var from: Int32
     }
 
-    @Test("keeps only the newest ones, in whatever order they arrive", arguments: [false, true])
+    @Test("keeps the newest ones and few others, in whatever order they arrive", arguments: [false, true])
     func limit(isReversed: Bool) {
         var state = BlogIndex.State()
         let person = state.number(of: "ann")
-        let ids = Array(1...UInt64(BlogLimits.notifications + 10))
-        func tell(_ id: UInt64) -> Bool {
-            state.notify(Int32(person), .init(id: id, kind: .favourite, from: 0, post: 1, pollEnd: nil))
+        let (limit, ids) = (BlogLimits.notifications, Array(1...UInt64(3 * BlogLimits.notifications)))
+        for id in isReversed ? ids.reversed() : ids {
+            let sender = Int32(state.number(of: AccountName("fan\(id % 50)")))
+            state.notify(Int32(person), .init(id: id, kind: .favourite, from: sender, post: 1, pollEnd: nil))
         }
-        for id in isReversed ? ids.reversed() : ids { _ = tell(2 * id) }
-        #expect(state.people[person].notifications.map(\.id) == ids.dropFirst(10).map { 2 * $0 })
-        // The oldest one has the id 22.
-        #expect(!tell(21) && tell(23))
-        #expect(state.people[person].notifications.prefix(2).map(\.id) == [23, 24])
+        #expect(state.people[person].notifications.suffix(limit).map(\.id) == Array(ids.suffix(limit)))
+        #expect(state.people[person].notifications.count <= limit * 17 / 16)
     }
 
     @Test("matches a sorted model through random insertions and removals", arguments: UInt64(1)...4)
@@ -37,8 +35,9 @@ struct NotificationListTests {
                         .init(id: id, kind: .favourite, from: Int32(step), post: id, pollEnd: nil)) != nil
                 #expect(isNew == !model.contains { $0.id == id })
                 if isNew { model.insert(Entry(id: id, from: Int32(step)), at: model.count { $0.id < id }) }
-                list.shorten(to: limit)
-                model.removeFirst(max(0, model.count - limit))
+                let gone = model.count > limit ? model.indices.filter { _ in Bool.random(using: &random) } : []
+                list.shorten(removing: gone)
+                for position in gone.reversed() { model.remove(at: position) }
             } else if let gone = model.indices.randomElement(using: &random) {
                 #expect(list.position(of: model[gone].id) == gone)
                 list.remove(at: gone)

@@ -37,13 +37,37 @@ final class BlogChanges: Sendable {
     /// The number of unread batches after which a listener is cut off.
     private static let unheard = 1_024
 
-    func publish(_ changes: [BlogChange]) {
+    /// The same for the size of these batches, without the newest one. All listeners share their memory.
+    static let unheardBytes = 16 << 20
+    /// The sizes of the last batches, as a ring.
+    private let sizes = Mutex((bytes: [Int](repeating: 0, count: BlogChanges.unheard), newest: 0))
+
+    /// - Parameter tupleBytes: the size of the tuples that the changes may contain.
+    func publish(_ changes: [BlogChange], tupleBytes: Int = 0) {
         guard !changes.isEmpty else { return }
+        var bytes = tupleBytes + changes.count * MemoryLayout<BlogChange>.stride
+        for case .removed(_, _, .only(let readers)) in changes {
+            bytes += readers.capacity * MemoryLayout<AccountName>.stride
+        }
+        sizes.withLock { sizes in
+            sizes.newest = (sizes.newest + 1) % Self.unheard
+            sizes.bytes[sizes.newest] = bytes
+        }
         let listeners = listeners.withLock { Array($0.values) }
         for listener in listeners {
+            if case .enqueued(let room) = listener.yield(changes), mayWait(Self.unheard - room) { continue }
             // The stream ends, so that a listener notices that it missed something.
-            if case .dropped = listener.yield(changes) { listener.finish() }
+            listener.finish()
         }
+    }
+
+    /// Whether a listener may leave the last batches unread.
+    private func mayWait(_ batches: Int) -> Bool {
+        guard batches > 1 else { return true }
+        let bytes = sizes.withLock { sizes in
+            (1..<batches).reduce(0) { $0 + sizes.bytes[(sizes.newest + Self.unheard - $1) % Self.unheard] }
+        }
+        return bytes <= Self.unheardBytes
     }
 
     /// Ends all streams, because there are changes that they will not get.
@@ -62,4 +86,9 @@ final class BlogChanges: Sendable {
             listeners.withLock { $0[number] = continuation }
         }
     }
+}
+
+extension Sequence<Event> {
+    /// The size of the tuples, and about that of the steps that have written them.
+    var estimatedBytes: Int { reduce(0) { $1.tuple.tuple.fields.reduce($0 + 32) { $0 + $1.encodedByteCount } } }
 }

@@ -46,15 +46,20 @@ extension BlogIndex.State {
         guard let other = record[.user].name else { return }
         let since = isPresent ? FollowOptions.notifiesSince(record, id) : nil
         followers.set(watcher: record.by, of: other, since: since)
-        guard let since, !isReopening, let posts = person(other)?.posts else { return }
-        // While the index is being built, it reads the posts before these records.
+        if since != nil, !isReopening { schedule(.watched(other, by: record.by)) }
+    }
+
+    /// While the index is being built, it reads the posts before the wishes for notifications.
+    mutating func notify(_ name: AccountName, ofEarlierPostsBy author: AccountName) {
+        guard let since = followers.watchers[author]?[name], let posts = person(author)?.posts else { return }
         var newer: [UInt64] = []
         posts.forEach(above: since, newestFirst: true) { post in
             newer.append(post)
             return newer.count < BlogLimits.notifications
         }
-        for post in newer where !(limited[post]?.isBackfilled ?? false) { notify(record.by, that: other, posted: post) }
-        notified?.removeAll { $0.notification.id < id }
+        for post in newer.reversed() where !(limited[post]?.isBackfilled ?? false) {
+            notify(name, that: author, posted: post)
+        }
     }
 
     /// Notifies the users who want to hear of this author's posts.

@@ -8,14 +8,14 @@ extension BlogIndex.State {
     }
 
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
-    func noteArrivalOrRemoval(of post: UInt64) {
+    mutating func noteArrivalOrRemoval(of post: UInt64) {
         searchBacklog.note(post)
         if federation.posts[post] == nil {
             if posts[post] == nil { localPosts.remove(post, at: clock.now) } else { localPosts.add(post) }
         }
         noteChange(of: post)
         // A remote post that quotes a local one stays for good.
-        if ledger.isKept { noteChanges(of: quotes[post]) }
+        if ledger.isKept, quotes[post] != nil { schedule(.retentionOfQuotes(of: post)) }
     }
 
     func noteChanges(of posts: StoredList?) {

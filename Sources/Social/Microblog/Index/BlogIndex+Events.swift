@@ -3,6 +3,20 @@ import TupleSpace
 
 /// Passes each event to the tables that it concerns.
 extension BlogIndex.State {
+    /// Applies events together with their `FanOut`.
+    /// - Parameter changes: gets those that open pages and streams may show.
+    mutating func apply(_ events: ArraySlice<Event>, changes: inout [BlogChange]) {
+        gatherFanOut()
+        for event in events {
+            notified = []
+            if let change = apply(event) { changes.append(change) }
+            for (name, notification) in notified ?? [] { changes.append(.notified(name, notification)) }
+        }
+        notified = []
+        finishFanOut()
+        for (name, notification) in notified.take() ?? [] { changes.append(.notified(name, notification)) }
+    }
+
     /// - Returns: the change that open pages and streams may show, if there is one.
     mutating func apply(_ event: Event) -> BlogChange? {
         let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
@@ -65,7 +79,7 @@ extension BlogIndex.State {
             }
             change(old, id, isPresent: false)
         }
-        guard isPresent, let fact = Fact(event.tuple.tuple.fields), fact.space == event.space,
+        guard isPresent, let fact = usableFact(in: event.tuple, of: event.space),
             !requests.mustRenew(fact, insteadOf: old, event)
         else { return gone }
         change(fact, id, isPresent: true)

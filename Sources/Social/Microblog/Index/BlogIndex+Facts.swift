@@ -80,13 +80,14 @@ extension BlogIndex.State {
         _ post: UInt64, _ kind: MarkTable.Kind, _ id: UInt64, by name: AccountName, of author: AccountName,
         isPresent: Bool
     ) {
-        marks.set(kind, id, by: Int32(number(of: name)), on: post, isPresent: isPresent)
+        let change = marks.set(kind, id, by: Int32(number(of: name)), on: post, isPresent: isPresent)
+        guard change.former != change.now else { return }
+        // Equal tuples share one notification, and only the first one is news.
         let known = self.author(ofPost: post)
-        if !isPresent {
-            retract(known ?? author, id)
-        } else if let known {
-            notify(known, .init(id: id, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
-        }
+        if let former = change.former { retract(known ?? author, former) }
+        guard let known, let now = change.now else { return }
+        notify(known, .init(id: now, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+        if change.former != nil { notified?.removeAll { $0.notification.id == now } }
     }
 
     /// Notes the poll and the images that a user claims for a post, or no longer does.
@@ -107,38 +108,34 @@ extension BlogIndex.State {
     private mutating func change(edit id: UInt64, of post: UInt64, by name: AccountName, isPresent: Bool) {
         guard author(ofPost: post) == name else { return }
         if isPresent {
-            notifyBoosters(of: post, by: name, edit: id)
-            notifyQuoters(of: post, by: name, edit: id)
-            notifyNamed(byEditsOf: post, by: name)
+            notify(mentions(of: post), namedBy: [id], of: post)
         } else {
-            for other in mentions(of: post) + boosters(of: post).map(\.name) { retract(other, id) }
-            retractFromQuoters(of: post, edit: id)
+            for other in mentions(of: post) { retract(other, id) }
         }
+        // The notifications of other edits stay in the lists, where readers skip them.
+        schedule(.edit(of: post, isNews: isPresent))
     }
 
     // MARK: - Posts that come and go
 
     /// Applies the facts that arrived before their post.
     mutating func connect(_ post: UInt64, of author: AccountName) {
-        let quotes = quotes[post]
-        guard marks.contains(post) || quotes != nil else { return }
+        guard marks.contains(post) || quotes[post] != nil else { return }
+        if let parent = parent(of: post) { connect(answer: post, by: author, to: parent) }
+        if let quoted = quoted(by: post) { connect(quote: post, by: author, to: quoted) }
+        schedule(.reactions(to: post))
+        schedule(.edit(of: post, isNews: false))
+    }
+
+    /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
+    mutating func notifyOfReactions(to post: UInt64) {
+        guard let author = author(ofPost: post) else { return }
         for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
             for (person, id) in marks.all(kind, on: post) {
                 notify(author, .init(id: id, kind: notification, from: people[Int(person)].name, post: post))
             }
         }
-        let claims = claims(of: post)
-        if let parent = claims?.parent { connect(answer: post, by: author, to: parent) }
-        if let quoted = claims?.quoted { connect(quote: post, by: author, to: quoted) }
-        quotes?.forEach(newestFirst: false) { quote in
-            if let name = self.author(ofPost: quote) { connect(quote: quote, by: name, to: post) }
-            return true
-        }
-        edits(of: post).forEach(newestFirst: false) { edit in
-            notifyBoosters(of: post, by: author, edit: edit)
-            notifyQuoters(of: post, by: author, edit: edit)
-            return true
-        }
+        for quote in newestQuotes(of: post).reversed() { connect(quote: quote.id, by: quote.author, to: post) }
     }
 
     private typealias Notice = NotificationKind

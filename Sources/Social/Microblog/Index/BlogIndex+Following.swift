@@ -132,7 +132,7 @@ extension BlogIndex {
                 if !batch.events.isEmpty {
                     if saver != nil { readAhead(for: batch.events) }
                     let result = await apply(batch)
-                    changeFeed.publish(result.changes)
+                    changeFeed.publish(result.changes, tupleBytes: batch.events.estimatedBytes)
                     if result.mustRebuild { rebuild() }
                     backlog = result.backlog
                 }

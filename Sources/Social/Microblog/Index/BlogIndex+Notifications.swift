@@ -14,16 +14,11 @@ extension BlogIndex.State {
     }
 
     /// Adds a notification of somebody who may have it.
-    /// - Returns: whether it is the first one from its tuple. False if the list is full of newer notifications.
+    /// - Returns: whether it is the first one from its tuple.
     @discardableResult
     mutating func notify(_ person: Int32, _ item: NotificationList.Item) -> Bool {
-        guard !people[Int(person)].notifications.has(BlogLimits.notifications, newerThan: item.id),
-            let isFirst = people[Int(person)].notifications.insert(item)
-        else { return false }
-        if item.kind == .follow {
-            people[Int(person)].notifications.shorten(.follow, to: BlogLimits.followNotifications)
-        }
-        people[Int(person)].notifications.shorten(to: BlogLimits.notifications)
+        guard let isFirst = people[Int(person)].notifications.insert(item) else { return false }
+        shortenNotifications(of: Int(person))
         return isFirst
     }
 
@@ -61,41 +56,39 @@ extension BlogIndex.State {
 
     /// If an edit was the first to name a user, the mention gets the id of the edit: the post itself may be old, and already read. The edit and
     /// the new text of the post are separate events, so both cause a call.
-    mutating func notifyNamed(byEditsOf post: UInt64, by author: AccountName) {
-        guard let claims = claims(of: post), claims.edited != nil else { return }
-        let named = mentions(of: post)
-        guard !named.isEmpty else { return }
-        let edits = edits(of: post)
+    /// - Parameter edits: those that may have added the names, newest first. Each is parsed at most once.
+    mutating func notify(_ names: [AccountName], namedBy edits: [UInt64], of post: UInt64) {
+        guard !names.isEmpty, !edits.isEmpty else { return }
         // The author of the parent post was notified of the reply itself.
-        for name in named where name != claims.parent?.author {
-            guard let edit = lastEdit(in: edits, before: name), let person = numbers[name].map(Int.init),
-                let old = people[person].notifications.lastIndex(where: { $0.isMention(in: post) }),
-                people[person].notifications[old].id != edit
-            else { continue }
-            people[person].notifications.remove(at: old)
-            let new = BlogIndex.Notification(id: edit, kind: .mention, from: author, post: post)
-            _ = people[person].notifications.insert(item(new))
-            if let heard = notified?.firstIndex(where: { $0.name == name && $0.notification.isMention(in: post) }) {
-                notified?[heard].notification = new
-            }
+        let answered = parent(of: post)?.author
+        var rest = names.filter { $0 != answered }
+        for edit in edits where !rest.isEmpty {
+            guard case .edit(_, _, let message, let details)? = facts[edit] else { continue }
+            let before = Set(references(in: message, details).users)
+            for name in rest where !before.contains(name.key) { moveMention(of: name, in: post, to: edit) }
+            rest.removeAll { !before.contains($0.key) }
+        }
+    }
+
+    /// Gives the notification that a post names a user the id of a later edit.
+    mutating func moveMention(of name: AccountName, in post: UInt64, to edit: UInt64) {
+        guard let person = numbers[name].map(Int.init),
+            let old = people[person].notifications.position(ofMentionIn: post),
+            people[person].notifications[old].id < edit
+        else { return }
+        var item = people[person].notifications[old]
+        item.id = edit
+        people[person].notifications.remove(at: old)
+        _ = people[person].notifications.insert(item)
+        if let heard = notified?.firstIndex(where: { $0.name == name && $0.notification.isMention(in: post) }) {
+            notified?[heard].notification.id = edit
         }
     }
 
     /// The id of the notification that a post names this user.
     func mention(of name: AccountName, in post: UInt64) -> UInt64? {
-        numbers[name].flatMap { people[Int($0)].notifications.last { $0.isMention(in: post) }?.id }
-    }
-
-    /// The last edit before which the post did not name the user; nil if it always did.
-    private func lastEdit(in edits: IDList, before name: AccountName) -> UInt64? {
-        var found: UInt64?
-        edits.forEach(newestFirst: true) { id in
-            guard case .edit(_, _, let message, let details)? = facts[id] else { return true }
-            let isNamed = references(in: message, details).users.contains(name.key)
-            if !isNamed { found = id }
-            return isNamed
-        }
-        return found
+        guard let list = numbers[name].map({ people[Int($0)].notifications }) else { return nil }
+        return list.position(ofMentionIn: post).map { list[$0].id }
     }
 
     /// Removes the mention of a user whom the post no longer names, or after the post is deleted.
@@ -104,7 +97,9 @@ extension BlogIndex.State {
         guard let author = numbers[author], let person = numbers[name].map(Int.init) else { return }
         var isEdited = false
         marks.forEachClaim(by: author, on: post) { claim, _ in isEdited = isEdited || claim == .edit }
-        if isEdited { people[person].notifications.removeAll { $0.isMention(in: post) } }
+        while isEdited, let position = people[person].notifications.position(ofMentionIn: post) {
+            people[person].notifications.remove(at: position)
+        }
     }
 
     mutating func notifyModerators(ofReport id: UInt64, by reporter: AccountName) {

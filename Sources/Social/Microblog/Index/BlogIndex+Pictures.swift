@@ -13,10 +13,10 @@ extension BlogIndex.State {
     /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
-        let posts = picturedPosts.posts(showing: image, by: owner)
-        guard !posts.isEmpty else { return false }
-        let canRead = canRead(reader)
-        return posts.contains { author(ofPost: $0) == owner && canRead($0) }
+        let readerContext = readerContext(of: reader)
+        return picturedPosts.hasPost(showing: image, by: owner) {
+            author(ofPost: $0) == owner && canRead($0, readerContext)
+        }
     }
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
@@ -36,7 +36,7 @@ extension BlogIndex.State {
 
     /// Whether any post by the owner shows the image, whoever may read that post.
     func isPosted(picture image: UInt64, of owner: AccountName) -> Bool {
-        picturedPosts.posts(showing: image, by: owner).contains { author(ofPost: $0) == owner }
+        picturedPosts.hasPost(showing: image, by: owner) { author(ofPost: $0) == owner }
     }
 
     /// Some of the user's posts that show pictures.

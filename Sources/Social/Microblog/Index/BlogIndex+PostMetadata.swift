@@ -43,6 +43,17 @@ extension BlogIndex.State {
         return edits
     }
 
+    /// The last of these tuples, newest first.
+    func newestEdits(of id: UInt64, upTo limit: Int) -> [UInt64] {
+        guard let author = posts[id]?.author else { return [] }
+        var edits: [UInt64] = []
+        marks.forEachEdit(by: author, on: id, newestFirst: true) { edit in
+            edits.append(edit)
+            return edits.count < limit
+        }
+        return edits
+    }
+
     /// The parent of a post, and its author as the reply states it.
     func parent(of id: UInt64) -> (post: UInt64, author: AccountName)? {
         posts[id].flatMap { marks.value(of: .parent, by: $0.author, on: id) }.flatMap(facts.parent)

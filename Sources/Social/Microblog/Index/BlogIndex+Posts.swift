@@ -18,6 +18,7 @@ extension BlogIndex.State {
         let stays = new != nil && new?.user == former && !isDelivered
         let readers = new == nil && former != nil ? self.readers(of: key) : .only([])
         let notifiedBefore = mentions(of: key)
+        let mentionIDs = stays ? notifiedBefore.map { mention(of: $0, in: key) } : []
         if let former, !stays { disconnect(key, of: former) }
         remove(post: key)
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
@@ -30,7 +31,10 @@ extension BlogIndex.State {
         } else {
             connect(key, of: new.user)
         }
-        notifyNamed(byEditsOf: key, by: new.user)
+        for case (let name, let id?) in zip(notifiedBefore, mentionIDs) { moveMention(of: name, in: key, to: id) }
+        if case let added = mentions(of: key).filter({ !stays || !notifiedBefore.contains($0) }), !added.isEmpty {
+            notify(added, namedBy: newestEdits(of: key, upTo: stays ? 1 : Self.editsOfReturningPost), of: key)
+        }
         // Nobody is notified again because a post was edited, moved or restored.
         notified?.removeAll { name, notification in
             notification.post == key && (notifiedBefore.contains(name) || stays && notification.kind == .status)
@@ -78,6 +82,9 @@ extension BlogIndex.State {
         marks.set(.mention, post, by: person, on: post, isPresent: isPresent)
         facts.names.use(person, isPresent: isPresent)
     }
+
+    /// When a post returns, so many of its newest edits are searched for the one that added a name. Otherwise, the mention is as old as the post.
+    private static let editsOfReturningPost = 4
 
     /// A post is listed under at most this many of its `#words`.
     private static let wordsPerPost = 50

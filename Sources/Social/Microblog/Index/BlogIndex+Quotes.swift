@@ -120,24 +120,21 @@ extension BlogIndex.State {
         if let author = author(ofPost: quoted) { retract(author, post, only: .quote) }
     }
 
-    /// The posts that quoted this one before an edit, each with its author.
-    private func quotes(of post: UInt64, before edit: UInt64) -> [(id: UInt64, author: AccountName)] {
+    /// The last posts that quoted this one, each with its author.
+    func newestQuotes(of post: UInt64, before edit: UInt64? = nil) -> [(id: UInt64, author: AccountName)] {
         var quotes: [(UInt64, AccountName)] = []
         self.quotes[post]?.forEach(below: edit, newestFirst: true) { quote in
             if let author = author(ofPost: quote) { quotes.append((quote, author)) }
-            return true
+            return quotes.count < BlogLimits.notifiedQuotes
         }
         return quotes
     }
 
     /// Notifies the users who quoted a post that it was edited.
     mutating func notifyQuoters(of post: UInt64, by author: AccountName, edit: UInt64) {
-        for quote in quotes(of: post, before: edit) {
+        for quote in newestQuotes(of: post, before: edit) {
             notify(quote.author, .init(id: edit, kind: .quotedUpdate, from: author, post: quote.id))
         }
     }
 
-    mutating func retractFromQuoters(of post: UInt64, edit: UInt64) {
-        for quote in quotes(of: post, before: edit) { retract(quote.author, edit, only: .quotedUpdate) }
-    }
 }

@@ -71,6 +71,9 @@ package final class BlogIndex: Sendable {
         let searchBacklog = SearchBacklog()
         /// The notifications that the current event causes; nil while the index is being built.
         var notified: [(name: AccountName, notification: Notification)]?
+        /// The gathered work, each piece with its turn; nil while it is done at once.
+        var fanOut: [FanOut: Int]?
+        var leftOut: LeftOutRecords?
         /// True while a start applies the tuples in memory again. The file has their effects already, so the stored containers ignore changes.
         var isReopening = false
         /// Nil for an index that is only in memory.
@@ -144,13 +147,17 @@ package final class BlogIndex: Sendable {
     /// Nil for an index that is only in memory.
     let keeper: IndexKeeper?
     let log: FailureLog
+    private let shares: IndexShares?
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     init(
         blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(), keeper: IndexKeeper? = nil,
-        log: FailureLog = FailureLog(), patience: Duration = .zero, onAbsentRead: (@Sendable (String) -> Void)? = nil
+        log: FailureLog = FailureLog(), shares: IndexShares? = nil, patience: Duration = .zero,
+        onAbsentRead: (@Sendable (String) -> Void)? = nil
     ) {
         progress = IndexProgress(patience: patience)
+        shares?.watch(progress)
+        self.shares = shares
         self.keeper = keeper
         self.log = log
         self.onAbsentRead = onAbsentRead
@@ -254,12 +261,13 @@ package final class BlogIndex: Sendable {
     func apply(_ batch: EventBatch) async -> (changes: [BlogChange], backlog: IndexStore.Backlog, mustRebuild: Bool) {
         await writeSoon { [self] state in
             var changes: [BlogChange] = []
-            for event in batch.events {
-                state.notified = []
-                if let change = state.apply(event) { changes.append(change) }
-                for (name, notification) in state.notified ?? [] { changes.append(.notified(name, notification)) }
+            var rest = batch.events[...]
+            while let caller = rest.first?.caller {
+                let (events, began) = (rest.prefix { $0.caller == caller }, ContinuousClock.now)
+                state.apply(events, changes: &changes)
+                shares?.charge(caller, bytes: events.estimatedBytes, time: .now - began)
+                rest = rest.dropFirst(events.count)
             }
-            state.notified = nil
             state.store?.position = batch.position.index
             self.changes.add(1, ordering: .releasing)
             return (changes, state.store?.backlog ?? .small, state.rebuildRequests.isPending)

@@ -141,7 +141,7 @@ extension BlogIndex.State {
         setFollow(pair, counting, isNews: isNews)
         setRequest(pair, counting == nil ? latest : nil, isNews: isNews)
         if pair.followed.isRemote, federation.want(pair.followed, isWanted(pair.followed)), !isReopening {
-            noteChanges(of: person(pair.followed)?.posts)
+            schedule(.retentionOfPosts(by: pair.followed))
         }
     }
 
@@ -151,7 +151,7 @@ extension BlogIndex.State {
         settle(pair, repeated.newest(.init(.follow, by: pair.follower, pair.followed.text)) ?? known)
     }
 
-    private mutating func settle(allFollowsOf name: AccountName) {
+    mutating func settle(allFollowsOf name: AccountName) {
         for known in [followers[name], requests.waiting[name]] {
             for follower in (known ?? [:]).keys { settle(.init(follower, name)) }
         }
@@ -197,7 +197,7 @@ extension BlogIndex.State {
     mutating func change(approvesFollowers record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         guard record.values == [.bool(true)] else { return }
         requests.approve(record.by, id, isPresent: isPresent)
-        settle(allFollowsOf: record.by)
+        schedule(.follows(of: record.by))
     }
 
     mutating func change(approvedFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {

@@ -63,6 +63,6 @@ struct GatheredFollows {
         let news = followers.filter { $0.other != person && $0.id > account }.sorted { $0.id < $1.id }
         state.people[Int(person)].notifications.merge(
             news.suffix(BlogLimits.followNotifications).map { .init(id: $0.id, kind: .follow, from: $0.other) })
-        state.people[Int(person)].notifications.shorten(to: BlogLimits.notifications)
+        state.shortenNotifications(of: Int(person))
     }
 }

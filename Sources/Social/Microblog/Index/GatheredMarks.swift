@@ -22,9 +22,14 @@ struct GatheredMarks {
     /// The same marks by person. The array is kept, because the system would have to clear the memory of each new one.
     private var sorted: ContiguousArray<Mark> = []
 
+    /// The marks that an equal, later one has replaced, each with the notified person.
+    private var replaced: [UInt64: Int32] = [:]
+
     var isFull: Bool { marks.count >= Self.limit }
 
     mutating func add(_ mark: Mark) { marks.append(mark) }
+
+    mutating func withdraw(_ id: UInt64, from reader: Int32) { replaced[id] = reader }
 
     /// Moves all marks to the lists of those who made them, and to the notifications of the posts' authors.
     mutating func move(to state: inout BlogIndex.State) {
@@ -38,13 +43,17 @@ struct GatheredMarks {
         }
         sort(among: state.people.count) { $0.notified }
         for mark in sorted {
-            guard let notified = mark.notified else { continue }
+            guard let notified = mark.notified, replaced.isEmpty || replaced.removeValue(forKey: mark.id) == nil else {
+                continue
+            }
             state.notify(
                 notified,
                 .init(
                     id: mark.id, kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
             )
         }
+        for (id, reader) in replaced { state.retract(state.people[Int(reader)].name, id) }
+        replaced = [:]
         marks.removeAll(keepingCapacity: true)
     }
 

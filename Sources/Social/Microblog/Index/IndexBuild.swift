@@ -24,6 +24,7 @@ final class IndexBuild: @unchecked Sendable {
         self.position = position
         self.feed = feed
         state = BlogIndex.State(clock: index.clock)
+        state.leftOut = index.log.leftOut
         guard let file, let keeper = index.keeper else { return }
         state.store = IndexStore(
             for: state, in: file, origin: keeper.origin, cacheBytes: keeper.cacheBytes)
@@ -78,7 +79,9 @@ final class IndexBuild: @unchecked Sendable {
         feed.requestProgress(to: target)
         while position < target {
             guard let batch = try await feed.next() else { return false }
+            state.gatherFanOut()
             for event in batch.events { _ = state.apply(event) }
+            state.finishFanOut()
             position = batch.position
             state.store?.position = position.index
             guard state.store?.backlog ?? .small != .small else { continue }

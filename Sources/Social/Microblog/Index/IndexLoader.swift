@@ -23,7 +23,10 @@ struct IndexLoader {
     /// By person, the id of the account, which is older than what its owner is notified of; `max` for people without an account.
     private var accounts: ContiguousArray<UInt64?> = []
 
-    init(_ state: BlogIndex.State) { self.state = state }
+    init(_ state: BlogIndex.State) {
+        self.state = state
+        self.state.gatherFanOut()
+    }
 
     // MARK: - Any tuple
 
@@ -43,7 +46,7 @@ struct IndexLoader {
         }
         if [BlogSpaces.relations, BlogSpaces.own].contains(space) {
             // An event would first look for an earlier fact with this id, in all stored tables.
-            if let fact = Fact(tuple.fields), fact.space == space { state.change(fact, id.rawValue, isPresent: true) }
+            if let fact = state.usableFact(in: stored, of: space) { state.change(fact, id.rawValue, isPresent: true) }
             return
         }
         let start = Position(index: 0, ordinal: 0)
@@ -52,6 +55,7 @@ struct IndexLoader {
 
     mutating func finish() -> BlogIndex.State {
         gathered.move(to: &state)
+        state.finishFanOut()
         follows.move(to: &state)
         return state
     }
@@ -147,9 +151,10 @@ struct IndexLoader {
         guard let author = rest.nextString().flatMap({ knownPerson($0) }) else { return false }
         let person = person(name)
         state.facts.add(kind, id, on: post, by: person, author: author)
-        state.marks.set(kind, id, by: person, on: post, isPresent: true)
+        let change = state.marks.set(kind, id, by: person, on: post, isPresent: true)
         var notified = state.posts[post]?.author
         if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }
+        if let reader = notified, let former = change.former { gathered.withdraw(min(former, id), from: reader) }
         gathered.add(.init(id: id, post: post, by: person, notified: notified, isBoost: kind == .boost))
         if gathered.isFull { gathered.move(to: &state) }
         return true
@@ -199,6 +204,7 @@ struct IndexLoader {
     ) -> Bool {
         var rest = rest
         let encoded = rest.next()
+        guard encoded.count <= RecordLimits.Size.tiny.rawValue else { return false }
         if let number = details[encoded].map({ detailNumbers[Int($0)] }) {
             let person = person(name)
             if state.marks.value(of: .details, by: person, on: post) == nil {

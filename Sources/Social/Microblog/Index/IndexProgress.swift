@@ -21,6 +21,8 @@ final class IndexProgress: Sendable {
         var feed: (any ChangeFeed)?
         var waiters: [Waiter] = []
         var hasTimer = false
+        /// A position that the server had applied at this time: see `lag`.
+        var probe: (position: Position, time: ContinuousClock.Instant)?
 
         var view: ViewState { objection ?? phase }
 
@@ -42,6 +44,17 @@ final class IndexProgress: Sendable {
     var hasBegun: Bool { state.withLock { $0.position != nil } }
 
     func hasReached(_ position: Position) -> Bool { state.withLock { $0.hasReached(position) } }
+
+    /// For how long the index has failed to reach the position of an earlier call.
+    func lag(behind position: Position, at now: ContinuousClock.Instant) -> Duration {
+        let (since, feed) = state.withLock { state -> (ContinuousClock.Instant, (any ChangeFeed)?) in
+            if let probe = state.probe, !state.hasReached(probe.position) { return (probe.time, state.feed) }
+            state.probe = (position, now)
+            return (now, state.feed)
+        }
+        feed?.requestProgress(to: position)
+        return now - since
+    }
 
     // MARK: - Changes
 

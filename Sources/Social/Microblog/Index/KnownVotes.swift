@@ -4,10 +4,12 @@ import Synchronization
 ///
 /// The cache has only posts that everybody may read. For others, the valid votes change with the author's followers.
 final class KnownVotes: Sendable {
+    /// An entry has no text of the poll, so it takes at most about 300 bytes.
     private struct Entry {
-        var poll: Poll
+        var pollHash: Int
         var author: AccountName?
-        var results: PollResults
+        var votes: [Int]
+        var voters: Int
     }
 
     private static let limit = 1_000
@@ -16,13 +18,16 @@ final class KnownVotes: Sendable {
 
     /// - Parameter count: counts all votes, which is slow.
     func results(of poll: Poll, in post: UInt64, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
-        if let known = entries.withLock({ $0[post] }), known.poll == poll, known.author == author {
-            return known.results
+        if let known = entries.withLock({ $0[post] }), known.pollHash == poll.hashValue, known.author == author {
+            var results = PollResults(poll)
+            (results.votes, results.voters) = (known.votes, known.voters)
+            return results
         }
         let results = count()
         entries.withLock { entries in
             if entries.count >= Self.limit { entries.removeAll() }
-            entries[post] = Entry(poll: poll, author: author, results: results)
+            entries[post] = Entry(
+                pollHash: poll.hashValue, author: author, votes: results.votes, voters: results.voters)
         }
         return results
     }

@@ -149,7 +149,8 @@ struct MarkTable {
     }
 
     /// Adds a mark, or removes it. The mark stays if another tuple states the same.
-    mutating func set(_ kind: Kind, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) {
+    @discardableResult
+    mutating func set(_ kind: Kind, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) -> Change {
         change(Row(post, Self.tag(kind, by: person), id), isPresent: isPresent)
     }
 

@@ -33,8 +33,8 @@ struct NotificationList: RandomAccessCollection, Sendable {
     private static let personBits = UInt32(UInt32(kinds.count - 1).leadingZeroBitCount)
 
     private var rows: ContiguousArray<Row> = []
-    /// The number of removed notifications at the beginning of `rows`. To move all others for each of them would take long.
-    private var removed = 0
+    /// The length after the last shortening.
+    private var kept = 0
     /// The ends of polls, by the id of the notification.
     private var pollEnds: [UInt64: UInt64] = [:]
 
@@ -42,10 +42,10 @@ struct NotificationList: RandomAccessCollection, Sendable {
     var unsavedFrom: UInt64?
 
     var startIndex: Int { 0 }
-    var endIndex: Int { rows.count - removed }
+    var endIndex: Int { rows.count }
 
     subscript(position: Int) -> Item {
-        let row = rows[removed + position]
+        let row = rows[position]
         let id = row.id.value
         let post = row.post.value
         let kind = Self.kinds[Int(row.tag >> Self.personBits)]
@@ -54,24 +54,30 @@ struct NotificationList: RandomAccessCollection, Sendable {
             pollEnd: kind == .poll ? pollEnds[id] : nil)
     }
 
-    func row(at position: Int) -> Row { rows[removed + position] }
+    func row(at position: Int) -> Row { rows[position] }
 
     /// The index of the first notification with this id or a higher one.
     func position(of id: UInt64) -> Int {
         // Most notifications are newer than nearly all others, so the search begins at the end.
         var (high, step) = (rows.count, 1)
-        while high - step >= removed, rows[high - step].id.value >= id { (high, step) = (high - step, step * 4) }
-        var low = Swift.max(removed, high - step + 1)
+        while high - step >= 0, rows[high - step].id.value >= id { (high, step) = (high - step, step * 4) }
+        var low = Swift.max(0, high - step + 1)
         while low < high {
             let middle = (low + high) / 2
             if rows[middle].id.value < id { low = middle + 1 } else { high = middle }
         }
-        return low - removed
+        return low
     }
 
-    /// Whether at least this many notifications have higher ids.
-    /// - Parameter number: above 0.
-    func has(_ number: Int, newerThan id: UInt64) -> Bool { count >= number && rows[rows.count - number].id.value > id }
+    /// Whether the list has grown by a sixteenth beyond its limit, or since it was shortened.
+    var isOverfull: Bool { count > Swift.max(kept, BlogLimits.notifications) * 17 / 16 }
+
+    /// The index of the notification that a post names the user. It has the id of the post, or of a later edit.
+    func position(ofMentionIn post: UInt64) -> Int? {
+        let first = position(of: post)
+        if first < count, self[first].isMention(in: post) { return first }
+        return (first..<count).last { rows[$0].post.value == post && self[$0].kind == .mention }
+    }
 
     func hasMention(_ id: UInt64) -> Bool {
         let position = position(of: id)
@@ -104,12 +110,10 @@ struct NotificationList: RandomAccessCollection, Sendable {
         let row = Self.row(new)
         noteChange(of: new)
         if rows.count == rows.capacity {
-            rows.removeFirst(removed)
-            removed = 0
             // An array that grows by itself doubles its memory.
             rows.reserveCapacity(rows.count + Swift.max(4, rows.count / 4))
         }
-        if position == count { rows.append(row) } else { rows.insert(row, at: removed + position) }
+        if position == count { rows.append(row) } else { rows.insert(row, at: position) }
         if let end = new.pollEnd { pollEnds[new.id] = end }
         return first == end
     }
@@ -137,43 +141,39 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// Adds many notifications of a kind that is not stored.
     /// - Parameter items: in ascending order, with ids that the list does not have.
     mutating func merge(_ items: [Item]) {
-        var (merged, old) = (ContiguousArray<Row>(), rows[removed...])
+        var (merged, old) = (ContiguousArray<Row>(), rows[...])
         merged.reserveCapacity(old.count + items.count)
         for item in items {
             while let next = old.first, next.id.value < item.id { merged.append(old.removeFirst()) }
             merged.append(Self.row(item))
         }
         merged += old
-        (rows, removed) = (merged, 0)
+        rows = merged
     }
 
     mutating func remove(at position: Int) {
         noteChange(of: self[position])
         if self[position].kind == .poll { pollEnds[self[position].id] = nil }
-        rows.remove(at: removed + position)
+        rows.remove(at: position)
     }
 
     mutating func removeAll(where isUnwanted: (Item) -> Bool) {
         for position in indices.reversed() where isUnwanted(self[position]) { remove(at: position) }
     }
 
-    /// Removes the oldest notifications of one kind.
-    mutating func shorten(_ kind: Kind, to limit: Int) {
-        guard count > limit else { return }
-        let code = UInt32(Self.kinds.firstIndex(of: kind) ?? 0)
-        var newer = 0
-        for position in indices.reversed() where rows[removed + position].tag >> Self.personBits == code {
-            newer += 1
-            if newer > limit { remove(at: position) }
+    /// - Parameter positions: in ascending order.
+    mutating func shorten(removing positions: [Int]) {
+        var end = positions.first ?? count
+        for (number, position) in positions.enumerated() {
+            let item = self[position]
+            if item.kind == .poll { pollEnds[item.id] = nil }
+            if position == number { unsavedFrom = unsavedFrom ?? .max } else { noteChange(of: item) }
+            for next in position + 1..<(number + 1 < positions.count ? positions[number + 1] : count) {
+                rows[end] = rows[next]
+                end += 1
+            }
         }
-    }
-
-    /// Removes the oldest notifications.
-    mutating func shorten(to count: Int) {
-        let excess = self.count - count
-        guard excess > 0 else { return }
-        if !pollEnds.isEmpty { for position in 0..<excess { pollEnds[self[position].id] = nil } }
-        unsavedFrom = unsavedFrom ?? .max
-        removed += excess
+        rows.removeLast(positions.count)
+        kept = count
     }
 }

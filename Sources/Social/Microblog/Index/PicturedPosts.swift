@@ -33,6 +33,16 @@ struct PicturedPosts {
         return posts
     }
 
+    /// Stops at the first such post, because thousands may show the same image.
+    func hasPost(showing image: UInt64, by name: AccountName, where isWanted: (UInt64) -> Bool) -> Bool {
+        var isFound = false
+        forEach(showing: image...image, by: name) { post in
+            isFound = isWanted(post)
+            return !isFound
+        }
+        return isFound
+    }
+
     /// Calls `visit` with a post once for each of these images that it shows, until it returns false.
     func forEach(showing images: ClosedRange<UInt64>, by name: AccountName, _ visit: (UInt64) -> Bool) {
         let author = hash.of(equal: name.text)

@@ -48,6 +48,8 @@ package enum NotificationKind: String, Sendable, CaseIterable {
         package static let needsFallback = Traits(rawValue: 1 << 4)
         /// The site itself sends it, so it is pushed whomever the user follows.
         package static let ignoresPushPolicy = Traits(rawValue: 1 << 5)
+        /// No notification that other people can cause pushes it out of the list.
+        package static let hasOwnRoom = Traits(rawValue: 1 << 6)
     }
 
     package var traits: Traits {
@@ -58,8 +60,8 @@ package enum NotificationKind: String, Sendable, CaseIterable {
         case .addedToCollection: [.obeysPolicy, .needsFallback]
         case .poll: [.mayBeOwn, .isLate]
         case .report: [.isLate, .needsFallback]
-        case .severed, .undelivered, .accountNotice, .moderationWarning:
-            [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
+        case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
+        case .accountNotice, .moderationWarning: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
         }
     }
 

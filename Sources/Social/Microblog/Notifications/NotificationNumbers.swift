@@ -121,7 +121,7 @@ private struct NumberBatch {
 
 extension BlogIndex.Attention {
     /// Users may write any number of such records in their own name, so those beyond this limit are ignored.
-    private static let numberLimit = 4 * BlogLimits.notifications
+    private static let numberLimit = 4 * NotificationRetention.longestList
 
     mutating func number(_ record: PersonalRecord, isPresent: Bool) {
         for entry in NumberBatch(record)?.entries ?? [] where !isPresent || numbers.count < Self.numberLimit {
@@ -212,9 +212,9 @@ extension NotificationService {
             found.all.areIDs = true
             return found.all
         }
-        for _ in 0..<3 where !found.new.isEmpty {
+        for _ in 0..<3 + found.new.count / BlogLimits.notifications where !found.new.isEmpty {
             // Without a majority of the servers, nothing can be stored. The next server that can will most likely store the same numbers.
-            let new = found.new
+            let new = Array(found.new.prefix(BlogLimits.notifications))
             guard await log.attempt(to: "number notifications", { try await store(new, of: name) }) != nil else {
                 break
             }

@@ -6,6 +6,8 @@ import TupleSpace
 /// The search index takes the changed posts from the index's `SearchBacklog`. After the index was rebuilt, it also reviews all posts and rows.
 extension SearchIndex {
     private static let postsAtOnce = 1_000
+    /// Posts are read in groups, and written as soon as they have this size.
+    private static let (postsPerRead, bytesAtOnce) = (50, 4 << 20)
     /// The file is synced after this many posts. A start looks at those since the last sync again.
     private static let postsPerSync = 5_000
     /// Changes gather during this pause. A transaction for each post would cost more than all other work for it.
@@ -95,12 +97,33 @@ extension SearchIndex {
         if progress.reviewed != nil { await Task.pause(for: .now - began) }
     }
 
-    /// Writes the rows of posts, and the progress in the same transaction. A tuple may be newer than the index. Its post is then noted again.
+    /// Writes the rows of posts, and the progress together with the last ones. A tuple may be newer than the index. Its post is then noted again.
     /// - Parameter ids: in ascending order.
     private func update(
         _ ids: [UInt64], _ progress: SearchProgress, _ store: any SharedTupleStore, _ index: BlogIndex
     ) async throws {
-        let facts = ids.batches(of: Self.postsAtOnce / 10).flatMap { ids in index.read { ids.map($0.searchFacts) } }
+        var (sources, bytes) = ([Source](), 0)
+        for ids in ids.batches(of: Self.postsPerRead) {
+            if bytes > Self.bytesAtOnce {
+                try await write(sources, nil, at: index.clock.now)
+                (sources, bytes) = ([], 0)
+            }
+            sources += try await self.sources(of: Array(ids), store, index, bytes: &bytes)
+        }
+        try await write(sources, progress, at: index.clock.now)
+    }
+
+    private typealias Source = (id: UInt64, post: Post?, facts: SearchRow.Facts?)
+
+    /// - Parameter bytes: grows by the size of the result.
+    private func sources(
+        of ids: [UInt64], _ store: any SharedTupleStore, _ index: BlogIndex, bytes: inout Int
+    ) async throws -> [Source] {
+        let facts = index.read { ids.map($0.searchFacts) }
+        for case let details? in facts.map({ $0?.details }) {
+            bytes += details.images.reduce(details.warning.utf8.count) { $0 + $1.description.utf8.count }
+            bytes += details.language?.utf8.count ?? 0
+        }
         let known = zip(ids, facts).compactMap { id, facts in facts.map { (id: id, facts: $0) } }
         var posts: [UInt64: Post] = [:]
         for (space, template) in [
@@ -111,14 +134,19 @@ extension SearchIndex {
             let found = try await store.find(
                 tuples.map { TupleID($0.facts.limitedTuple ?? $0.id) }, matching: template, in: space,
                 as: .user(BlogSpaces.server))
+            for case let stored? in found { bytes += Value.list(stored.tuple.fields).encodedByteCount }
             for (post, stored) in zip(tuples, found) { posts[post.id] = stored.flatMap { Post($0, in: space) } }
         }
-        try await write { [posts, now = index.clock.now] database in
-            let rows = zip(ids, facts).map { id, facts in
-                (id: Int64(clamping: id), row: posts[id].flatMap { post in facts.map { SearchRow(post, $0) } })
+        return zip(ids, facts).map { ($0, posts[$0], $1) }
+    }
+
+    private func write(_ sources: [Source], _ progress: SearchProgress?, at now: UInt64) async throws {
+        try await write { database in
+            let rows = sources.map { id, post, facts in
+                (id: Int64(clamping: id), row: post.flatMap { post in facts.map { SearchRow(post, $0) } })
             }
             try database.update(rows, at: now)
-            try database.save(progress)
+            if let progress { try database.save(progress) }
         }
     }
 }

@@ -77,6 +77,8 @@ extension BlogIndex.State {
 
     /// The maximum number of direct posts that are examined for the news that every page shows.
     private static let recentDirects = 500
+    /// If those are all from the last month, one sender may have flooded the list. Then the news also has the last posts of other senders.
+    private static let behindFlood = (posts: 20_000, perSender: 20, milliseconds: 30 * day)
 
     /// - Parameter id: nil for all conversations.
     func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
@@ -95,13 +97,27 @@ extension BlogIndex.State {
         return knownConversations.state(for: name) {
             let marks = conversationMarks(of: person)
             var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [UInt64: UInt64]())
-            forEachDirect(of: person, between: (nil, nil), upTo: Self.recentDirects, &roots) { direct in
+            var (counts, rest) = ([Int32: Int](), 2 * Self.recentDirects)
+            func admits(_ sender: Int32) -> Bool {
+                counts[sender, default: 0] += 1
+                guard rest > Self.recentDirects || rest > 0 && counts[sender] ?? 0 <= Self.behindFlood.perSender else {
+                    return false
+                }
+                rest -= 1
+                return true
+            }
+            func note(_ direct: Direct) -> Bool {
                 let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
                 if direct.post <= max(mark.readUpTo, mark.removedUpTo) { news.read.insert(direct.post) }
                 let isLast = seen.insert(direct.conversation).inserted
                 if isLast, mark.isUnread(direct.post, isOwn: direct.author == name) { news.unread += 1 }
                 return true
             }
+            let last = forEachDirect(
+                of: person, between: (nil, nil), upTo: Self.recentDirects, &roots, from: admits, note)
+            guard let last, let newest = person.directs.newest.map({ clock.time(of: TupleID($0)) }) else { return news }
+            let first = clock.firstID(at: newest - min(newest, Self.behindFlood.milliseconds)).rawValue
+            forEachDirect(of: person, between: (first, last), upTo: Self.behindFlood.posts, &roots, from: admits, note)
             return news
         }
     }
@@ -118,11 +134,12 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - limit: the number of posts that are examined.
     ///   - roots: see `root`.
+    ///   - admits: gets the number of each post's author. A post that it refuses is skipped at little cost.
     /// - Returns: the last examined post, below which to go on; nil if there are no more, or `visit` returned false.
     @discardableResult
     fileprivate func forEachDirect(
         of person: BlogIndex.Person, between bounds: (above: UInt64?, below: UInt64?), upTo limit: Int,
-        _ roots: inout [UInt64: UInt64], _ visit: (Direct) -> Bool
+        _ roots: inout [UInt64: UInt64], from admits: (Int32) -> Bool = { _ in true }, _ visit: (Direct) -> Bool
     ) -> UInt64? {
         let isListed = isListed(for: .member(person.name))
         var (rest, last) = (limit, UInt64?.none)
@@ -130,7 +147,8 @@ extension BlogIndex.State {
             guard rest > 0 else { return false }
             rest = rest - 1
             last = post
-            guard isListed(post), let author = author(ofPost: post) else { return true }
+            guard let sender = posts[post]?.author, admits(sender), isListed(post) else { return true }
+            let author = people[Int(sender)].name
             let others = (limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
             let conversation = Self.number(ofThread: root(of: post, &roots), among: others)
             if visit(Direct(post: post, author: author, others: others, conversation: conversation)) { return true }
@@ -186,17 +204,23 @@ extension BlogIndex.State {
 }
 
 extension BlogIndex {
-    /// The maximum number of direct posts that are examined for one list.
+    /// A list has so many direct posts of each sender. With a limit for all together, one sender could push the others out.
     private static let searchedDirects = 10_000
     /// The number that are examined in one go. Other requests get their turn in between.
     private static let directsAtOnce = 500
 
     private func forEachDirect(of name: AccountName, above: UInt64? = nil, _ visit: (State.Direct) -> Bool) {
         var (last, roots) = (UInt64?.none, [UInt64: UInt64]())
-        for _ in 0..<Self.searchedDirects / Self.directsAtOnce {
+        var counts: [Int32: Int] = [:]
+        func admits(_ sender: Int32) -> Bool {
+            counts[sender, default: 0] += 1
+            return counts[sender] ?? 0 <= Self.searchedDirects
+        }
+        while true {
             last = read { state in
                 state.person(name).flatMap {
-                    state.forEachDirect(of: $0, between: (above, last), upTo: Self.directsAtOnce, &roots, visit)
+                    state.forEachDirect(
+                        of: $0, between: (above, last), upTo: Self.directsAtOnce, &roots, from: admits, visit)
                 }
             }
             guard last != nil else { return }

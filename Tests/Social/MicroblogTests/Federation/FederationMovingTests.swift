@@ -75,11 +75,11 @@ struct FederationMovingTests {
     func notifications() async throws {
         try await Site.use { site in
             let post = try await site.post("Welcome, @alice")
-            for number in 1...1_001 { await site.receive(.follow("alice"), by: Site.person("fan\(number)")) }
+            for number in 1...1_100 { await site.receive(.follow("alice"), by: Site.person("fan\(number)")) }
             let list = try #require(site.blog.index.read { $0.person("alice")?.notifications })
             #expect(list.contains { $0.isMention(in: post.rawValue) })
-            #expect(list.count { $0.kind == .follow } == BlogLimits.followNotifications)
-            #expect(try await site.notifications(of: site.alice).first?.account.name == "fan1001@b.example")
+            #expect((BlogLimits.followNotifications..<600).contains(list.count { $0.kind == .follow }))
+            #expect(try await site.notifications(of: site.alice).first?.account.name == "fan1100@b.example")
         }
     }
 

@@ -146,11 +146,11 @@ extension BlogIndex.State {
     /// them.
     private func holders(of post: UInt64) -> [AccountName] {
         var names = Set(reactors(to: post))
-        edits(of: post).forEach(newestFirst: false) { edit in
-            if case .edit(_, _, let message, let details)? = facts[edit] {
-                names.formUnion(references(in: message, details).handles)
-            }
-            return true
+        // Each edit asks for these, so it must not parse all edits before it.
+        for edit in newestEdits(of: post, upTo: 100) {
+            guard case .edit(_, _, let message, let details)? = facts[edit], message.utf8.contains(UInt8(ascii: "@"))
+            else { continue }
+            names.formUnion(references(in: message, details).handles)
         }
         return names.sorted()
     }

@@ -53,6 +53,8 @@ final class StoredTable<Row: FlatRow> {
     @exclusivity(unchecked) var cache: ChunkCache?
     /// The branch at which `sweep` continues.
     var sweepsNext = 0
+    /// The number of searches and visited rows. Tests measure the index's work by it.
+    @exclusivity(unchecked) private(set) var steps = 0
 
     var isEmpty: Bool { count == 0 }
 
@@ -92,6 +94,7 @@ final class StoredTable<Row: FlatRow> {
     /// The rows of the first chunk that has this key or a higher one; nil if there is none.
     @inline(__always)
     private func rows(reaching key: Key) -> ContiguousArray<Row>? {
+        steps &+= 1
         if let rows = recent?.rows, !(key < rows[0].key), !(rows[rows.count - 1].key < key) { return rows }
         return place(of: key).map { chunk(at: $0).rows }
     }
@@ -133,6 +136,7 @@ final class StoredTable<Row: FlatRow> {
         var start = Self.count(in: rows, below: lower)
         while true {
             for index in start..<rows.count {
+                steps &+= 1
                 guard !(upper < rows[index].key), visit(rows[index]) else { return }
             }
             let last = rows[rows.count - 1].key
@@ -146,6 +150,7 @@ final class StoredTable<Row: FlatRow> {
         var end = Self.count(in: rows, below: upper, orEqual: true)
         while true {
             for index in (0..<end).reversed() {
+                steps &+= 1
                 guard !(rows[index].key < lower), visit(rows[index]) else { return }
             }
             let first = rows[0].key
