@@ -1,13 +1,18 @@
 /// The limits of what one person can have and send. They are numbers of things for each person, unless the name or the comment says otherwise.
 ///
-/// Raw tuples may break most of them. So the index also obeys those that bound its memory.
+/// Raw tuples may break most of them, up to their `RecordLimits`. So the index also obeys those that bound its memory.
 package enum BlogLimits {
+    /// The average that a text may have, unless it has a limit in bytes of its own.
+    static let bytesPerCharacter = 16
+
     // MARK: - Posts
 
     package static let picturesPerPost = 4
     /// Clients count the warning and the message together, so no warning that they accept is longer than a message may be.
     package static let warningLength = PostRules.messageLength.upperBound
     package static let pictureDescriptionLength = 1_500
+    /// For programs, which may write tags such as `es-419`.
+    static let languageBytes = 64
     /// The text of the posts in a program's command, up to which `PostScreen` always checks the command at once.
     package static let shortCommandBytes = 2_000
     /// The text of longer commands that one server checks, for all programs together.

@@ -55,7 +55,10 @@ extension StateMachine {
     /// A trial doubles the searches. So in memory, it is spared for operators, servers and clusters without policies, whose budget bounds them.
     private func needsTrial(_ command: CommandView, _ terms: WorkBudget.Terms) -> Bool {
         switch command.operation.first {
-        case OperationCode.write, OperationCode.writeLeased, OperationCode.acknowledge: return false
+        case OperationCode.acknowledge: return false
+        case OperationCode.write, OperationCode.writeLeased:
+            guard terms.hasShares, case .write(let write)? = OperationView(command.operation) else { return false }
+            return limitsRecords(in: write.space)
         case OperationCode.clear: return true
         case OperationCode.extendedStatement where !terms.isEnforced, OperationCode.keyed where !terms.isEnforced:
             return true
@@ -97,7 +100,11 @@ extension StateMachine {
             if let (page, template) = takeAll.parts { find(template, in: takeAll.space, page) }
         case .takeByID(_, let id): _ = tuples.shape(of: id)
         case .renew(let renewal): _ = tuples.shape(of: renewal.id)
-        case .replace(let replacement): _ = tuples.shape(of: replacement.id)
+        case .write(let write):
+            _ = refusal(ofRecord: write.tuple, in: write.space, replacing: nil, for: caller, &allowance)
+        case .replace(let new):
+            _ = tuples.shape(of: new.id)
+            _ = refusal(ofRecord: new.tuple, in: new.space, replacing: new.id, for: caller, &allowance)
         case .statement(let bytes, _):
             guard let transaction = Transaction(encoded: bytes, extended: true), transaction.refusal == nil,
                 case .noMatch = plan(transaction, for: caller, &allowance), transaction.timeout != .none
@@ -112,7 +119,7 @@ extension StateMachine {
             }
         case .rare(let bytes):
             if caller.isAdmin, case .clear(let user)? = Operation(encoded: bytes) { _ = tuplesToClear(of: user) }
-        case .write, .reservation, .cancel, .release, .openSession, .endSession, .expireSessions, .acknowledge: return
+        case .reservation, .cancel, .release, .openSession, .endSession, .expireSessions, .acknowledge: return
         }
     }
 }

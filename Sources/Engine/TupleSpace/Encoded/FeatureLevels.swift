@@ -56,6 +56,9 @@ public enum FeatureLevels {
     /// Each command has a `WorkBudget`, and each caller a share of the work.
     public static let workBudget: UInt32 = 11
 
+    /// Members' records have limits: see `RecordRule`.
+    public static let recordLimits: UInt32 = 11
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 11
 

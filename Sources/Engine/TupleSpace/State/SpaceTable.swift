@@ -16,6 +16,8 @@ struct SpaceTable: Sendable {
     let rule: DiskRule
     /// The part of the rule for each space.
     private(set) var rules: ContiguousArray<SpaceRule> = []
+    /// Whether `RecordRule` concerns each space.
+    private(set) var hasRecords: ContiguousArray<Bool> = []
 
     init(rule: DiskRule = .standard) { self.rule = rule }
 
@@ -44,6 +46,7 @@ struct SpaceTable: Sendable {
         owners.append(owner)
         sizes.append(0)
         rules.append(rule.part(for: name))
+        hasRecords.append(RecordRule.concerns(name))
         note(names.count - 1)
         return UInt16(names.count - 1)
     }
@@ -54,6 +57,7 @@ struct SpaceTable: Sendable {
         names[number] = [UInt8](name)
         owners[number] = owner
         rules[number] = rule.part(for: name)
+        hasRecords[number] = RecordRule.concerns(name)
         note(number)
     }
 

@@ -13,6 +13,7 @@ struct TupleTable: Sendable {
     private(set) var memory = MemoryUse()
     /// Like `memory`, for the tuples that the `DiskRule` includes and that are neither leased nor held, wherever they are.
     var diskUse = MemoryUse()
+    private(set) var tally = RecordTally()
     /// Whether the feature level allows a tuple file.
     var mayHaveFile = false
     let mutations: TupleMutations
@@ -35,6 +36,7 @@ struct TupleTable: Sendable {
         var table = self
         table.index = TupleIndex()
         table.leases = OrderedChunks()
+        table.tally = RecordTally()
         return table
     }
 
@@ -45,6 +47,7 @@ struct TupleTable: Sendable {
             diskUse.add(cost, to: owner)
         } else {
             memory.add(cost, to: owner)
+            if spaces.hasRecords[Int(space)] { tally.add(1, of: tuple) }
         }
     }
 
@@ -57,6 +60,7 @@ struct TupleTable: Sendable {
             diskUse.remove(cost, from: owner)
         } else {
             memory.remove(cost, from: owner)
+            if spaces.hasRecords[Int(space)] { records.withBytes(place) { tally.add(-1, of: $0) } }
         }
     }
 
@@ -159,6 +163,7 @@ struct TupleTable: Sendable {
             records.withBytes(place, { isForDisk($0, in: space, isPinned: records.trailer(place) != nil) })
         else { return }
         let (cost, owner) = (records.withBytes(place, MemoryCost.of), records.owner(place))
+        if spaces.hasRecords[Int(space)] { records.withBytes(place) { tally.add(isHeld ? 1 : -1, of: $0) } }
         if isHeld {
             diskUse.remove(cost, from: owner)
             memory.add(cost, to: owner)

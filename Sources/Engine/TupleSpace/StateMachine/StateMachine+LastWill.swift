@@ -13,7 +13,9 @@ extension StateMachine {
             bytes += tuple.count
             let space = Array(one.space.utf8)
             let forbidden = space.withUnsafeBytes { space in
-                tuple.withUnsafeBytes { refusal(.write, $0, in: space, for: command.who) }
+                tuple.withUnsafeBytes {
+                    refusal(.write, $0, in: space, for: command.who) ?? checkRecord($0, in: space, for: command.who)
+                }
             }
             if let forbidden { return .failed(forbidden) }
         }
@@ -55,6 +57,7 @@ extension StateMachine {
                                 return isRefused && isChecked ? nil : [UInt8](caller.name)
                             } ?? nil
                         guard let name,
+                            name.withUnsafeBytes({ checkRecord(tuple, in: space, for: Caller(name: $0)) }) == nil,
                             let number = name.withUnsafeBytes({ addSpace(space, for: Caller(name: $0)) })
                         else { return note(.notDeposited, 0) }
                         let id = tupleID(after: lastTupleID)

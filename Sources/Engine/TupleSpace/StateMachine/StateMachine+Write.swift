@@ -13,6 +13,7 @@ extension StateMachine {
         {
             return .failed(failure)
         }
+        if let failure = checkRecord(write.tuple, in: write.space, for: command.who) { return .failed(failure) }
         // A space that has tuples needs no new place in the table. This is the usual case.
         let isFilled = known.map { tuples.spaces.sizes[Int($0)] > 0 } ?? false
         guard let space = isFilled ? known : addSpace(write.space, for: command.who) else {
@@ -95,6 +96,9 @@ extension StateMachine {
         let id = replacement.id
         if let refusal = refusal(.take, ofTuple: id, in: replacement.space, command.who) { return refusal }
         if let failure = refusal(.write, replacement.tuple, in: replacement.space, for: command.who) {
+            return .failed(failure)
+        }
+        if let failure = checkRecord(replacement.tuple, in: replacement.space, replacing: id, for: command.who) {
             return .failed(failure)
         }
         let growth = footprint(ofTuple: id, as: replacement.tuple) - footprint(ofTuple: id)

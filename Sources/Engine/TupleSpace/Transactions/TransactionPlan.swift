@@ -53,6 +53,7 @@ extension StateMachine {
         do throws(TransactionPlanner.Stop) {
             try planner.guarded(alternative.guarded, candidate)
             for step in alternative.steps { try planner.add(step) }
+            try planner.checkRecords()
             return .planned(planner.plan)
         } catch {
             switch error {
@@ -314,6 +315,10 @@ private struct TransactionPlanner {
     }
 
     // MARK: - Writing
+
+    mutating func checkRecords() throws(Stop) {
+        if let failure = machine.refusal(ofRecordsIn: plan, for: caller, &allowance) { throw .failed(failure) }
+    }
 
     private mutating func makeRoom(for space: String) throws(Stop) {
         var name = space

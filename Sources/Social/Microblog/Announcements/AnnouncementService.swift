@@ -105,7 +105,7 @@ package struct AnnouncementService: BlogService {
         try await database.commit(
             [
                 .write(new.fields, to: BlogSpaces.settings, lease: duration.map { .milliseconds($0) } ?? .forever),
-                .auditEntry("announce", admin.name, "", String(text.prefix(100))),
+                .auditEntry("announce", admin.name, "", text.clipped(to: 100)),
             ], byAdmin: admin)
     }
 
@@ -133,7 +133,7 @@ package struct AnnouncementService: BlogService {
         var transaction = try BlogTransaction(by: admin, atLeast: .admin)
         guard let former = try await read().first(where: { $0.id == id }) else { throw Self.gone }
         build(former, &transaction)
-        transaction.add(.auditEntry(action, admin.name, "", String(former.text.prefix(100))))
+        transaction.add(.auditEntry(action, admin.name, "", former.text.clipped(to: 100)))
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {

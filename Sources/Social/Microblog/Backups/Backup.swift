@@ -142,7 +142,7 @@ extension SiteService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(
-                BackupProblem.layout.fields(.map(["text": .string(String(problem.text.prefix(500)))])),
+                BackupProblem.layout.fields(.map(["text": .string(problem.text.clipped(to: 500))])),
                 to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))

@@ -80,7 +80,7 @@ package struct OrderAttempts: Equatable, Sendable {
             Self.layout.tag, .string(name),
             .map([
                 "issued": .list(issued.map { .id($0) }), "notBefore": .id(notBefore),
-                "problem": .string(String(problem.prefix(500))), "times": .list(times.map { .id($0) }),
+                "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .id($0) }),
             ]),
         ]
     }

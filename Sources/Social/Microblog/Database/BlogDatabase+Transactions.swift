@@ -34,6 +34,7 @@ extension BlogDatabase {
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws(Failure) -> BlogTransaction.Receipt? {
         let steps = try await transaction.steps + outboxSteps(for: transaction)
+        try Records.checkSizes(of: steps)
         let store = store.acting(as: transaction.credential)
         let whole = Transaction([.init(transaction.guarded, steps)])
         // A task-local value cannot pass a typed error on, so the error travels as a result.

@@ -72,7 +72,7 @@ extension Account {
         }
         profile.displayName =
             person.emoji.isEmpty
-            ? String(RemoteText.withoutEmojiCodes(person.displayName).prefix(Self.longestName)) : person.displayName
+            ? RemoteText.withoutEmojiCodes(person.displayName).clipped(to: Self.longestName) : person.displayName
         profile.note = text(person.note)
         profile.fields = person.properties.map { .init(name: $0.name, value: text($0.value)) }
         profile.isBot = person.isBot

@@ -73,7 +73,7 @@ extension ModerationService {
             report.comment = comments.first ?? ""
         } else if new.server != nil {
             // Several people may have complained at that instance.
-            report.comment = String(([new.comment] + comments).joined(separator: "\n").prefix(1_000))
+            report.comment = ([new.comment] + comments).joined(separator: "\n").clipped(to: 1_000)
         }
         for merged in former { transaction.add(.takeIfAny(space: BlogSpaces.reports, .init(merged.template))) }
         // If the same report is sent twice at once, write it only once.

@@ -18,7 +18,7 @@ package enum AccountNotice: Equatable, Sendable {
     private static let textLimit = 400
 
     init?(_ record: PersonalRecord) {
-        func text(_ column: OwnedColumn) -> String? { record[column].text.map { String($0.prefix(Self.textLimit)) } }
+        func text(_ column: OwnedColumn) -> String? { record[column].text.map { $0.clipped(to: Self.textLimit) } }
         switch record.kind {
         case .overQuota:
             guard text(.quota) != nil, let month = record[.month].id else { return nil }

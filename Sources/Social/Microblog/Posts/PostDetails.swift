@@ -65,14 +65,22 @@ package struct PostDetails: Hashable, Sendable {
         for index in images.indices where images[index].id == image { images[index].description = description }
     }
 
-    /// Checks the sizes of a local post's warning and pictures.
+    /// Checks the sizes of a local post's warning, language and pictures.
     func checkLimits() throws(BlogError) {
         guard warning.utf8.count <= PostRules.messageBytes, warning.count <= BlogLimits.warningLength else {
             throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
         }
+        guard language?.utf8.count ?? 0 <= BlogLimits.languageBytes else {
+            throw BlogError(
+                .invalid, "A language is a code such as en, with at most \(BlogLimits.languageBytes) bytes.")
+        }
         guard images.count <= BlogLimits.picturesPerPost else {
             throw BlogError(
                 .invalid, "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(images.count).")
+        }
+        let bytes = BlogLimits.pictureDescriptionLength * BlogLimits.bytesPerCharacter
+        guard images.allSatisfy({ $0.description.utf8.count <= bytes }) else {
+            throw BlogError(.invalid, "A description has at most \(bytes) bytes.")
         }
         guard images.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
             throw BlogError(.invalid, "A description has at most \(BlogLimits.pictureDescriptionLength) characters.")

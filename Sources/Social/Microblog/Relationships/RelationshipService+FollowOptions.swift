@@ -142,6 +142,6 @@ extension RelationshipService {
 extension BlogIndex.State {
     func note(of name: AccountName, on other: AccountName) -> String {
         guard let id = personal[name]?.notes[other], case .record(let record)? = facts[id] else { return "" }
-        return record[.text].text.map { String($0.prefix(BlogLimits.noteLength)) } ?? ""
+        return record[.text].text.map { $0.clipped(to: BlogLimits.noteLength) } ?? ""
     }
 }

@@ -203,7 +203,7 @@ package struct RestoreService: BlogService {
         guard let post = try await posts.timelines.posts([post], for: .member(author)).first ?? nil,
             post.visibility == .public
         else { return "" }
-        return String(PostRules.plain(title: post.message).prefix(100))
+        return PostRules.plain(title: post.message).clipped(to: 100)
     }
 
     /// Lets people stay signed in who signed in after the backup. Keys for programs also have tokens, which the backup lacks.

@@ -67,7 +67,7 @@ package struct SpamRules: Equatable, Sendable {
                 guard let link = SpamLink(text) else {
                     throw BlogError(
                         .invalid,
-                        "“\(String(text.prefix(60)))” is not a link. Enter one on each line, such as spam.example.")
+                        "“\(text.clipped(to: 60))” is not a link. Enter one on each line, such as spam.example.")
                 }
                 return link.description
             })
@@ -77,7 +77,7 @@ package struct SpamRules: Equatable, Sendable {
         }
         if let long = all.first(where: { $0.utf8.count > BlogLimits.refusedWordBytes }) {
             throw BlogError(
-                .invalid, "“\(String(long.prefix(60)))” has more than \(BlogLimits.refusedWordBytes) bytes. Shorten it."
+                .invalid, "“\(long.clipped(to: 60))” has more than \(BlogLimits.refusedWordBytes) bytes. Shorten it."
             )
         }
         guard (0...BlogLimits.mentionLimit).contains(mentions) else {

@@ -43,7 +43,7 @@ extension SpamService {
                 }
                 trial.refused += 1
                 if trial.examples.count < 5 {
-                    trial.examples.append((post.user, reason.phrase, String(post.message.prefix(200))))
+                    trial.examples.append((post.user, reason.phrase, post.message.clipped(to: 200)))
                 }
             }
         }

@@ -34,7 +34,7 @@ package struct WordList: Sendable {
         guard entry.contains(where: { $0.isLetter || $0.isNumber }) || scalars.contains(where: \.isEmojiOutsideASCII)
         else {
             return warnings.append(
-                Phrase("“\(String(entry.prefix(60)))” is left out: it has no letter, digit or emoji."))
+                Phrase("“\(entry.clipped(to: 60))” is left out: it has no letter, digit or emoji."))
         }
         if entry.count <= 3, scalars.contains(where: \.isOfScriptWithoutSpaces) {
             warnings.append(Phrase("“\(entry)” may also refuse longer words, because its script has no spaces."))

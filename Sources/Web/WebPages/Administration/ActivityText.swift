@@ -12,18 +12,18 @@ enum ActivityText {
     }
 
     static func sentence(_ record: AuditRecord, _ say: Language) -> String {
-        let who = String(record.who.text.prefix(64))
-        return aboutPeople(record, who, String(record.about.prefix(64)), say)
-            ?? aboutDecisions(record, who, String(record.about.prefix(64)), say)
+        let who = record.who.text.clipped(to: 64)
+        return aboutPeople(record, who, record.about.clipped(to: 64), say)
+            ?? aboutDecisions(record, who, record.about.clipped(to: 64), say)
             ?? aboutSecondFactors(record, who, say)
-            ?? aboutTheSite(record, who, String(record.about.prefix(64)), say)
+            ?? aboutTheSite(record, who, record.about.clipped(to: 64), say)
             ?? "\(who): \(record.what) \(record.about.prefix(64)) \(record.detail.prefix(200))"
     }
 
     private static func aboutPeople(
         _ record: AuditRecord, _ who: String, _ about: String, _ say: Language
     ) -> String? {
-        let detail = String(record.detail.prefix(500))
+        let detail = record.detail.clipped(to: 500)
         switch record.what {
         case "sign-in": return say("\(who) signed in")
         case "sign-up": return who == about ? say("\(who) signed up") : say("\(who) created the account \(about)")

@@ -115,18 +115,18 @@ extension AdminPages {
             let traceback = try await actions.traceback(of: job.id)
             failed.append(
                 .init(
-                    id: job.id.description, text: String(job.text.prefix(500)), state: job.error,
+                    id: job.id.description, text: job.text.clipped(to: 500), state: job.error,
                     traceback: traceback.isEmpty ? nil : traceback))
         }
         let finished = try await actions.finished(limit: Self.shownJobs).map { job in
             QueuesView.Job(
-                id: job.id, text: String(job.result.prefix(500)),
+                id: job.id, text: job.result.clipped(to: 500),
                 state: say.time(microblog.clock.time(of: job.record), now: microblog.clock.now))
         }
         let workers = try await actions.workers()
         let isOpen = try await isOpenToMembers(queue)
         func job(_ job: ListedJob, _ state: String) -> QueuesView.Job {
-            .init(id: job.id.description, text: String(job.text.prefix(500)), state: state)
+            .init(id: job.id.description, text: job.text.clipped(to: 500), state: state)
         }
         return QueuesView.Queue(
             path: path, isPaused: overview.isPaused,
@@ -183,7 +183,7 @@ struct QueuesView: FramedView {
         var state: String
 
         init(_ worker: ListedWorker, _ say: Language) {
-            name = String(worker.name.prefix(500))
+            name = worker.name.clipped(to: 500)
             state = worker.jobs == 0 ? say("Idle") : "\(say("Running")): \(say.number(worker.jobs))"
         }
     }

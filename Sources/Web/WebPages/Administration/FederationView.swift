@@ -132,8 +132,8 @@ struct FederationView: FramedView {
         }
         refused = overview.refused.prefix(Self.shownRefusals).map { record in
             Refused(
-                host: record.host.isEmpty ? say("Other instances") : String(record.host.prefix(255)),
-                reason: say(FederationAdmin.sentence(forRefusal: String(record.reason.prefix(100)))),
+                host: record.host.isEmpty ? say("Other instances") : record.host.clipped(to: 255),
+                reason: say(FederationAdmin.sentence(forRefusal: record.reason.clipped(to: 100))),
                 count: say.number(record.count), latest: say.time(record.latest, now: now))
         }
         hasSilent = !silent.isEmpty

@@ -6,6 +6,6 @@ extension Account {
     var plainName: String {
         let name = remoteEmoji.reduce(displayName ?? "") { $0.replacing(":\($1.code):", with: "") }
         let words = remoteEmoji.isEmpty ? name : name.split(separator: " ").joined(separator: " ")
-        return words.isEmpty ? String(handle.text.prefix(64)) : words
+        return words.isEmpty ? handle.text.clipped(to: 64) : words
     }
 }

@@ -40,7 +40,7 @@ extension LinkPreview {
             guard let account = microblog.accounts.account(named: name) else { return }
             title = "\(account.plainName) (@\(account.handle))"
             let note = account.shownProfile.note
-            if !note.isEmpty { self.description = String(note.prefix(200)) }
+            if !note.isEmpty { self.description = note.clipped(to: 200) }
             image = origin + Avatar.url(of: account, isLarge: true)
             kind = "profile"
             size = "summary"

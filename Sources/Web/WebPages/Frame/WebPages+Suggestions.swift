@@ -170,7 +170,7 @@ extension WebPages {
             var button = follow(topic: topic.name, back: back, viewer)
             button?.shorten(viewer.say, whose: "#\(topic.name.prefix(64))")
             return .init(
-                name: String(topic.name.prefix(64)), url: url, posts: viewer.say("\(topic.posts) posts"), follow: button
+                name: topic.name.clipped(to: 64), url: url, posts: viewer.say("\(topic.posts) posts"), follow: button
             )
         }
     }

@@ -180,7 +180,7 @@ extension ModerationPages {
             measures[index].deletable = deletable
         }
         return .init(
-            name: account?.displayName ?? String(name.text.prefix(64)), user: name.text,
+            name: account?.displayName ?? name.text.clipped(to: 64), user: name.text,
             face: Avatar.url(named: name, account),
             url: account.map { Self.moderationPath(of: $0.name) }, segment: Self.segment(name),
             history: Self.history(records, say), isLimited: microblog.decisions.isLimited(name),

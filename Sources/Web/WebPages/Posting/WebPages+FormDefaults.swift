@@ -30,7 +30,7 @@ extension WebPages {
     /// Copies a post's warning and mentions into the empty fields of a reply. The post's author is notified without a mention.
     func continueConversation(of status: Status, in form: inout PostFormView, _ viewer: Viewer) {
         let (_, author, post) = status.original
-        if form.warning.isEmpty { form.warning = String(post.details.warning.prefix(BlogLimits.warningLength)) }
+        if form.warning.isEmpty { form.warning = post.details.warning.clipped(to: BlogLimits.warningLength) }
         form.hasWarning = !form.warning.isEmpty
         guard form.message.isEmpty else { return }
         let others = post.mentioned.filter { $0.name != viewer.user?.name && $0.name != author.name }

@@ -50,7 +50,7 @@ extension WebPages {
                 isPrivate: draft.visibility.isClosed || draft.details.isMembersOnly,
                 warning: Self.warning(of: details, say),
                 html: withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
-                beginning: String(draft.message.prefix(40)),
+                beginning: draft.message.clipped(to: 40),
                 pictures: details.images.map {
                     Picture(microblog.pictures.shown($0, of: user.name, for: user.name)).view
                 }, options: details.poll?.options ?? [])

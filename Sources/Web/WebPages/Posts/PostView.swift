@@ -207,7 +207,7 @@ struct PostView: Sendable {
         self.say = say
         (back, next) = (fields.back, fields.next)
         path = PagePath.post(id, by: account.handle)
-        user = String(account.handle.text.prefix(64))
+        user = account.handle.text.clipped(to: 64)
         let shownEmoji = reader.shown(post.emoji)
         author = Self.link(to: account).shown(to: reader)
         if post.remote == nil { author.emoji = shownEmoji }
@@ -216,7 +216,7 @@ struct PostView: Sendable {
         // Most posts name their topic in the text, as in `#tea`.
         let isNamed =
             [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
-        topic = isNamed ? nil : Link(name: String(post.topic.prefix(64)), url: PagePath.topic(post.topic))
+        topic = isNamed ? nil : Link(name: post.topic.clipped(to: 64), url: PagePath.topic(post.topic))
         let titled = (post.remote?.page).flatMap(body.linkingTitle)
         hasTitle = titled != nil
         messageHTML = TextHTML(people: post.mentioned).html(
@@ -342,7 +342,7 @@ struct PostView: Sendable {
     static func link(to account: Account) -> Link { link(to: account, at: PagePath.person(account.name)) }
 
     private static func link(to account: Account, at url: String?) -> Link {
-        Link(name: account.displayName ?? String(account.handle.text.prefix(64)), url: url, emoji: account.remoteEmoji)
+        Link(name: account.displayName ?? account.handle.text.clipped(to: 64), url: url, emoji: account.remoteEmoji)
     }
 }
 

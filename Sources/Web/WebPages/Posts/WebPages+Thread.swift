@@ -148,7 +148,7 @@ extension WebPages {
             .init(value: "spam", label: say("Spam")), .init(value: "violation", label: say("It breaks the rules")),
             .init(value: "legal", label: say("It is illegal")), .init(value: "other", label: say("Something else")),
         ]
-        let name = String(reported.author.handle.text.prefix(64))
+        let name = reported.author.handle.text.clipped(to: 64)
         let seesReport = microblog.moderation.handlesReports(about: reported.author.name, reported.author)
         var page = await form(
             say("Report this post"), viewer, action: "/posts/\(reported.id)/report", button: say("Report"),

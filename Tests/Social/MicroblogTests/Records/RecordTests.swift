@@ -40,13 +40,60 @@ struct RecordTests {
         #expect(Records.undeclaredTuples(in: .write(space: "jobs", tuple: tuple)).isEmpty)
     }
 
+    @Test("The state machine has a rule for each record in members' spaces, and it agrees with the declaration")
+    func rules() throws {
+        let owned = Records.all.filter { [BlogSpaces.own, BlogSpaces.relations].contains($0.space) }
+        #expect(owned.count == RecordRule.standard.count)
+        for shape in owned {
+            let rule = try #require(RecordRule.standard.first { $0.tag == shape.tag }, "\(shape)")
+            let size = try #require(RecordLimits.Size(rawValue: rule.bytes))
+            let limits: RecordLimits =
+                switch rule.count {
+                case .serversOnly: .servers(size, shape.limits.count)
+                case .perOwner(let limit): .owner(size, .perOwner(limit))
+                case .perPost(let limit): .owner(size, .perPost(limit))
+                }
+            #expect(shape.limits == limits, "\(shape)")
+        }
+    }
+
+    @Test("A server's own record cannot exceed its size")
+    func serversSizes() async throws {
+        try await TestMicroblog.use { test in
+            func write(bytes: Int) async throws {
+                let fields = FirstStep.layout.fields(.string(String(repeating: "x", count: bytes)))
+                try await test.microblog.database.commit(BlogTransaction([.write(fields, to: BlogSpaces.settings)]))
+            }
+            try await write(bytes: 2_000)
+            let failure = await #expect(throws: Failure.self) { try await write(bytes: 2_048) }
+            #expect(failure?.code == .tupleTooLarge)
+        }
+    }
+
+    @Test("A letter with thousands of accents passes no limit in characters")
+    func accents() throws {
+        let letter = "e" + String(repeating: "\u{301}", count: 20_000)
+        #expect(letter.clipped(to: 10).utf8.count <= 160 && "né👩‍👩‍👧‍👦s".clipped(to: 3) == "né👩‍👩‍👧‍👦")
+        let parts: [(inout PostDetails, String) -> Void] = [
+            { $0.language = $1 }, { $0.warning = $1 },
+            { $0.images = [AttachedPicture(id: TupleID(1), description: $1, width: 1, height: 1)] },
+        ]
+        for set in parts {
+            var details = PostDetails()
+            set(&details, "es-419")
+            try details.checkLimits()
+            set(&details, letter)
+            #expect(throws: BlogError.self) { try details.checkLimits() }
+        }
+    }
+
     @Test("The manual's table shows the declarations")
     func manual() throws {
         let path = "docs/formats/records.md"
         let rows = Records.all.map {
-            "| `\($0.space)` | `\($0)` | \(text($0.onAccountDeletion)) | \(text($0.afterRestore)) |\n"
+            "| `\($0.space)` | `\($0)` | \(text($0.limits)) | \(text($0.onAccountDeletion)) | \(text($0.afterRestore)) |\n"
         }
-        let (page, rule) = (try Repository.text(path), "| --- | --- | --- | --- |\n")
+        let (page, rule) = (try Repository.text(path), "| --- | --- | --- | --- | --- | --- | --- |\n")
         let expected =
             page[..<(try #require(page.range(of: rule, options: .backwards))).upperBound] + rows.sorted().joined()
         guard ProcessInfo.processInfo.environment["STARLING_REWRITE_SCRIPTS"] == nil else {
@@ -54,6 +101,20 @@ struct RecordTests {
         }
         let differences = Set(page.split(separator: "\n")).symmetricDifference(expected.split(separator: "\n"))
         #expect(differences.isEmpty, "STARLING_REWRITE_SCRIPTS=1 script/try Microblog RecordTests rewrites \(path)")
+    }
+
+    private func text(_ limits: RecordLimits) -> String {
+        let count =
+            switch limits.count {
+            case .perOwner(let limit): "\(limit) per owner"
+            case .perPost(let limit): "\(limit) per owner and post"
+            case .share: "share"
+            case .one: "1"
+            case .onePer(let thing): "1 per \(thing)"
+            case .atMost(let limit, let thing): "\(limit) per \(thing)"
+            case .passing: "temporary"
+            }
+        return "\(limits.writer) | \(limits.size.rawValue >> 10) | \(count)"
     }
 
     private func text(_ rule: DeletionRule<String>) -> String {

@@ -1,6 +1,8 @@
 import TupleSpace
 
 /// Who may write a kind of tuple, how large one may be, and how many there may be.
+///
+/// The state machine holds members to these limits: see `RecordRule`. `BlogDatabase.submit` checks the sizes of the servers' own records.
 struct RecordLimits: Equatable, Sendable {
     enum Writer: Sendable {
         case servers
@@ -43,25 +45,6 @@ struct RecordLimits: Equatable, Sendable {
 }
 
 extension [Value] {
-    /// The size of these values as an encoded tuple or list, without encoding them.
-    var encodedBytes: Int { reduce(lengthBytes(count)) { $0 + $1.encodedBytes } }
+    /// The size of these values as an encoded tuple. Its number of fields takes one byte.
+    var encodedBytes: Int { reduce(1) { $0 + $1.encodedByteCount } }
 }
-
-extension Value {
-    fileprivate var encodedBytes: Int {
-        func prefixed(_ count: Int) -> Int { lengthBytes(count) + count }
-        return switch self {
-        case .null, .bool: 1
-        case .int(let number): 1 + lengthBytes(Int(number << 1 ^ number >> 63))
-        case .double: 9
-        case .string(let text), .symbol(let text): 1 + prefixed(text.utf8.count)
-        case .bytes(let bytes): 1 + prefixed(bytes.count)
-        case .list(let values): 1 + values.encodedBytes
-        case .map(let entries):
-            entries.reduce(1 + lengthBytes(entries.count)) { $0 + prefixed($1.key.utf8.count) + $1.value.encodedBytes }
-        }
-    }
-}
-
-/// A varint has seven bits in each byte.
-private func lengthBytes(_ number: Int) -> Int { (Int.bitWidth - (number | 1).leadingZeroBitCount + 6) / 7 }

@@ -139,17 +139,32 @@ package enum Records {
             && shape(of: fields, in: space)?.isOversized(fields) == true
     }
 
+    /// Refuses steps that write an oversized record of the servers. `RecordRule` covers those of members.
+    static func checkSizes(of steps: [Transaction.Step]) throws(Failure) {
+        for case .write(let space, let tuple, _) in steps where !ownedSpaces.contains(space) {
+            let fields = tuple.knownFields
+            guard isOversized(fields, in: space), let shape = shape(of: fields, in: space) else { continue }
+            throw Failure(
+                .tupleTooLarge,
+                "The record \(shape) has \(fields.encodedBytes) bytes; the limit is \(shape.limits.size.rawValue).")
+        }
+    }
+
     /// The tuples that an operation writes to the microblog's spaces without a declared layout, as text.
     package static func undeclaredTuples(in operation: Operation) -> [String] {
         var written: [(space: String, fields: [Value])] = []
         if case .write(let space, let tuple) = operation { written.append((space, tuple.fields)) }
         if case .statement(let transaction) = operation {
             for case .write(let space, let tuple, _) in transaction.alternatives.flatMap(\.steps) {
-                // A tag is never computed, so any value can stand for the other fields.
-                written.append((space, tuple.fields.map { if case .value(let value) = $0 { value } else { .null } }))
+                written.append((space, tuple.knownFields))
             }
         }
         return written.filter { space, fields in bySpace[space]?.contains { $0.matches(fields) } == false }
             .map { "\($0.fields) in \($0.space)" }
     }
+}
+
+extension Transaction.TupleExpression {
+    /// Servers compute only ids, so null can stand for those fields.
+    fileprivate var knownFields: [Value] { fields.map { if case .value(let value) = $0 { value } else { .null } } }
 }

@@ -113,7 +113,7 @@ extension FederationAdmin {
         }
         let steps: [Transaction.Step] = [
             .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
-            .auditEntry("federation", administrator.name, String(host.prefix(255)), "unblock"),
+            .auditEntry("federation", administrator.name, host.clipped(to: 255), "unblock"),
         ]
         try await database.commit(
             BlogTransaction(by: administrator, atLeast: Self.role(toChange: former, to: nil), steps))

@@ -42,7 +42,7 @@ extension BlocklistService {
         list.problem = nil
         list.detail = ""
         switch download {
-        case .failure(let detail): (list.problem, list.detail) = (.unreachable, String(detail.prefix(200)))
+        case .failure(let detail): (list.problem, list.detail) = (.unreachable, detail.clipped(to: 200))
         case .file(let bytes):
             do { try await update(&list, from: bytes, among: lists) } catch let problem as BlocklistSubscription.Problem
             { list.problem = problem }
