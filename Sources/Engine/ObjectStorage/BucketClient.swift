@@ -50,11 +50,11 @@ struct BucketClient: Sendable {
     /// - Parameter pauses: the pauses before a request is repeated. Shorter ones are for tests.
     init(
         _ bucket: Bucket, pauses: [Duration] = [.milliseconds(300), .seconds(1), .seconds(3)],
-        timeouts: Timeouts = .ofPeople, now: @escaping @Sendable () -> Int = { time(nil) }
+        timeouts: Timeouts = .ofPeople, objectBytes: Int = 64 << 20, now: @escaping @Sendable () -> Int = { time(nil) }
     ) {
         var limits = OutgoingHTTP.Limits()
         limits.inAll = Timeouts.inBackground.perTry
-        limits.replyBytes = 64 << 20
+        limits.replyBytes = objectBytes
         limits.connections = 32
         self.bucket = bucket
         self.pauses = pauses

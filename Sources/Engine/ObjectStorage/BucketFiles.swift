@@ -10,7 +10,8 @@ public struct BucketFiles: Sendable {
     /// - Parameter now: seconds since 1970.
     public init(_ bucket: Bucket, now: @escaping @Sendable () -> Int = { time(nil) }) {
         self.bucket = bucket
-        client = BucketClient(bucket, timeouts: .inBackground, now: now)
+        // The latest state is one file, and a restore fails if it cannot read it.
+        client = BucketClient(bucket, timeouts: .inBackground, objectBytes: 1 << 30, now: now)
     }
 
     /// - Parameter name: letters, digits, hyphens and full stops.

@@ -28,9 +28,9 @@ struct RestorationTests {
         return server
     }
 
-    private func restore(_ server: Server) throws {
+    private func restore(_ server: Server, later: [UInt8] = [1, 2, 3]) throws {
         try SnapshotRestoration("backups/s", files: server.files).restore(
-            to: testPath, cluster: cluster, own: own, at: now, later: [1, 2, 3], holder: "pid 1", options: tinyOptions)
+            to: testPath, cluster: cluster, own: own, at: now, later: later, holder: "pid 1", options: tinyOptions)
     }
 
     private func start(_ server: Server) throws -> RecoveredLog {
@@ -81,6 +81,16 @@ struct RestorationTests {
         // The server works without this file, so damage must not keep it from starting.
         server.files.rot("data/origin", at: 3)
         #expect(try origin() == nil)
+    }
+
+    @Test("the origin keeps later data of more than 16 MiB")
+    func largeOrigin() throws {
+        let server = try disk()
+        try restore(server, later: [UInt8](repeating: 7, count: 17 << 20))
+        let directory = try LogDirectory.open(testPath, files: server.files, cluster: cluster, holder: "pid 1")
+        defer { directory.close() }
+        let count = directory.origin?.later.count
+        #expect(count == 17 << 20)
     }
 
     @Test("the log of a new history begins beyond whatever clients may know of an old one")

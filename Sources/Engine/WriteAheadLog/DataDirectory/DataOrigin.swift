@@ -22,7 +22,7 @@ extension LogDirectory {
         let header = FileHeader(
             magic: .origin, cluster: origin.cluster, node: identity?.node ?? NodeID(0), fields: (origin.time, 0, 0, 0))
         // Without the later data, the site is still the same. So a large body must not prevent the restore.
-        let body = origin.later.count <= FileHeader.maximumBody ? origin.later : []
+        let body = origin.later.count <= header.magic.maximumBody ? origin.later : []
         try attempt { () throws(FileSystemError) in
             try files.publish(header.encoded(body: body), as: name, in: path)
         }

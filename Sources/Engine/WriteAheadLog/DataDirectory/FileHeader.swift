@@ -14,6 +14,9 @@ struct FileHeader: Equatable, Sendable {
         case origin = "STARORIG"
         case segment = "STARSEGM"
         case snapshot = "STARSNAP"
+
+        /// The maximum length of a body. A longer one cannot be valid. The body of an origin grows with the site.
+        var maximumBody: Int { self == .origin ? Int(UInt32.max) : 16 << 20 }
     }
 
     static let byteCount = 80
@@ -21,8 +24,6 @@ struct FileHeader: Equatable, Sendable {
     static let supportedVersion: UInt32 = 2
     /// The version of an identity with a secret. All other files have version 1.
     static let secretVersion: UInt32 = 2
-    /// The maximum length of a body. A longer one cannot be valid.
-    static let maximumBody = 16 << 20
 
     var magic: Magic
     var version: UInt32 = 1
@@ -108,7 +109,7 @@ struct FileHeader: Equatable, Sendable {
         }
         guard version <= supportedVersion else { return .newer(version: version) }
         guard version > 0 else { return .damaged("the file's header names the invalid version 0") }
-        guard bodyLength <= UInt32(maximumBody) else {
+        guard bodyLength <= magic.maximumBody else {
             return .damaged("the file's header names a body of \(bodyLength) bytes")
         }
         return .valid(
