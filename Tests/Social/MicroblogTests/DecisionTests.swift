@@ -228,7 +228,7 @@ struct DecisionTests {
             try await blog.decisions.decide(Measure(.limit), about: "carol", by: staff)
             let later = try #require(LatestState(try await blog.restoring.latestState().encoded([1]), [1]))
             try await blog.database.takeAll(Decision.template(about: nil), BlogSpaces.reports)
-            for _ in 1...2 { try await blog.restoring.repeatDecisions(of: later) }
+            for _ in 1...2 { try await blog.restoring.repeatDecisions(of: later, RestoreWriter(blog.database)) }
             #expect(try await blog.database.decisions(about: nil).count == 2 && blog.decisions.isLimited("carol"))
             try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
             _ = try await test.signIn("bob")

@@ -87,7 +87,7 @@ struct LocalPostsTests {
             func fields(_ policy: QuotePolicy) -> [Value] {
                 Fact.quotePolicy(by: "bob", post: changed.rawValue, policy).fields
             }
-            #expect(policies(later.records) == [fields(.nobody)])
+            #expect(policies(later.records.all) == [fields(.nobody)])
             // Now the site is as in a backup from before the change.
             try await blog.posts.setQuotePolicy(.followers, of: changed, as: bob)
             let changes = try await blog.restoring.changes(toReach: later, at: .max)

@@ -52,7 +52,9 @@ struct RestoringTests {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"))
             try await restore(site.test) { later in
-                later.blocks = [Fact.block(by: "bob", "bea@b.example").fields, Fact.mute(by: "bob", "alice").fields]
+                for fact in [Fact.block(by: "bob", "bea@b.example"), .mute(by: "bob", "alice")] {
+                    later.blocks.add(.init(space: fact.space, fields: fact.fields))
+                }
                 later.rules = [HostRule(.block, "c.example")]
             } _: { blog in
                 let relationship = blog.relationships.relationship(of: "bob", to: "bea@b.example")
@@ -60,7 +62,7 @@ struct RestoringTests {
                     relationship.isBlocking && !relationship.isFollowedBy
                         && blog.federation.isBlocked(host: "c.example"))
                 let state = try await blog.restoring.latestState()
-                #expect(state.blocks.count == 2 && state.rules.count == 1)
+                #expect(state.blocks.all.count == 2 && state.rules.count == 1)
             }
         }
     }

@@ -195,7 +195,7 @@ struct SecondFactorTests {
             let restored = otherServer(test, restored: data)
 
             await #expect(throws: BlogError.reading) { try await stolen.signIn(at: restored) }
-            try await restored.sessions.secondFactors.beginRestore(data)
+            try await restored.sessions.secondFactors.beginRestore(data, later: nil)
             await #expect(throws: BlogError.reading) { try await stolen.signIn(at: blog) }
             let running = Task { await restored.run() }
             defer { running.cancel() }

@@ -1,4 +1,5 @@
 import Blobs
+import Foundation
 import Gateways
 import HTTPServer
 import Microblog
@@ -49,6 +50,21 @@ struct BackupPageTests {
             #expect(try await client.get("/setup").body.contains("This server has found backups."))
             try await TestBrowser(client, "alice").setUp()
             #expect(try await client.get("/api/v1/accounts/verify_credentials").status == 401)
+        }
+    }
+
+    @Test("The admins' first page names the records that the latest state leaves out")
+    func leftOutRecords() async throws {
+        let (store, directory) = (InMemoryTupleStore(), NSTemporaryDirectory() + "/left-out-\(UUID())")
+        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        try await withServer(store: store, configured: { $0.microblog.directory = directory }) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            #expect(try await !alice.get("/admin").body.contains("Left out"))
+            let mute = Tuple(["mute", "alice", String(repeating: "x", count: 600_000)].map { Value.string($0) })
+            _ = try await store.acting(as: .user(BlogSpaces.server)).write(mute, to: BlogSpaces.own, key: nil)
+            try await eventually("the page names it") { try await alice.get("/admin").body.contains("mute (@alice)") }
         }
     }
 

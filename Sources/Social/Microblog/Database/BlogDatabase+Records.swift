@@ -51,11 +51,8 @@ extension BlogDatabase {
 
     /// Runs all groups of steps, with as many groups in one transaction as fit.
     func commit(as user: SignedInUser, groups steps: [[Transaction.Step]]) async throws {
-        var rest = steps[...]
-        while let first = rest.first {
-            let count = max(1, Limits.steps / max(1, first.count))
-            try await commit(BlogTransaction(as: user, rest.prefix(count).flatMap { $0 }, federating: .nothing))
-            rest = rest.dropFirst(count)
+        for batch in steps.joined(upTo: Limits.steps) {
+            try await commit(BlogTransaction(as: user, batch, federating: .nothing))
         }
     }
 

@@ -79,6 +79,12 @@ extension BlogDatabase {
         try await server.readAllPages(template, from: space, consistency: .local)
     }
 
+    /// Like `readAll`, but with only one page in memory. Use it for tuples that members' programs can write.
+    func forEach(_ template: Template, in space: String, _ visit: (StoredTuple) -> Void) async throws {
+        var pages = PageReader(template, from: space, of: server, consistency: .local)
+        while let page = try await pages.next() { page.forEach(visit) }
+    }
+
     /// The tuples that one command takes. They may be on disk, and all other writes wait while they are read.
     static let tuplesAtOnce = 200
 

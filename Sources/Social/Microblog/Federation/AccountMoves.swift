@@ -207,8 +207,8 @@ extension InboxService {
 }
 
 extension FederationMaintenance {
-    /// The steps that one transaction may have. Each follow takes some of them.
-    private static let stepsAtOnce = Limits.steps - 150
+    /// The follows that one transaction moves, if their steps fit.
+    private static let movedAtOnce = 400
 
     /// Moves the follows of local users to the new accounts of those who have moved. Each transaction moves some, and
     /// all servers may do this at once.
@@ -223,22 +223,22 @@ extension FederationMaintenance {
         }
         for (old, new) in moves {
             let transaction = index.read { state in
-                var transaction = BlogTransaction(federating: .nothing)
-                for known in [state.followers[old], state.requests.waiting[old]] {
-                    // Thousands of remote actors may still follow a user who has moved away. The first test is quick.
-                    for follower in (known ?? [:]).keys where !follower.isRemote && state.isLocal(follower) {
-                        guard transaction.steps.count < Self.stepsAtOnce else { return transaction }
-                        state.addSteps(toMove: follower, from: old, to: new, &transaction)
-                    }
+                func transaction(for followers: ArraySlice<AccountName>) -> BlogTransaction {
+                    var transaction = BlogTransaction(federating: .nothing)
+                    for follower in followers { state.addSteps(toMove: follower, from: old, to: new, &transaction) }
+                    return transaction
                 }
-                return transaction
+                // Thousands of remote actors may still follow a user who has moved away. The first test is quick.
+                let followers = [state.followers[old], state.requests.waiting[old]].compactMap { $0?.keys }.joined()
+                    .filter { !$0.isRemote && state.isLocal($0) }
+                let batches = Array(followers.prefix(Self.movedAtOnce)).batches(ofSteps: Limits.steps) {
+                    transaction(for: [$0]).steps
+                }
+                // If one batch is refused, the others get their turn in later rounds.
+                return transaction(for: batches.randomElement() ?? [])
             }
-            guard !transaction.steps.isEmpty else { continue }
-            do {
-                try await database.commit(transaction)
-            } catch let failure as Failure where failure.code == .statementFailed {
-                // Another server has moved some of them, or somebody has just unfollowed. The next round knows that.
-                continue
+            try await log.leftOut.skipIfRefused("successor", of: old, from: .job) {
+                try await database.commitUnlessChanged(transaction)
             }
         }
     }

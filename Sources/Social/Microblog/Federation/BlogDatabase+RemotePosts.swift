@@ -2,7 +2,19 @@ import TupleSpace
 
 /// Deletes remote posts. Neither they nor the facts about them have leases, so no fact may be left behind.
 extension BlogDatabase {
-    typealias StoredFact = (space: String, stored: StoredTuple)
+    struct StoredFact: Sendable {
+        let space: String
+        let id: TupleID
+        let owner: AccountName?
+        /// Nil for a large fact. A step must spell out the whole tuple, so a member's large facts would keep the transaction from fitting.
+        fileprivate let removal: Transaction.Step?
+
+        init(_ stored: StoredTuple, in space: String) {
+            (self.space, id, owner) = (space, stored.id, OwnedLayout.owner(of: stored))
+            let isSmall = stored.tuple.fields.encodedBytes <= Limits.statementBytes / 4 / factsAtOnce
+            removal = isSmall ? .takeIfAny(space: space, .init(exactly: stored.tuple.fields)) : nil
+        }
+    }
 
     /// Each step may examine a few tuples more than it takes.
     private static let factsAtOnce = tuplesAtOnce / 2
@@ -11,19 +23,16 @@ extension BlogDatabase {
     func facts(about post: UInt64) async throws -> [StoredFact] {
         var facts: [StoredFact] = []
         for (template, space) in OwnedLayout.templates(about: TupleID(post)) {
-            facts += try await readAll(template, from: space).map { (space, $0) }
+            try await forEach(template, in: space) { facts.append(StoredFact($0, in: space)) }
         }
         return facts
     }
 
     func take(_ facts: [StoredFact]) async throws {
-        for batch in facts.batches(of: Self.factsAtOnce) {
-            try await commit(BlogTransaction(batch.map(Self.step), federating: .nothing))
+        for fact in facts where fact.removal == nil { _ = try await server.take(fact.id, from: fact.space) }
+        for steps in facts.compactMap(\.removal).batches(of: Self.factsAtOnce) {
+            try await commit(BlogTransaction(Array(steps), federating: .nothing))
         }
-    }
-
-    private static func step(toTake fact: StoredFact) -> Transaction.Step {
-        .takeIfAny(space: fact.space, .init(exactly: fact.stored.tuple.fields))
     }
 
     /// Adds the steps that delete a post with its facts. They fail if another fact has arrived. Facts that do not fit into
@@ -32,9 +41,9 @@ extension BlogDatabase {
         async throws
     {
         guard let (post, fields) = try await remotePost(in: tuple) else { return }
-        try await take(Array(facts.dropFirst(Self.factsAtOnce)))
+        try await take(facts.prefix(Self.factsAtOnce).filter { $0.removal == nil } + facts.dropFirst(Self.factsAtOnce))
         transaction.add(.take(space: BlogSpaces.limited, .init(exactly: fields)))
-        transaction.add(contentsOf: facts.prefix(Self.factsAtOnce).map(Self.step))
+        transaction.add(contentsOf: facts.prefix(Self.factsAtOnce).compactMap(\.removal))
         transaction.add(
             contentsOf: OwnedLayout.templates(about: post.id).map {
                 .absent(space: $0.space, .init($0.template))

@@ -20,15 +20,19 @@ extension FederationService {
     func copy(_ kind: Restriction, of old: AccountName, to new: AccountName) async throws {
         let template = kind.stored.template(about: .name(old))
         let names = Set(try await database.readAll(template, from: BlogSpaces.own).compactMap(OwnedLayout.owner))
-        for batch in names.subtracting([new]).sorted().batches(of: 100) {
+        func transaction(for names: ArraySlice<AccountName>) -> BlogTransaction {
             var transaction = BlogTransaction(federating: .nothing)
             index.read { state in
-                for name in batch where state.isLocal(name) {
+                for name in names where state.isLocal(name) {
                     state.addSteps(toCopy: kind, by: name, of: old, to: new, &transaction)
                 }
             }
-            if !transaction.steps.isEmpty { try await database.commit(transaction) }
+            return transaction
         }
+        let batches = names.subtracting([new]).sorted().batches(ofSteps: Limits.steps / 2) {
+            transaction(for: [$0]).steps
+        }
+        for batch in batches.map(transaction) where !batch.steps.isEmpty { try await database.commit(batch) }
     }
 
     /// Adds the steps that give a handle the rule of another one, unless it has a rule of its own.

@@ -7,14 +7,16 @@ extension MailQueue {
 
     /// Gives people the addresses that they had last. A removed address must not be able to ask for a password link again.
     /// - Parameter keys: of the accounts that belong to the same people as in the later state.
-    func restoreMailboxes(of later: LatestState, beside now: LatestState, for keys: Set<String>) async throws {
+    func restoreMailboxes(
+        of later: LatestState, beside now: LatestState, for keys: Set<String>, _ writer: RestoreWriter
+    ) async throws {
         for name in Set(now.mailboxes.keys).union(later.mailboxes.keys)
         where now.mailboxes[name] != later.mailboxes[name] {
-            var steps: [Transaction.Step] = [.remove(credential: Mailbox.template(of: name))]
-            if let mailbox = later.mailboxes[name], keys.contains(name.key) {
-                steps.append(.write(mailbox.fields, to: BlogSpaces.credentials))
+            try await database.submit(BlogTransaction([.remove(credential: Mailbox.template(of: name))]))
+            guard let mailbox = later.mailboxes[name], keys.contains(name.key) else { continue }
+            try await writer.write("mailbox", of: name, restricts: false) {
+                try await database.submit(BlogTransaction([.write(mailbox.fields, to: BlogSpaces.credentials)]))
             }
-            try await database.submit(BlogTransaction(steps))
         }
     }
 }

@@ -113,12 +113,16 @@ extension ModerationService {
         for report in reports.values.joined() {
             let own = (copies[report.reporter] ?? []).filter { $0.isPart(of: report) }
             let others = report.posts.filter { id in !own.contains { $0.id == id } }
-            try await copy(others, about: report.name, by: report.reporter)
+            try await log.leftOut.skipIfRefused("reported post", of: report.name, from: .job) {
+                try await copy(others, about: report.name, by: report.reporter)
+            }
         }
         // A server may have crashed just after somebody resolved a report there. Leave new copies alone: their report may be on its way.
         let before = clock.firstID(at: now - min(now, pictures.looseImageMilliseconds))
         for (reporter, copies) in copies {
-            try await release(copies.filter { $0.tuple < before }, unlessIn: reports[reporter] ?? [])
+            try await log.leftOut.skipIfRefused("reported post", of: nil, from: .job) {
+                try await release(copies.filter { $0.tuple < before }, unlessIn: reports[reporter] ?? [])
+            }
         }
     }
 }

@@ -14,18 +14,23 @@ extension PictureService {
     func movePictures() async {
         // Find out early which formats this server can read, because forms list them.
         _ = await processor.abilities()
+        var refused: Set<UInt64> = []
         while !Task.isCancelled {
             // Choose at random, so that two servers seldom take the same picture.
-            guard let id = index.read({ $0.media.inTuples.lowest(Self.candidates).randomElement() }),
-                await blobs.isOpen()
-            else {
+            let oldest = index.read { $0.media.inTuples.lowest(Self.candidates + refused.count) }
+            guard let id = oldest.filter({ !refused.contains($0) }).randomElement(), await blobs.isOpen() else {
                 // While a server of 0.1.0 is left, it may write more of them, and nothing can move.
                 await Task.pause(for: .seconds(2))
                 continue
             }
             let began = ContinuousClock.now
             let isMoved =
-                await log.attempt(to: "move a picture to the blob store") { try await move(TupleID(id)) } != nil
+                await log.attempt(to: "move a picture to the blob store") { () -> Void in
+                    let isDone = try await log.leftOut.skipIfRefused("picture", of: nil, id: TupleID(id), from: .job) {
+                        try await move(TupleID(id))
+                    }
+                    if !isDone { refused.insert(id) }
+                } != nil
             // Leave most of the time to users' requests.
             let taken = ContinuousClock.now - began
             await Task.pause(for: isMoved ? max(.milliseconds(200), taken * 4) : .seconds(5))

@@ -97,7 +97,9 @@ struct PostCleanUp: BlogService {
                 // The deletion was undone, or never happened.
                 _ = try await server.take(stored.id, from: BlogSpaces.settings)
             } else if try await !mayReturn(remains.post) {
-                try await finish(remains)
+                try await log.leftOut.skipIfRefused("post remains", of: remains.author, from: .job) {
+                    try await finish(remains)
+                }
             }
         }
         return Set(records.map(\.id))

@@ -91,7 +91,15 @@ extension PostService {
 
     func postScheduled(upTo now: UInt64, _: JobPermit) async {
         for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
-            guard await !post(scheduled: TupleID(id), at: now) else { continue }
+            guard await !post(scheduled: TupleID(id), at: now) else {
+                // A post may fail for long, for example while its author's share is full. No others may wait behind it.
+                index.write { state in
+                    guard state.scheduled(id)?.time ?? .max <= time else { return }
+                    state.scheduledPosts.remove(id, at: time)
+                    state.scheduledPosts.add(id, at: now)
+                }
+                continue
+            }
             // Do not try again. The post stays in its author's list.
             index.change { $0.scheduledPosts.remove(id, at: time) }
         }

@@ -13,7 +13,7 @@ struct CarriedRights: Equatable, Sendable {
     /// for the old one.
     var grants: [UInt64] = []
     /// The tuples that are added or replaced.
-    var records: [Record] = []
+    var records = CarriedRecords()
     /// By space. The default policy has the empty name.
     var policies: [String: Policy] = [:]
     var federation: FederationSetting?
@@ -23,12 +23,17 @@ struct CarriedRights: Equatable, Sendable {
     var edits: [UInt64: UInt64] = [:]
     /// Whether `records` has only the quote policies in `LocalPosts.lateQuotePolicies`. Some people have one for each post.
     var hasOnlyLateQuotePolicies = false
+    /// For each member with more late policies than `records` lists, the id of the newest one that is missing.
+    var unlistedQuotePolicies: [AccountName: UInt64] = [:]
+
+    /// They are encoded as records of a space without a name, which release 0.3.0 can read and ignores.
+    private static let unlisted = ["record", "", "unlisted quote policies"].map { Value.string($0) }
 
     /// The tuples of the encoded state. The first one says that the state has this part at all.
     var tuples: [[Value]] {
         var tuples: [[Value]] = [[.string("rights")]]
         tuples += PackedIDs(grants).values.map { [.string("grants"), $0] }
-        tuples += records.map { [.string("record"), .string($0.space)] + $0.fields }
+        tuples += records.all.map { [.string("record"), .string($0.space)] + $0.fields }
         for (space, policy) in policies {
             var writer = ByteWriter()
             policy.encode(into: &writer)
@@ -38,6 +43,7 @@ struct CarriedRights: Equatable, Sendable {
         tuples += names.map { [.string("name"), .name($0)] }
         tuples += edits.map { [.string("edit"), .id($0.key), .id($0.value)] }
         if hasOnlyLateQuotePolicies { tuples.append([.string("late quote policies")]) }
+        tuples += unlistedQuotePolicies.map { Self.unlisted + [.name($0.key), .id($0.value)] }
         return tuples
     }
 
@@ -45,7 +51,9 @@ struct CarriedRights: Equatable, Sendable {
     mutating func read(_ fields: [Value]) -> Bool {
         switch (fields[0].text, fields.count) {
         case ("grants", 2): return PackedIDs.unpack(fields[1], into: &grants)
-        case ("record", 3...): records.append(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
+        case ("record", 5) where fields.starts(with: Self.unlisted):
+            if let name = fields[3].name { unlistedQuotePolicies[name] = fields[4].id }
+        case ("record", 3...): records.add(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
         case ("policy", 3):
             let policy = (fields[2].bytes ?? []).withUnsafeBytes { bytes -> Policy? in
                 var reader = ByteReader(bytes)

@@ -33,7 +33,7 @@ struct LatestState: Equatable, Sendable {
     var lastBackup: Backup?
     var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
-    var blocks: [[Value]] = []
+    var blocks = CarriedRecords()
     /// The rules that block or limit an instance or a remote actor.
     var rules: [HostRule] = []
     /// The remote actors whom these blocks and rules name.
@@ -55,6 +55,9 @@ struct LatestState: Equatable, Sendable {
 
     /// In ascending order. Each use unpacks all ids, so only a restore should read this.
     var posts: [UInt64] { packedPosts.ids }
+
+    /// The oversized records that were cut or dropped when this state was made or read.
+    var leftOut: Set<LeftOutRecords.Entry> { blocks.leftOut.union(rights?.records.leftOut ?? []) }
 
     // MARK: - As bytes
 
@@ -79,7 +82,7 @@ struct LatestState: Equatable, Sendable {
         for fields in passwords.values { add([.string("password")] + fields) }
         for record in factors.values { add(record.fields) }
         for token in tokens { add([.string("token"), .string(token.text)]) }
-        for fields in blocks { add([.string("block")] + fields) }
+        for record in blocks.all { add([.string("block")] + record.fields) }
         for rule in rules { add([.string("rule")] + rule.fields) }
         for actor in actors { add([.string("actor")] + actor.fields) }
         for mailbox in mailboxes.values { add(mailbox.fields) }
@@ -106,7 +109,7 @@ struct LatestState: Equatable, Sendable {
                 while !reader.isAtEnd {
                     let start = reader.offset
                     var tuple = ByteReader(try reader.readPrefixed("tuple"))
-                    let fields = try Tuple(from: &tuple).fields
+                    let fields = try Self.fields(from: &tuple)
                     guard fields[0].text == "signature", fields.count == 2 else {
                         guard read(fields, posts: &posts) else { return false }
                         continue
@@ -123,6 +126,14 @@ struct LatestState: Equatable, Sendable {
         packedPosts = PackedIDs(posts)
     }
 
+    /// The state puts fields before those of a stored tuple, so the result may exceed the limits of a tuple.
+    private static func fields(from reader: inout ByteReader) throws(MalformedBytes) -> [Value] {
+        var fields: [Value] = []
+        for _ in 0..<(try reader.readCount(of: "fields")) { fields.append(try Value(from: &reader)) }
+        guard !fields.isEmpty else { throw MalformedBytes("a tuple has no fields", at: reader.offset) }
+        return fields
+    }
+
     /// - Returns: false if a later program wrote the tuple, and it cannot be read.
     private mutating func read(_ fields: [Value], posts: inout [UInt64]) -> Bool {
         switch (fields[0].text, fields.count) {
@@ -131,7 +142,7 @@ struct LatestState: Equatable, Sendable {
         case ("session", 8):
             let stored = StoredTuple(id: TupleID(fields[1].id ?? 0), tuple: Tuple(Array(fields[2...])))
             guard let session = SessionRecord(stored) else { return false }
-            sessions[session.digest] = session
+            sessions[session.digest] = session.shortened
         case ("account", 4):
             guard let key = fields[1].text, let role = fields[2].text.flatMap(Account.Role.init),
                 let standing = fields[3].text.flatMap(Account.Standing.init)
@@ -149,7 +160,7 @@ struct LatestState: Equatable, Sendable {
         case ("token", 2):
             guard let digest = fields[1].text.flatMap({ TokenDigest($0) }) else { return false }
             tokens.insert(digest)
-        case ("block", 4): blocks.append(Array(fields[1...]))
+        case ("block", 4): blocks.add(.init(space: BlogSpaces.own, fields: Array(fields[1...])))
         case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("mailbox", 4): if let mailbox = Mailbox(fields) { mailboxes[mailbox.name] = mailbox }
@@ -175,9 +186,18 @@ struct LatestState: Equatable, Sendable {
 extension LatestState {
     /// Replaces the sessions, the accounts and the access by those of the index.
     mutating func update(from index: BlogIndex.State) {
-        sessions = index.accounts.sessions
+        sessions = index.accounts.sessions.mapValues(\.shortened)
         access = index.members.access
         accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
             .mapValues { Standing(role: $0.role, standing: $0.standing) }
+    }
+}
+
+extension SessionRecord {
+    /// Release 0.3.0 limited the name of a program only in characters, and one character can have any number of bytes.
+    fileprivate var shortened: SessionRecord {
+        var session = self
+        session.application = UndoneAction.shortened(application)
+        return session
     }
 }

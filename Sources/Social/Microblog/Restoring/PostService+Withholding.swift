@@ -1,3 +1,4 @@
+import Synchronization
 import TupleSpace
 
 /// Posts that were deleted after the backup from which the site was restored. Nobody may read them again by accident, but a mistaken deletion is a
@@ -10,15 +11,27 @@ extension PostService {
         LimitedPost.deletedLayout.template([.id: id.map { .id($0.rawValue) }, .deleter: .name(restore)])
     }
 
-    /// Safe to repeat after a failure.
-    func withhold(_ ids: [TupleID]) async throws {
+    /// Safe to repeat after a failure. A post that cannot be kept is deleted for good, as it was on the original site.
+    func withhold(_ ids: [TupleID], _ writer: RestoreWriter) async throws {
         guard !ids.isEmpty else { return }
         try await database.openLimited()
-        try await Self.concurrently(ids) { try await self.withhold($0) }
+        for posts in Dictionary(grouping: ids, by: { id in index.read { $0.author(ofPost: id.rawValue) } }).values {
+            // Posts are on disk, but withheld ones are in memory. Like a member, an author gets half of what is free.
+            let memory = try await server.memory()
+            let free = memory.limit == 0 ? Int.max : Int(clamping: memory.shared) - Int(clamping: memory.total)
+            let room = Atomic(free / 2)
+            try await posts.forEachConcurrently { [self] id in
+                try await withhold(id, writer) { room.subtract($0, ordering: .relaxed).newValue >= 0 }
+            }
+        }
         try await database.catchUp(.local)
     }
 
-    private func withhold(_ id: TupleID) async throws {
+    /// Roughly what a tuple takes in memory beside its fields.
+    private static let tupleOverhead = 400
+
+    /// - Parameter reserve: takes bytes from the author's room, and tells whether they were left.
+    private func withhold(_ id: TupleID, _ writer: RestoreWriter, reserve: (Int) -> Bool) async throws {
         let (tuple, details) = index.read { ($0.limited[id.rawValue]?.tuple, $0.details(of: id.rawValue)) }
         let (space, template) =
             tuple == nil ? (BlogSpaces.posts, Timeline.everyone.template) : (BlogSpaces.limited, LimitedPost.template)
@@ -27,23 +40,33 @@ extension PostService {
             let stored = try await server.readAll(template, from: space, page: page, consistency: .local).tuples.first,
             let post = Post(stored, in: space)
         else { return }
+        let copy = post.deleted(with: details ?? PostDetails(), by: Self.restore)
         let steps: [Transaction.Step] = [
-            .absent(space: BlogSpaces.limited, .init(Self.withheld(id))),
-            .write(post.deleted(with: details ?? PostDetails(), by: Self.restore), to: BlogSpaces.limited),
+            .absent(space: BlogSpaces.limited, .init(Self.withheld(id))), .write(copy, to: BlogSpaces.limited),
         ]
-        try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+        var isKept = reserve(copy.encodedBytes + Self.tupleOverhead)
+        if isKept {
+            isKept = try await log.leftOut.skipIfRefused("deleted post", of: post.user, id: id, from: .restore) {
+                try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            }
+        }
+        if !isKept {
+            writer.noteHarmless("deleted post", of: post.user)
+            try await dropRemains(of: post, details)
+        }
         // Another post may have the same text, so a transaction could take the wrong one.
         _ = try await server.take(stored.id, from: space)
     }
 
     /// Publishes all withheld posts again, under their old ids. Other instances have deleted their copies, and are not told.
     func bringBackWithheld() async throws {
-        try await Self.concurrently(try await kept(Self.withheld())) { kept in
+        try await kept(Self.withheld()).forEachConcurrently { [self] kept in
+            guard let id = LimitedPost.deletedLayout.row(kept)?[.id].id else { return }
             let steps: [Transaction.Step] = [
-                .take(space: BlogSpaces.limited, .init(exactly: kept.tuple.fields)),
+                .take(space: BlogSpaces.limited, .init(Self.withheld(TupleID(id)))),
                 .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
             ]
-            try await self.database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
         }
     }
 
@@ -55,7 +78,7 @@ extension PostService {
     /// Deletes all posts for good that were withheld before this time.
     func dropWithheld(before time: UInt64 = .max) async throws {
         let older = try await kept(Self.withheld()).filter { clock.time(of: $0.id) < time }
-        try await Self.concurrently(older) { try await self.drop($0) }
+        try await older.forEachConcurrently { try await self.drop($0) }
     }
 
     /// Whether any post waits for an admin's decision.
@@ -72,24 +95,12 @@ extension PostService {
     /// The kept tuple goes last, so that another attempt finds it.
     private func drop(_ kept: StoredTuple) async throws {
         let stored = StoredTuple(id: kept.id, tuple: Tuple(Array(kept.tuple.fields.dropLast())))
-        if let post = Post(stored, in: BlogSpaces.limited) {
-            try await pictures.expire(post.limited?.details.images.map(\.id) ?? [], of: post.id, by: post.user)
-            for (template, space) in OwnedLayout.templates(about: post.id) {
-                try await database.takeAll(template, space)
-            }
-        }
+        if let post = Post(stored, in: BlogSpaces.limited) { try await dropRemains(of: post, post.limited?.details) }
         _ = try await server.take(kept.id, from: BlogSpaces.limited)
     }
 
-    /// A vandal may have deleted thousands of posts, and the cluster handles concurrent requests in one batch.
-    private static func concurrently<Item: Sendable>(
-        _ items: [Item], _ body: @escaping @Sendable (Item) async throws -> Void
-    ) async throws {
-        for batch in items.batches(of: 32) {
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for item in batch { group.addTask { try await body(item) } }
-                try await group.waitForAll()
-            }
-        }
+    private func dropRemains(of post: Post, _ details: PostDetails?) async throws {
+        try await pictures.expire(details?.images.map(\.id) ?? [], of: post.id, by: post.user)
+        for (template, space) in OwnedLayout.templates(about: post.id) { try await database.takeAll(template, space) }
     }
 }

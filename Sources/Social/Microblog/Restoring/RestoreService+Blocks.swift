@@ -8,44 +8,44 @@ extension RestoreService {
         for template in [
             FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
         ] {
-            latest.blocks += try await database.readAll(template, from: BlogSpaces.own).map(\.tuple.fields)
-        }
-        // A mute for a limited time must not come back for good.
-        latest.blocks.removeAll { fields in
-            guard case .mute(let name, let other)? = Fact(fields) else { return false }
-            return index.read { $0.personal[name]?.followOptions[other]?.followOptions.mutedUntil != nil }
+            try await database.forEach(template, in: BlogSpaces.own) { stored in
+                // A mute for a limited time must not come back for good.
+                if case .mute(let name, let other)? = Fact(stored.tuple.fields),
+                    index.read({ $0.personal[name]?.followOptions[other]?.followOptions.mutedUntil != nil })
+                {
+                    return
+                }
+                latest.blocks.add(.init(space: BlogSpaces.own, fields: stored.tuple.fields))
+            }
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
         latest.rules = try await database.readAll(FederationAdmin.anyRule, from: FederationSpaces.rules)
             .compactMap { HostRule($0.tuple.fields) }.filter { [.block, .limit].contains($0.kind) }
-        let names = Set(latest.blocks.compactMap { $0.last?.name } + latest.rules.map { AccountName($0.host) }).filter(
-            \.isRemote)
+        let named = latest.blocks.all.compactMap { $0.fields.last?.name } + latest.rules.map { AccountName($0.host) }
+        let names = Set(named.filter(\.isRemote))
         latest.actors = names.sorted().compactMap { name in index.read { $0.federation.account(named: name)?.remote } }
     }
 
-    /// Other instances have learned of these blocks from the original site, so nothing is sent.
-    func repeatBlocks(of later: LatestState, beside now: LatestState) async throws {
-        let known = Set(now.blocks)
-        for fields in later.blocks where !known.contains(fields) {
-            guard let fact = Fact(fields), index.read({ $0.isLocal(fact.by) || fact.by.isRemote }) else { continue }
-            var transaction = BlogTransaction(federating: .nothing)
-            if case .block(let name, let other) = fact {
-                transaction.block(other, by: name)
-            } else {
-                transaction.set(fact)
+    func repeatBlocks(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
+        let new = later.blocks.all.filter { record in
+            guard now.blocks[record] == nil, let owner = Fact(record.fields)?.by else { return false }
+            return owner.isRemote || index.read { $0.isLocal(owner) }
+        }
+        try await writer.write(new) { record in
+            var transaction = BlogTransaction()
+            switch Fact(record.fields) {
+            case .block(let name, let other): transaction.block(other, by: name)
+            case let fact?: transaction.set(fact)
+            case nil: break
             }
-            try await database.commit(transaction)
+            return transaction.steps
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
-        for actor in Set(later.actors).subtracting(now.actors) { try await addIfUnknown(actor) }
-        for rules in Array(Set(later.rules).subtracting(now.rules)).batches(of: 400) {
-            let steps = rules.flatMap { rule -> [Transaction.Step] in
-                [
-                    .takeIfAny(space: FederationSpaces.rules, .init(FederationAdmin.template(for: rule.host))),
-                    .write(rule.fields, to: FederationSpaces.rules),
-                ]
-            }
-            try await database.commit(BlogTransaction(steps))
+        for actor in Set(later.actors).subtracting(now.actors) { try await addIfUnknown(actor, writer) }
+        let rules = Set(later.rules).subtracting(now.rules)
+        try await writer.write(rules.map { .init(space: FederationSpaces.rules, fields: $0.fields) }) { rule in
+            let former = FederationAdmin.template(for: HostRule(rule.fields)?.host ?? "")
+            return [.takeIfAny(space: rule.space, .init(former)), .write(rule.fields, to: rule.space)]
         }
     }
 }

@@ -4,16 +4,20 @@ import TupleSpace
 /// Makes a restored site agree with other instances about follows and suspensions.
 extension RestoreService {
     /// Call this after the follows that have ended are removed. It is safe to repeat.
-    func repeatFollows(of later: LatestState) async throws {
+    func repeatFollows(of later: LatestState, _ writer: RestoreWriter) async throws {
         try await database.catchUp(.local)
         guard let carried = later.follows, let present = index.read(\.carriedFollows) else { return }
         try await dropActivities(contradicting: carried)
-        try await repeatActors(carried.actors)
+        try await repeatActors(carried.actors, writer)
         for (follow, isAccepted) in carried.incoming where present.incoming[follow] != isAccepted {
-            try await restore(incoming: follow, isAccepted: isAccepted)
+            try await writer.write("follow", of: AccountName(follow.follower), restricts: false) {
+                try await restore(incoming: follow, isAccepted: isAccepted)
+            }
         }
         for follow in carried.outgoing {
-            try await askAgain(toFollow: AccountName(follow.followed), by: AccountName(follow.follower))
+            try await writer.write("follow", of: AccountName(follow.follower), restricts: false) {
+                try await askAgain(toFollow: AccountName(follow.followed), by: AccountName(follow.follower))
+            }
         }
         // A restore does not lift a suspension again, so other instances must learn that it is back.
         let suspended = index.read { $0.accounts.values.filter { $0.standing == .suspended } }
@@ -43,26 +47,30 @@ extension RestoreService {
     }
 
     /// The next activity of such an actor, or a look at the profile, fetches the whole document.
-    private func repeatActors(_ actors: Set<RemotePerson>) async throws {
+    private func repeatActors(_ actors: Set<RemotePerson>, _ writer: RestoreWriter) async throws {
         let suspended = Set(actors.filter(\.isSuspended).map(\.id))
         for var person in index.read(\.federation.people).values.compactMap(\.account.remote)
         where person.isSuspended != suspended.contains(person.id) {
             (person.isSuspended, person.fetched) = (!person.isSuspended, 0)
             var transaction = BlogTransaction(federating: .nothing)
             transaction.replace(RemotePerson.template(id: person.id), in: FederationSpaces.people, with: person.fields)
-            try await database.commitUnlessChanged(transaction)
+            try await writer.write("actor", of: AccountName(person.name), restricts: person.isSuspended) {
+                try await database.commitUnlessChanged(transaction)
+            }
         }
         for actor in actors where index.read({ $0.federation.person(id: actor.id) }) == nil {
-            try await addIfUnknown(actor)
+            try await addIfUnknown(actor, writer)
         }
     }
 
-    func addIfUnknown(_ actor: RemotePerson) async throws {
+    func addIfUnknown(_ actor: RemotePerson, _ writer: RestoreWriter) async throws {
         let checks = [RemotePerson.template(id: actor.id), RemotePerson.template(name: actor.name)].map {
             Transaction.Step.absent(space: FederationSpaces.people, .init($0))
         }
-        try await database.commitUnlessChanged(
-            BlogTransaction(checks + [.write(actor.fields, to: FederationSpaces.people)], federating: .nothing))
+        try await writer.write("actor", of: AccountName(actor.name)) {
+            try await database.commitUnlessChanged(
+                BlogTransaction(checks + [.write(actor.fields, to: FederationSpaces.people)], federating: .nothing))
+        }
     }
 
     private func restore(incoming follow: RemoteFollow, isAccepted: Bool) async throws {

@@ -9,6 +9,7 @@ extension RestoreService {
     final class SavedState: Sendable {
         fileprivate let last = Mutex<(state: LatestState, position: Position)?>(nil)
         fileprivate let permit = Mutex<JobPermit?>(nil)
+        let quotePolicies = Mutex(LateQuotePolicies())
     }
 
     /// The path of the latest state of a server with this data directory.
@@ -28,9 +29,9 @@ extension RestoreService {
             let began = ContinuousClock.now
             guard await saveLatestState(permit) else { continue }
             if permit != nil { known = now }
-            // Spend at most a hundredth of the time on this, however large the site is. A disk that hangs once must not stop it for minutes.
+            // A disk that hangs once must not lengthen the pause.
             let taken = ContinuousClock.now - began
-            pause = max(.seconds(2), min(taken, lastTaken) * 100)
+            pause = Self.pause(afterWork: min(taken, lastTaken))
             lastTaken = taken
         }
         // A server that stops may not answer any more. Then only the index has newer data, and the time must stay that of
@@ -41,6 +42,9 @@ extension RestoreService {
         latest.updatePosts(from: index, limit: LatestState.listedPosts)
         await save(latest, at: last.position)
     }
+
+    /// Saving takes a hundredth of the time. But a restore loses the changes of one pause, so no member's records may make it long.
+    static func pause(afterWork work: Duration) -> Duration { min(max(.seconds(2), work * 100), .seconds(15)) }
 
     func saveBeforeStop(_ runner: JobRunner) async {
         guard data != nil else { return }
@@ -117,6 +121,7 @@ extension RestoreService {
         latest.decisions = index.read(\.moderation.decisions).values.sorted { $0.id < $1.id }.map(\.fields)
         latest.lastBackup = try await backups.site.lastBackup()
         latest.updatePosts(from: index, limit: limit)
+        for entry in latest.leftOut { log.leftOut.report(entry.kind, of: AccountName(entry.owner), from: entry.place) }
         return latest
     }
 }

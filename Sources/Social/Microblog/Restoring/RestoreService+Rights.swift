@@ -1,4 +1,5 @@
 import Federation
+import Synchronization
 import TupleSpace
 
 /// Carries out the `RestoreRule`s that take tuples from the latest state, and repeats its policies.
@@ -35,20 +36,14 @@ extension RestoreService {
         var rights = CarriedRights()
         rights.policies = try await policies()
         let programs = programRights(under: rights.policies)
-        rights.grants = try await (grants() + tuples(of: programs.grants)).map(\.id.rawValue).sorted()
-        rights.records = try await tuples(
-            .addedFromLatestState, .replacedFromLatestState, except: isLarge ? FactKind.quotePolicy.shape : nil
-        ).map(\.record)
-        if isLarge {
-            rights.hasOnlyLateQuotePolicies = true
-            index.read { state in
-                state.localPosts.lateQuotePolicies.forEach { _, record in
-                    rights.records.append(record)
-                    return true
-                }
-            }
-        }
-        rights.records += try await tuples(of: programs.restrictions).map(\.record)
+        try await forEachGrant(programs) { id, _ in rights.grants.append(id.rawValue) }
+        rights.grants = Set(rights.grants).sorted()
+        let whole = kinds(.addedFromLatestState) + kinds(.replacedFromLatestState) + programs.restrictions
+        let quotePolicies = ProgramRights.Kind(space: BlogSpaces.relations, template: FactKind.quotePolicy.template())
+        try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in rights.records.add(record) }
+        var late = saved.quotePolicies.withLock { $0 }
+        try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
+        saved.quotePolicies.withLock { $0 = late }
         rights.federation = index.read { $0.federation.setting?.setting }
         rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
         return rights
@@ -57,21 +52,25 @@ extension RestoreService {
     /// - Parameter time: that of the latest state. Newer tuples stay, because it cannot know them.
     func changes(toReach later: CarriedRights, at time: UInt64) async throws -> RightsChanges {
         var changes = RightsChanges()
-        let (granted, kept) = (Set(later.grants), Set(later.records))
-        var choices = try await tuples(.replacedFromLatestState)
-        if later.hasOnlyLateQuotePolicies {
-            // A policy goes only if the post has got another one.
-            let changed = Set(later.records.compactMap(\.quotePolicyKey))
-            choices.removeAll { $0.record.quotePolicyKey.map { !changed.contains($0) } ?? false }
+        let (granted, programs) = (Set(later.grants), programRights(under: later.policies))
+        try await forEachGrant(programs) { id, record in
+            if !granted.contains(id.rawValue) { changes.removed.append((id, record.heading)) }
         }
-        let programs = programRights(under: later.policies)
-        let withdrawn = try await (grants() + tuples(of: programs.grants)).filter { !granted.contains($0.id.rawValue) }
-        changes.removed = (withdrawn + choices.filter { !kept.contains($0.record) })
-            .filter { clock.time(of: $0.id) <= time }
-        let restrictions = try await tuples(.addedFromLatestState) + tuples(of: programs.restrictions)
-        let present = Set((choices + restrictions).map(\.record))
+        let quotePolicies = CarriedQuotePolicies(database: database)
+        var (present, choices) = (CarriedRecords(), [(id: TupleID, subject: CarriedRights.Record)]())
+        try await forEach(of: kinds(.replacedFromLatestState)) { id, record in
+            guard !quotePolicies.ignores(record, toReach: later), let subject = present.add(record) else { return }
+            choices.append((id, subject))
+        }
+        for (id, subject) in choices {
+            if let record = present[subject], record != later.records[subject] { changes.removed.append((id, record)) }
+        }
+        changes.removed.removeAll { clock.time(of: $0.id) > time }
+        try await forEach(of: kinds(.addedFromLatestState) + programs.restrictions) { _, record in present.add(record) }
         let spaces = Set(shapes.map(\.space) + programs.restrictions.map(\.space))
-        changes.added = later.records.filter { !present.contains($0) && spaces.contains($0.space) }
+        changes.added = later.records.all.filter {
+            present[$0.subject] != $0 && spaces.contains($0.space) && !quotePolicies.ignores($0, toReach: later)
+        }
         let current = try await policies()
         let changed = later.policies.filter { space, policy in
             // `renewPolicies` upgrades these, and must first add tuples that today's policies look for.
@@ -91,14 +90,16 @@ extension RestoreService {
     }
 
     /// Removes first, so that no follow counts under a restriction that is newer than the follow.
-    func apply(_ changes: RightsChanges, _ later: CarriedRights) async throws {
-        for (id, record) in changes.removed { _ = try await server.take(id, from: record.space) }
-        for records in changes.added.batches(of: Limits.fewSteps) {
-            try await database.commit(
-                BlogTransaction(records.map { .write($0.fields, to: $0.space) }, federating: .nothing))
+    func apply(_ changes: RightsChanges, _ later: CarriedRights, _ writer: RestoreWriter) async throws {
+        try await changes.removed.forEachConcurrently { id, record in
+            let (kind, owner) = LeftOutRecords.describe(record.fields, in: record.space)
+            try await writer.write(kind, of: owner) { _ = try await server.take(id, from: record.space) }
         }
+        try await writer.write(changes.added) { [.write($0.fields, to: $0.space)] }
         for (space, policy) in changes.policies {
-            _ = try await admin.setPolicy(policy, of: space.isEmpty ? nil : space)
+            try await writer.write("policy", of: nil) {
+                _ = try await admin.setPolicy(policy, of: space.isEmpty ? nil : space)
+            }
         }
         guard let strictest = later.federation,
             let setting = try await database.federationSetting(.linearizable)?.setting,
@@ -116,42 +117,32 @@ extension RestoreService {
         return Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
     }
 
-    private func tuples(
-        _ rules: RestoreRule..., except skipped: RecordShape? = nil
-    ) async throws -> [(id: TupleID, record: CarriedRights.Record)] {
-        var found: [(id: TupleID, record: CarriedRights.Record)] = []
-        for shape in shapes where rules.contains(shape.afterRestore) {
-            if shape.space == skipped?.space, shape.templateFields == skipped?.templateFields { continue }
-            for stored in try await database.readAll(Template(shape.templateFields), from: shape.space) {
-                found.append((stored.id, .init(space: shape.space, fields: stored.tuple.fields)))
-            }
-        }
-        return found
+    private func kinds(_ rule: RestoreRule) -> [ProgramRights.Kind] {
+        shapes.filter { $0.afterRestore == rule }.map { .init(space: $0.space, template: Template($0.templateFields)) }
     }
 
     private func programRights(under policies: [String: Policy]) -> ProgramRights {
         ProgramRights(policies, beside: Set(shapes.map(\.space)))
     }
 
-    /// Each tuple is listed once, even if several templates find it.
-    private func tuples(of kinds: [ProgramRights.Kind]) async throws -> [(id: TupleID, record: CarriedRights.Record)] {
-        var found: [TupleID: CarriedRights.Record] = [:]
+    /// A tuple is visited once for each kind that finds it.
+    private func forEach(of kinds: [ProgramRights.Kind], _ visit: (TupleID, CarriedRights.Record) -> Void) async throws
+    {
         for kind in kinds {
-            for stored in try await database.readAll(kind.template, from: kind.space) {
-                found[stored.id] = .init(space: kind.space, fields: stored.tuple.fields)
+            try await database.forEach(kind.template, in: kind.space) {
+                visit($0.id, .init(space: kind.space, fields: $0.tuple.fields))
             }
         }
-        return found.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
-    /// Rules for instances share one layout, and only some of them let anybody in.
-    private func grants() async throws -> [(id: TupleID, record: CarriedRights.Record)] {
+    private func forEachGrant(_ programs: ProgramRights, _ visit: (TupleID, CarriedRights.Record) -> Void) async throws
+    {
+        try await forEach(of: kinds(.ifInLatestState) + programs.grants, visit)
+        // Rules for instances share one layout, and only some of them let anybody in.
         let rules = index.read { $0.federation.setting == nil ? HostRules() : $0.federation.rules }
-        var grants = try await tuples(.ifInLatestState)
         for stored in rules.all.values where [.allow, .accept].contains(stored.rule.kind) {
-            grants.append((stored.id, .init(space: FederationSpaces.rules, fields: stored.rule.fields)))
+            visit(stored.id, .init(space: FederationSpaces.rules, fields: stored.rule.fields))
         }
-        return grants
     }
 
     private func policies() async throws -> [String: Policy] {
@@ -168,13 +159,5 @@ extension RestoreService {
             last = spaces.last?.name
         }
         return policies
-    }
-}
-
-extension CarriedRights.Record {
-    /// The fields of a quote policy but the last; nil for other records.
-    fileprivate var quotePolicyKey: [Value]? {
-        guard case .quotePolicy? = Fact(fields), space == BlogSpaces.relations else { return nil }
-        return fields.dropLast()
     }
 }

@@ -26,19 +26,23 @@ extension RestoreService {
         try await AccessService(database: database).restore(later.access)
     }
 
-    func repeatSafeguards(of later: LatestState, beside now: LatestState) async throws {
+    func repeatSafeguards(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
         for fields in later.safeguards where !now.safeguards.contains(fields) {
             guard let kind = fields.first else { continue }
             guard kind.text == Self.blocklistKind else {
                 let former = Transaction.Step.takeIfAny(
                     space: BlogSpaces.settings, .init(Template([.literal(kind), .any])))
-                try await database.commit(BlogTransaction([former, .write(fields, to: BlogSpaces.settings)]))
+                try await writer.write(kind.text ?? "", of: nil) {
+                    try await database.commit(BlogTransaction([former, .write(fields, to: BlogSpaces.settings)]))
+                }
                 continue
             }
             // The list's rules are repeated with all others. Without the subscription, nobody could take them back.
             guard var lists = try await subscriptions(), let address = fields.last?.text else { continue }
             lists.all.append(BlocklistSubscription(address: address))
-            try await database.commit(BlogTransaction(lists.steps))
+            try await writer.write(Self.blocklistKind, of: nil) {
+                try await database.commit(BlogTransaction(lists.steps))
+            }
         }
     }
 

@@ -46,21 +46,22 @@ package struct RestoreService: BlogService {
         if links > 0 {
             try await list([UndoneAction(.endedLinks, "", detail: String(links))], restoredAt: restored.time)
         }
-        try await sessions.secondFactors.beginRestore(restored)
-        let later = try await laterState(of: restored)
+        let (later, writer) = (try await laterState(of: restored), RestoreWriter(database))
+        try await sessions.secondFactors.beginRestore(restored, later: later)
         if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.view.isSettled { try await Task.sleep(for: .milliseconds(200)) }
         // The list of an earlier restore goes, so no admin could decide about its posts.
         try await posts.dropWithheld(before: restored.time)
         var factors: [String: SecondFactors] = [:]
-        if let later { factors = try await repeatChanges(of: later, tokens, restoredAt: restored.time) }
-        try await sessions.secondFactors.finishRestore(restored, later: factors)
+        if let later { factors = try await repeatChanges(of: later, tokens, restoredAt: restored.time, writer) }
+        try await sessions.secondFactors.finishRestore(restored, later: factors, writer)
+        try await list(writer.actions, restoredAt: restored.time, upTo: 2 * BlogLimits.undoneActions)
         // A cluster without accounts is in use for queues or locks, and has no admin to ask.
         let hasAccounts = try await database.isSetUp(.linearizable)
         let isUnknown = if let later { try await hasGap(later, restoredAt: restored.time) } else { true }
-        let awaitsAdmin = isUnknown && hasAccounts
-        try await tellMembers(restoredAt: restored.time, isUnknown: awaitsAdmin)
+        let awaitsAdmin = (isUnknown || writer.needsAdmin) && hasAccounts
+        try await tellMembers(restoredAt: restored.time, isUnknown: isUnknown && hasAccounts)
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),
@@ -81,7 +82,9 @@ package struct RestoreService: BlogService {
     /// Repeats what protects people, and lists what the restore undid.
     /// - Parameter tokens: those of the backup.
     /// - Returns: the second factors from after the backup; none if they are unknown.
-    private func repeatChanges(of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: UInt64)
+    private func repeatChanges(
+        of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: UInt64, _ writer: RestoreWriter
+    )
         async throws -> [String: SecondFactors]
     {
         var now = try await latestState(limit: nil)
@@ -91,6 +94,7 @@ package struct RestoreService: BlogService {
         let newcomers = try await recreateAccounts(of: latest, beside: now, restoredAt: restored)
         if !newcomers.isEmpty { now = try await latestState(limit: nil) }
         let keys = accountKeys(existingAt: latest.time).union(newcomers.map(\.key))
+        for entry in latest.leftOut { writer.noteHarmless(entry.kind, of: AccountName(entry.owner)) }
         var later = latest
         later.dropCredentials(exceptOf: keys)
         let renewed = try await passwordsSince(min(restored, later.time + 1))
@@ -99,39 +103,49 @@ package struct RestoreService: BlogService {
         }
         actions += newcomers.map { UndoneAction(.lostAccount, $0) }
         // List everything first. Another attempt would no longer find what this one has repeated.
-        if let rights = later.rights {
+        if var rights = later.rights {
+            let backup = try await timeOfBackup(restoredAt: restored)
+            for name in CarriedQuotePolicies(database: database).closeUnlisted(in: &rights, after: backup) {
+                writer.noteHarmless(FactKind.quotePolicy.rawValue, of: name)
+            }
             let changes = try await changes(toReach: rights, at: later.time)
             try await list(actions + changes.actions, restoredAt: restored)
-            try await apply(changes, rights)
+            try await apply(changes, rights, writer)
         } else {
             try await list(actions, restoredAt: restored)
         }
-        if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock)) }
+        if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock), writer) }
         // No backup can know of itself.
         if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 { try await backups.site.remember(last) }
-        try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys)
-        try await reopenSessions(of: later, beside: now, restoredAt: restored)
-        try await repeatBlocks(of: later, beside: now)
-        try await repeatSafeguards(of: later, beside: now)
-        try await repeatFollows(of: later)
+        try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys, writer)
+        try await reopenSessions(of: later, beside: now, restoredAt: restored, writer)
+        try await repeatBlocks(of: later, beside: now, writer)
+        try await repeatSafeguards(of: later, beside: now, writer)
+        try await repeatFollows(of: later, writer)
         // New admins come first, because the last admin is never demoted or suspended.
         let isNewAdmin = { (action: UndoneAction) in
             action.kind == .role && action.detail == Account.Role.admin.rawValue
         }
-        for action in actions.filter(isNewAdmin) + actions.filter({ !isNewAdmin($0) }) { try await enforce(action) }
-        try await repeatDecisions(of: later)
+        for action in actions.filter(isNewAdmin) + actions.filter({ !isNewAdmin($0) }) {
+            try await writer.write(action.kind.rawValue, of: action.name) { try await enforce(action) }
+        }
+        try await repeatDecisions(of: later, writer)
         return later.factors
     }
 
     /// Adds actions to the admins' list, unless an earlier attempt did that.
-    private func list(_ actions: [UndoneAction], restoredAt restored: UInt64) async throws {
+    private func list(
+        _ actions: [UndoneAction], restoredAt restored: UInt64, upTo limit: Int = BlogLimits.undoneActions
+    ) async throws {
         let known = try await actionsOfEarlierAttempt(restored)
         let new = actions.filter { action in !known.contains(where: action.isSame(as:)) }
-        for var action in new.prefix(max(0, BlogLimits.undoneActions - known.count)) {
+        for var action in new.prefix(max(0, limit - known.count)) {
             if action.kind == .deletedPosts, action.posts.count == 1 {
                 action.detail = try await excerpt(of: action.posts[0], by: action.name)
             }
-            _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
+            try await log.leftOut.skipIfRefused(action.kind.rawValue, of: action.name, from: .restore) {
+                _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
+            }
         }
     }
 
@@ -208,7 +222,7 @@ package struct RestoreService: BlogService {
 
     /// Lets people stay signed in who signed in after the backup. Keys for programs also have tokens, which the backup lacks.
     private func reopenSessions(
-        of later: LatestState, beside now: LatestState, restoredAt restored: UInt64
+        of later: LatestState, beside now: LatestState, restoredAt restored: UInt64, _ writer: RestoreWriter
     ) async throws {
         // Ids ascend. A session with a lower id than something in the backup had ended before the backup was made.
         func isSaved(_ id: UInt64) -> Bool { clock.time(of: TupleID(id)) < restored }
@@ -224,15 +238,13 @@ package struct RestoreService: BlogService {
             guard hasAccount, !isBrowser || away < SessionRecord.browserLifetimeMilliseconds else { continue }
             let lease = isBrowser ? .milliseconds(SessionRecord.browserLifetimeMilliseconds - away) : session.lease
             let same = SessionRecord.template(digest: digest)
-            do {
-                try await database.commit(
-                    BlogTransaction(
-                        [
-                            .absent(space: BlogSpaces.sessions, .init(same)),
-                            .write(session.fields, to: BlogSpaces.sessions, lease: lease),
-                        ]))
-            } catch let failure as Failure where failure.code == .statementFailed {
-                // An earlier attempt opened it.
+            // An earlier attempt may have opened it.
+            let steps: [Transaction.Step] = [
+                .absent(space: BlogSpaces.sessions, .init(same)),
+                .write(session.fields, to: BlogSpaces.sessions, lease: lease),
+            ]
+            try await writer.write("session", of: session.name, restricts: false) {
+                try await database.commitUnlessChanged(BlogTransaction(steps))
             }
         }
     }
@@ -257,7 +269,7 @@ package struct RestoreService: BlogService {
             case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
             case .role, .deletedPosts, .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices,
-                .endedLinks:
+                .endedLinks, .refusedRecord, .leftOutRecord:
                 break
             }
         } catch let problem as BlogError {
@@ -277,10 +289,7 @@ package struct RestoreService: BlogService {
 
     /// The undone actions that no admin has done again or dismissed yet.
     package func undoneActions() async throws -> [UndoneAction] {
-        let page = Page(limit: BlogLimits.undoneActions)
-        return try await server.readAll(
-            UndoneAction.template, from: BlogSpaces.settings, page: page, consistency: .linearizable
-        ).tuples.compactMap(UndoneAction.init)
+        try await server.readAllPages(UndoneAction.template, from: BlogSpaces.settings).compactMap(UndoneAction.init)
     }
 
     /// Does an undone action again, unless another admin was first.
@@ -330,7 +339,9 @@ package struct RestoreService: BlogService {
                 BlogTransaction(
                     for: user, atLeast: .admin,
                     Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
-        case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks: break
+        case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks,
+            .refusedRecord, .leftOutRecord:
+            break
         case .deletedPosts:
             for post in action.posts {
                 try await posts.dropWithheld(post)

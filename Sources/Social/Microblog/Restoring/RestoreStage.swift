@@ -5,7 +5,7 @@ import TupleSpace
 package enum RestoreStage: String, Sendable {
     /// `RestoreService` has not finished.
     case running
-    /// There was no latest state, so only an admin can know what has returned.
+    /// There was no latest state, or the cluster refused a part of it. So only an admin can know what has returned.
     case awaitsAdmin = "awaits admin"
 
     static let layout = RecordLayout<ChoiceColumn>(

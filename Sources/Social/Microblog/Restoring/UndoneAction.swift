@@ -4,12 +4,16 @@ import TupleSpace
 /// settings.
 package struct UndoneAction: Equatable, Sendable, Identifiable {
     static let layout: RecordLayout<MapColumn> = RecordLayout<MapColumn>(
-        "undone", in: BlogSpaces.settings, limits: .servers(.full, .atMost(BlogLimits.undoneActions, per: "site")),
+        "undone", in: BlogSpaces.settings, limits: .servers(.full, .atMost(2 * BlogLimits.undoneActions, per: "site")),
         onAccountDeletion: withAccount,
         afterRestore: .custom("replaced by the actions that this restore undid"))
 
     package enum Kind: String, Sendable, CaseIterable {
         // In the order in which admins see them.
+        /// The cluster refused a record that may have restricted somebody. The detail is its kind.
+        case refusedRecord = "refused record"
+        /// The same for a record whose loss gives nobody access.
+        case leftOutRecord = "left-out record"
         case deletedAccount = "deleted account"
         case suspension
         case role
@@ -37,7 +41,9 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         package var canBeRepeated: Bool {
             switch self {
             case .deletedAccount, .suspension, .role, .password, .signOut, .token, .deletedPosts: true
-            case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks: false
+            case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks,
+                .refusedRecord, .leftOutRecord:
+                false
             }
         }
     }
@@ -63,7 +69,12 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     /// The excerpt of a deleted post is added only when the action is stored, so it does not count.
     func isSame(as other: UndoneAction) -> Bool {
         (kind, name, session, posts) == (other.kind, other.name, other.session, other.posts)
-            && (kind == .deletedPosts || detail == other.detail)
+            && (kind == .deletedPosts || Self.shortened(detail) == Self.shortened(other.detail))
+    }
+
+    /// Cuts a text that is longer than any that people write here.
+    static func shortened(_ detail: String) -> String {
+        detail.utf8.count <= 4_000 ? detail : String(detail.unicodeScalars.prefix(200))
     }
 
     static let template = layout.template(last: .map)
@@ -80,7 +91,8 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     var fields: [Value] {
         let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0.rawValue) })
         let entries: KeyValuePairs<String, Value?> = [
-            "what": .string(kind.rawValue), "name": .name(name), "detail": .string(detail), "posts": ids,
+            "what": .string(kind.rawValue), "name": .name(name), "detail": .string(Self.shortened(detail)),
+            "posts": ids,
             "session": session.map { .string($0.text) }, "password": password.isEmpty ? nil : .list(password),
         ]
         return Self.layout.fields(.map(entries))

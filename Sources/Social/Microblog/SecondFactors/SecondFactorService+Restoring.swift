@@ -29,14 +29,13 @@ extension SecondFactorService {
     }
 
     /// Stops sign-ins until `finishRestore`, unless the site has no second factors.
-    func beginRestore(_ restored: RestoredData) async throws {
+    func beginRestore(_ restored: RestoredData, later: LatestState?) async throws {
         guard try await restoreProgress(.linearizable) == .notBegun else { return }
-        let later = restored.later.isEmpty ? nil : LatestState(restored.later, try await database.clusterSecret())
         try await mark(restored, isDone: try await all(.linearizable).isEmpty && later?.factors.isEmpty != false)
     }
 
     /// - Parameter later: the factors from after the backup; empty if they are unknown.
-    func finishRestore(_ restored: RestoredData, later: [String: SecondFactors]) async throws {
+    func finishRestore(_ restored: RestoredData, later: [String: SecondFactors], _ writer: RestoreWriter) async throws {
         guard try await restoreProgress(.linearizable) == .running else { return }
         let saved = try await all(.linearizable)
         for (key, old) in saved.merging(later, uniquingKeysWith: { saved, _ in saved }) {
@@ -52,7 +51,9 @@ extension SecondFactorService {
             }
             next.usedStep = max(next.usedStep, min(restored.time, clock.now) / AuthenticatorKey.stepMilliseconds)
             // The version stays, so that another attempt makes the same decision.
-            try await database.submit(BlogTransaction(steps + next.replacement))
+            try await writer.write("second factors", of: account.name) {
+                try await database.submit(BlogTransaction(steps + next.replacement))
+            }
         }
         try await mark(restored, isDone: true)
     }

@@ -61,6 +61,7 @@ extension AdminPages {
         }
         let actions = try await microblog.restoring.undoneActions()
         view.awaitsAdmin = try await microblog.restoring.stage() == .awaitsAdmin
+        view.refused = actions.filter { $0.kind == .refusedRecord }.map { BackupsView.Undone($0, say).text }
         view.hasUndone = !actions.isEmpty
         if view.hasUndone { view.hasWithheld = try await microblog.posts.hasWithheld() }
         view.undone = actions.prefix(Self.shownActions).map { .init($0, say) }
@@ -305,8 +306,11 @@ struct BackupsView: FramedView {
             id = action.id.description
             canBeRepeated = action.kind.canBeRepeated
             let (name, count) = (action.name, Int(action.detail) ?? 0)
+            let record = LeftOutRecords.Entry.label(action.detail, of: name.text)
             text =
                 switch action.kind {
+                case .refusedRecord: say("This could not be restored, and may have restricted somebody: \(record)")
+                case .leftOutRecord: say("Left out, because it is beyond a limit or unusable") + ": " + record
                 case .deletedAccount: say("\(name) had deleted their account")
                 case .suspension: say("\(name) was suspended")
                 case .role:
@@ -356,6 +360,8 @@ struct BackupsView: FramedView {
     var backups: [Row] = []
     /// Whether a restored site is closed until an admin opens it.
     var awaitsAdmin = false
+    /// The records because of which the site is closed.
+    var refused: [String] = []
     var hasUndone = false
     /// Whether deleted posts wait for the admin's decision.
     var hasWithheld = false

@@ -64,6 +64,7 @@ extension AdminPages {
         if let obstacle = await microblog.pictures.checkVideo() {
             lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))
         }
+        lines += leftOutRecords(say)
         lines.insert(contentsOf: try await mailWarnings(say), at: 0)
         if undone > 0 {
             let path = AdminPage.backups.rawValue + "#undone"
@@ -81,6 +82,18 @@ extension AdminPages {
             interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
             guide: try await pages.guide(user, say), lines: lines)
         return pages.page(view, template: "admin", status: outcome.status)
+    }
+
+    /// One line for each owner, with a link to that person.
+    private func leftOutRecords(_ say: Language) -> [OverviewView.Line] {
+        Dictionary(grouping: microblog.log.leftOut.all, by: \.owner).sorted { $0.key < $1.key }.map { owner, entries in
+            let kinds = Set(entries.map(\.kind)).sorted().joined(separator: ", ")
+            return .init(
+                owner.isEmpty
+                    ? AdminPage.storage.rawValue : "\(AdminPage.people.rawValue)?q=\(PercentCoding.encode(owner))",
+                say("Left out, because it is beyond a limit or unusable"), LeftOutRecords.Entry.label(kinds, of: owner),
+                isWarning: true)
+        }
     }
 }
 

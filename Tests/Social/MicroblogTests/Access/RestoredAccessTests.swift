@@ -1,4 +1,3 @@
-import ByteCoding
 import Localization
 @testable import Microblog
 import Synchronization
@@ -148,36 +147,6 @@ struct RestoredAccessTests {
         return can
     }
 
-    private func backup(of store: InMemoryTupleStore) async throws -> StateMachine {
-        var machine = try await store.follow([]).state
-        // The store that holds the copy opens this session again.
-        var (writer, batch, applied) = (ByteWriter(), BatchWriter(), Applied())
-        TupleSpace.Operation.endSession.encode(into: &writer)
-        writer.bytes.withUnsafeBytes {
-            batch.append(CommandHeader(session: SessionID(.max), sequence: 0), operation: $0)
-        }
-        let next = machine.appliedIndex + 1
-        batch.finish(leaseTime: 0, wallStamp: 1).withUnsafeBytes { machine.apply($0, at: next, into: &applied) }
-        return machine
-    }
-
-    private func restore(
-        _ backup: StateMachine, later: [UInt8], server: CountedBackups? = nil, _ body: (Microblog) async throws -> Void
-    ) async throws {
-        // The restore is later than everything in the latest state.
-        try await Task.sleep(for: .milliseconds(5))
-        let store = InMemoryTupleStore(holding: backup)
-        var settings = Microblog.Settings()
-        settings.backups = server
-        settings.restored = RestoredData(cluster: "c1", time: store.clock.now, later: later)
-        let blog = Microblog(store: ActionCheckingStore(store, CommittedActions()), settings: settings)
-        #expect(try await blog.restoring.stage() == .running)
-        let running = Task { await blog.run() }
-        defer { running.cancel() }
-        try await eventually("the restore is finished") { try await blog.restoring.stage() != .running }
-        try await body(blog)
-    }
-
     private func latestState(of blog: Microblog) async throws -> [UInt8] {
         try await blog.restoring.latestState().encoded(try await blog.database.clusterSecret())
     }
@@ -193,10 +162,10 @@ struct RestoredAccessTests {
                 }
             }
             try await change(times: 70)
-            let copy = try await backup(of: test.store)
+            let copy = try await TestBackup(of: test.store)
             try await change(times: 50)
             let before = try await abilities(test.microblog, history)
-            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+            try await copy.restore(later: try await latestState(of: test.microblog)) { blog in
                 let after = try await abilities(blog, history)
                 #expect(after.subtracting(before).sorted() == [])
                 #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
@@ -210,11 +179,11 @@ struct RestoredAccessTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let post = try await blog.posts.post(Draft(message: "call 555"), as: bob)
-            let copy = try await backup(of: test.store)
+            let copy = try await TestBackup(of: test.store)
             _ = try await blog.accounts.create(name: "Lou", password: "dry stone walls 88", role: .user, by: "a test")
             try await blog.posts.edit(post, "call me", PostDetails(), as: bob)
             try await blog.site.change("board", .isPrivate(true), by: "a test")
-            try await restore(copy, later: try await latestState(of: blog)) { blog in
+            try await copy.restore(later: try await latestState(of: blog)) { blog in
                 let lou = try await blog.sessions.signIn(name: "lou", password: "dry stone walls 88", application: "a")
                 #expect(lou.user.name == "Lou")
                 let kinds = Set(try await blog.restoring.undoneActions().map(\.kind))
@@ -233,9 +202,9 @@ struct RestoredAccessTests {
             let post = try await blog.posts.post(Draft(message: "call 555"), as: bob)
             let twin = try await blog.posts.post(Draft(message: "call 555"), as: bob)
             try await blog.posts.mark(twin, .favourite, true, as: alice)
-            let copy = try await backup(of: test.store)
+            let copy = try await TestBackup(of: test.store)
             try await blog.posts.delete(twin, as: bob)
-            try await restore(copy, later: try await latestState(of: blog)) { blog in
+            try await copy.restore(later: try await latestState(of: blog)) { blog in
                 let tuples = try await blog.database.readAll(Timeline.everyone.template, from: BlogSpaces.posts)
                 let hidden = try await blog.timelines.statuses([twin], for: nil)
                 #expect(tuples.map(\.id) == [post] && hidden.isEmpty)
@@ -254,10 +223,10 @@ struct RestoredAccessTests {
     @Test("The only admin of the backup, who has handed the site over since, is no admin again")
     func formerAdmin() async throws {
         try await TestMicroblog.use { test in
-            let copy = try await backup(of: test.store)
+            let copy = try await TestBackup(of: test.store)
             _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .admin)
             _ = try await test.microblog.accounts.change("alice", byOperator: "a test", role: .user)
-            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+            try await copy.restore(later: try await latestState(of: test.microblog)) { blog in
                 #expect(blog.accounts.admins.map(\.name) == ["bob"])
             }
         }
@@ -273,12 +242,12 @@ struct RestoredAccessTests {
             for name in ["bob", "carol", "mallory"] {
                 _ = try await test.raw("alice").write(Tuple([.string(name)]), to: "may", key: nil)
             }
-            let copy = try await backup(of: test.store)
+            let copy = try await TestBackup(of: test.store)
             _ = try await admin.setPolicy(nil, of: "notes")
             _ = try await test.raw("alice").takeAll(
                 Template(exactly: [.string("bob")]), from: "may", page: Page(limit: 1))
             _ = try await test.raw("alice").write(Tuple([.string("mallory")]), to: "banned", key: nil)
-            try await restore(copy, later: try await latestState(of: test.microblog)) { blog in
+            try await copy.restore(later: try await latestState(of: test.microblog)) { blog in
                 for (name, mayRead) in [("bob", false), ("carol", true), ("mallory", false)] {
                     let count = try? await blog.database.store.acting(as: .user(name)).count(any, in: "files")
                     #expect((count != nil) == mayRead, "\(name)")
@@ -295,7 +264,7 @@ struct RestoredAccessTests {
             state.time -= 2 * BlogLimits.latestStateMilliseconds
             _ = try await test.signIn("bob")
             let later = state.encoded(try await test.microblog.database.clusterSecret())
-            try await restore(try await backup(of: test.store), later: later) { blog in
+            try await TestBackup(of: test.store).restore(later: later) { blog in
                 let stage = try await blog.restoring.stage()
                 #expect(stage == .awaitsAdmin)
             }
@@ -307,7 +276,7 @@ struct RestoredAccessTests {
         try await TestMicroblog.use { test in
             let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
             let server = CountedBackups(isNamed: false)
-            try await restore(try await backup(of: test.store), later: [], server: server) { blog in
+            try await TestBackup(of: test.store).restore(later: [], server: server) { blog in
                 try await eventually("the server is told") { server.refusesClients.withLock { $0 != nil } }
                 #expect(server.refusesClients.withLock { $0 == true })
                 await #expect(throws: BlogError.needs(.admin)) { try await blog.restoring.reopen(by: .user(bob)) }

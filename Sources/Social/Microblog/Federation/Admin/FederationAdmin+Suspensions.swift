@@ -25,18 +25,20 @@ extension FederationAdmin {
                     })[...])
         }
         for batch in follows.batches(of: 100) { try await database.reject(batch) }
-        for batch in names.batches(of: 20) {
-            var transaction = BlogTransaction(federating: .nothing)
-            index.read { state in
-                for name in batch where state.federation.suspensions.unsettled.contains(name) {
-                    guard var person = state.federation.people[name]?.account.remote else { continue }
-                    // The step fails if another server has just changed the actor.
-                    let stored = Template(exactly: person.fields)
-                    person.blockedSince = person.blockedSince == nil ? clock.now : nil
-                    transaction.replace(stored, in: FederationSpaces.people, with: person.fields)
-                }
+        try await Array(names).forEachConcurrently { [self] name in
+            let unsettled = index.read { state in
+                state.federation.suspensions.unsettled.contains(name)
+                    ? state.federation.people[name]?.account.remote : nil
             }
-            try await database.commitUnlessChanged(transaction)
+            guard var person = unsettled else { return }
+            // The step fails if another server has just changed the actor.
+            let stored = Template(exactly: person.fields)
+            person.blockedSince = person.blockedSince == nil ? clock.now : nil
+            var transaction = BlogTransaction(federating: .nothing)
+            transaction.replace(stored, in: FederationSpaces.people, with: person.fields)
+            try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
+                try await database.commitUnlessChanged(transaction)
+            }
         }
     }
 
@@ -58,7 +60,10 @@ extension FederationAdmin {
                     && state.federation.rules.blocks(person)
                     && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.isLinked(name))
             }
-            if isDue { try await federation.deleteData(of: name) }
+            guard isDue else { continue }
+            try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
+                try await federation.deleteData(of: name)
+            }
         }
     }
 }

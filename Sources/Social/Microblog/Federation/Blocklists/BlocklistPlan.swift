@@ -56,13 +56,11 @@ package struct BlocklistPlan: Sendable {
     /// The steps in groups that fit into a transaction. A group fails if somebody has changed one of its rules.
     var batches: [[Transaction.Step]] {
         let space = FederationSpaces.rules
-        return changes.batches(of: 400).map { batch in
-            batch.flatMap { old, new -> [Transaction.Step] in
-                let check: Transaction.Step =
-                    old.map { .take(space: space, .init(exactly: $0.fields)) }
-                    ?? .absent(space: space, .init(FederationAdmin.template(for: new?.host ?? "")))
-                return new.map { [check, .write($0.fields, to: space)] } ?? [check]
-            }
-        }
+        return changes.map { old, new -> [Transaction.Step] in
+            let check: Transaction.Step =
+                old.map { .take(space: space, .init(exactly: $0.fields)) }
+                ?? .absent(space: space, .init(FederationAdmin.template(for: new?.host ?? "")))
+            return new.map { [check, .write($0.fields, to: space)] } ?? [check]
+        }.joined(upTo: 800)
     }
 }

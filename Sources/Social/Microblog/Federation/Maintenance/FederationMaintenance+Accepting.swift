@@ -8,37 +8,47 @@ extension FederationMaintenance {
 
     /// Sends an `Accept` to waiting remote followers, because the local user now accepts everybody.
     func acceptWaitingFollowers() async throws {
-        for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
-            guard record.isWellFormed, let start = record[.after].id else { continue }
-            let known = Transaction.TemplateExpression(record.template)
-            let template = FactKind.follow.template(about: .name(record.by))
-            // Later follows were accepted at once.
-            let page = Page(limit: Self.acceptedAtOnce, after: TupleID(start), before: TupleID(id))
-            let (follows, next, _) = try await server.readAll(
-                template, from: BlogSpaces.relations, page: page, consistency: .local)
-            var steps: [Transaction.Step] = []
-            if let next {
-                let rest = PersonalRecord(record.kind, by: record.by, [.id(next.rawValue)])
-                steps.append(.replace(.guard, with: rest.fields))
+        // Each member gets one turn, in random order, so that nobody waits behind another one's records.
+        let byOwner = Dictionary(grouping: index.read(\.requests.accepting), by: \.value.by).values
+        for (id, record) in byOwner.shuffled().prefix(10).compactMap({ $0.min { $0.key < $1.key } }) {
+            try await log.leftOut.skipIfRefused(record.kind.rawValue, of: record.by, id: TupleID(id), from: .job) {
+                try await acceptFollowers(by: record, id)
             }
-            for follow in follows {
-                guard let follower = OwnedLayout.owner(of: follow), follower.isRemote,
-                    // A limited actor still waits.
-                    !index.read({ $0.hasAsked(follower, toFollow: record.by) })
-                else { continue }
-                let link = RemoteFollow.template(of: record.by.text, by: follower.text)
-                let stored = try await server.read(
-                    link, from: FederationSpaces.people, timeout: .none, consistency: .local)
-                var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
-                accept.to = [follower.text]
-                accept.uri = stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id
-                steps.append(accept.step())
-            }
-            // If another server was first, the guard finds nothing.
-            try await database.commitIfMatched(
-                BlogTransaction(
-                    if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
-                    federating: .nothing))
         }
+    }
+
+    private func acceptFollowers(by record: PersonalRecord, _ id: UInt64) async throws {
+        guard record.isWellFormed, let start = record[.after].id else {
+            return log.leftOut.report(record.fields, in: record.kind.space, id: TupleID(id), from: .job)
+        }
+        let known = Transaction.TemplateExpression(record.template)
+        let template = FactKind.follow.template(about: .name(record.by))
+        // Later follows were accepted at once.
+        let page = Page(limit: Self.acceptedAtOnce, after: TupleID(start), before: TupleID(id))
+        let (follows, next, _) = try await server.readAll(
+            template, from: BlogSpaces.relations, page: page, consistency: .local)
+        var steps: [Transaction.Step] = []
+        if let next {
+            let rest = PersonalRecord(record.kind, by: record.by, [.id(next.rawValue)])
+            steps.append(.replace(.guard, with: rest.fields))
+        }
+        for follow in follows {
+            guard let follower = OwnedLayout.owner(of: follow), follower.isRemote,
+                // A limited actor still waits.
+                !index.read({ $0.hasAsked(follower, toFollow: record.by) })
+            else { continue }
+            let link = RemoteFollow.template(of: record.by.text, by: follower.text)
+            let stored = try await server.read(
+                link, from: FederationSpaces.people, timeout: .none, consistency: .local)
+            var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
+            accept.to = [follower.text]
+            accept.uri = stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id
+            steps.append(accept.step())
+        }
+        // If another server was first, the guard finds nothing.
+        try await database.commitIfMatched(
+            BlogTransaction(
+                if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
+                federating: .nothing))
     }
 }

@@ -20,7 +20,7 @@ extension FederationMaintenance {
             var tuples = index.read { state in
                 posts.compactMap { state.limited[$0].map { (TupleID($0.tuple), BlogSpaces.limited) } }
             }
-            for post in posts { tuples += try await database.facts(about: post).map { ($0.stored.id, $0.space) } }
+            for post in posts { tuples += try await database.facts(about: post).map { ($0.id, $0.space) } }
             try await removeLeases(of: tuples)
             last = newest
         }

@@ -34,7 +34,9 @@ extension FederationMaintenance {
                 .absent(space: BlogSpaces.own, .init(FactKind.mute.template(about: .name(name)))),
                 .take(space: FederationSpaces.people, .init(RemotePerson.template(name: name.text))),
             ]
-            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
+                try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            }
         }
     }
 

@@ -31,10 +31,9 @@ extension FederationMaintenance {
         let largest = plan.totals.held.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(10)
         federation.memory.quotaHolders.withLock { $0 = largest.map { ($0.key, $0.value) } }
         try await report(plan.totals.overQuota, at: now)
-        for batch in plan.doomed.sorted(by: { $0.key < $1.key }).batches(of: 32) {
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for (post, fingerprint) in batch { group.addTask { try await delete(post, fingerprint) } }
-                try await group.waitForAll()
+        try await plan.doomed.sorted { $0.key < $1.key }.forEachConcurrently { post, fingerprint in
+            try await log.leftOut.skipIfRefused("remote post", of: nil, id: TupleID(post), from: .job) {
+                try await delete(post, fingerprint)
             }
         }
         for name in plan.totals.usersOverQuota.keys {
@@ -64,7 +63,7 @@ extension FederationMaintenance {
     private func delete(_ id: UInt64, _ fingerprint: UInt64) async throws {
         let facts = try await database.facts(about: id)
         try await database.confirmView()
-        let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap { OwnedLayout.owner(of: $0.stored) }
+        let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap(\.owner)
         let post = index.read { state in
             (state.retention(of: id, chosenBy: readers)?.post).flatMap {
                 state.ledger.fingerprint(of: $0) == fingerprint ? $0 : nil

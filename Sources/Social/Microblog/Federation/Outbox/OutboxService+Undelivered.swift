@@ -16,7 +16,7 @@ extension OutboxService {
             for: AccountName(entry.person))
         await log.attempt(to: "withdraw the notice of an undelivered post") {
             try await database.take(
-                database.readAll(record.template, from: record.kind.space).map { (record.kind.space, $0) })
+                database.readAll(record.template, from: record.kind.space).map { .init($0, in: record.kind.space) })
         }
     }
 

@@ -18,7 +18,9 @@ extension DecisionService {
             ])
             transaction.end([decision], at: now)
             try await reactivate(after: decision, in: &transaction)
-            try await database.commitUnlessChanged(transaction)
+            try await log.leftOut.skipIfRefused("decision", of: decision.name, from: .job) {
+                try await database.commitUnlessChanged(transaction)
+            }
         }
     }
 
@@ -32,7 +34,9 @@ extension DecisionService {
             for (position, decision) in ranked.enumerated() {
                 let expiry = (decision.ended ?? clock.time(of: decision.id)) + Limits.leaseMilliseconds
                 guard position >= BlogLimits.decisionsPerAccount || expiry <= permit.time else { continue }
-                try await database.commitUnlessChanged(BlogTransaction([decision.removal]))
+                try await log.leftOut.skipIfRefused("decision", of: decision.name, from: .job) {
+                    try await database.commitUnlessChanged(BlogTransaction([decision.removal]))
+                }
             }
         }
     }

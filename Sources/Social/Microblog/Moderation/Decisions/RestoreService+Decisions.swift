@@ -3,7 +3,7 @@ import TupleSpace
 extension RestoreService {
     /// Repeats the decisions and appeals from after the backup. Otherwise, limits would be lost, and a timed
     /// suspension would come back without its end. The accounts must be suspended again before this.
-    func repeatDecisions(of later: LatestState) async throws {
+    func repeatDecisions(of later: LatestState, _ writer: RestoreWriter) async throws {
         let known = Dictionary(try await database.decisions(about: nil).map { ($0.id, $0) }) { first, _ in first }
         let decisions = later.decisions.compactMap { Decision(StoredTuple(id: TupleID(0), tuple: Tuple($0))) }
         for decision in decisions where known[decision.id]?.fields != decision.fields {
@@ -19,7 +19,9 @@ extension RestoreService {
             } else {
                 transaction.add(decision.written)
             }
-            try await database.commitUnlessChanged(transaction)
+            try await writer.write("decision", of: decision.name) {
+                try await database.commitUnlessChanged(transaction)
+            }
         }
     }
 }
