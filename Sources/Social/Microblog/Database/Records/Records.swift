@@ -130,7 +130,7 @@ package enum Records {
     /// The declaration that limits a tuple; nil for an unknown kind. In `own` and `relations` the tag decides, as it does for `Fact`.
     static func shape(of fields: [Value], in space: String) -> RecordShape? {
         guard ownedSpaces.contains(space) else { return bySpace[space]?.first { $0.matches(fields) } }
-        return (3...5).contains(fields.count) ? ownedByTag[fields[0].text]?.first : nil
+        return (3...5).contains(fields.count) ? ownedByTag[fields.first?.text]?.first : nil
     }
 
     /// Whether a tuple is larger than its kind may be. For a small tuple, this looks nothing up.
