@@ -23,6 +23,8 @@ public enum Limits {
     public static let timeoutMilliseconds: UInt64 = 30 * 86_400_000
     public static let idempotencyKeyBytes = 255
     public static let idempotencyKeys = 100_000
+    /// The keys that a user may have although they have no memory left.
+    public static let idempotencyKeysBeyondShare = 1_000
     public static let idempotencyLifetimeMilliseconds: UInt64 = 3_600_000
     public static let eventRingEvents = 65_536
     public static let eventRingBytes = 32 << 20

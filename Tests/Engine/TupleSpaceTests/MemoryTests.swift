@@ -44,6 +44,18 @@ struct MemoryTests {
         #expect(test.send(.write(space: "s", tuple: Tuple([Self.text])), as: Credential.serverName)?.failure == nil)
     }
 
+    @Test(
+        "Idempotency keys with empty replies leave room for others",
+        arguments: [FeatureLevels.disk, FeatureLevels.payers])
+    func emptyReplies(level: UInt32) {
+        var test = test()
+        test.harness.apply(0, 0, .raiseLevel(level))
+        for number in 0..<3_500 {
+            test.send(.keyed(key: "\(number)", digest: [], .take(.any)), as: "mallory", below: test.sequence)
+        }
+        #expect((fill(&test, as: "ann").count > 10) == (level == FeatureLevels.payers))
+    }
+
     @Test("Without accounts there is one limit for all, and none while older programs may be there")
     func withoutAccounts() {
         var test = test(hasAccounts: false)

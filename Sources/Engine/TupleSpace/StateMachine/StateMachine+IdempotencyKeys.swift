@@ -31,10 +31,20 @@ extension StateMachine {
             for: command.who.charged, having: keys.shares[CallerCounts.key(command.who.charged.name)], of: keys.count,
             limit: Limits.idempotencyKeys, .idempotencyFull)
         if let full { return .failed(full) }
-        if replyAddsMemory(operation), let failure = refusalToKeepReply(for: command.who) { return .failed(failure) }
+        if replyAddsMemory(operation) || hasManyKeys(command.who.charged),
+            let failure = refusalToKeepReply(for: command.who)
+        {
+            return .failed(failure)
+        }
         let outcome = perform(operation, command, slot: slot, key: (keyed.key, keyed.digest), into: &applied)
         keep(outcome, caller: holder, key: (keyed.key, keyed.digest))
         return outcome
+    }
+
+    /// Even keys with empty replies can fill a small memory.
+    private func hasManyKeys(_ caller: Caller) -> Bool {
+        rights.hasPolicies && featureLevel >= FeatureLevels.payers && !caller.looksAfterTheCluster
+            && keys.shares[CallerCounts.key(caller.name)] >= Limits.idempotencyKeysBeyondShare
     }
 
     /// Remembers an outcome under a key, unless it is a failure or still pending.
