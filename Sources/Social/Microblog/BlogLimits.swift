@@ -169,6 +169,15 @@ package enum BlogLimits {
     static let postponedPushesPerPerson = 1_000
     /// The time within which an application must exchange its code for a token.
     package static let codeMilliseconds: UInt64 = 600_000
+    /// The browsers in which one person is signed in. They may have as many apps, and as many keys.
+    package static let sessionsPerKind = 1_000
+    /// The sessions of each kind, and the log entries of each kind, that a person may have although their share of the memory is full.
+    package static let recordsBeyondShare = 100
+    /// The codes of one person that no application has exchanged yet.
+    package static let openCodes = 100
+    package static let applicationNameBytes = 800
+    /// More than twice the length of all scopes that exist.
+    package static let scopeBytes = 2_000
 
     // MARK: - Disks
 

@@ -63,17 +63,50 @@ struct DeletingTests {
         }
     }
 
+    @Test("keep their likes and edits if release 0.3.0 deleted them, and this one restores them")
+    func leasedFacts() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob, server) = (test.microblog, try await test.signIn("bob"), test.raw(BlogSpaces.server))
+            let post = try await post(test, as: bob)
+            try await blog.posts.delete(post, canUndo: true, as: bob)
+            try await blog.database.takeAll(PostRemains.layout.template(), BlogSpaces.settings)
+            for (template, space) in OwnedLayout.templates(about: post) {
+                for fact in try await blog.database.readAll(template, from: space) {
+                    _ = try await server.renew(fact.id, in: space, lease: .milliseconds(450_000))
+                }
+            }
+            let before = try await facts(about: post, test)
+            try await blog.posts.restore(post, as: bob)
+            await test.store.pass(milliseconds: 450_000)
+            #expect(try await facts(about: post, test) == before)
+        }
+    }
+
+    @Test("leave nothing behind if their author's account is deleted during the time to undo")
+    func leavingAuthor() async throws {
+        try await TestMicroblog.use { test in
+            let bob = try await test.signIn("bob")
+            let post = try await post(test, as: bob)
+            try await test.microblog.posts.delete(post, canUndo: true, as: bob)
+            try await test.microblog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
+            #expect(try await facts(about: post, test) == 0)
+        }
+    }
+
     @Test("are removed with all related records, at once or when the time to undo ends", arguments: [true, false])
     func expiry(canUndo: Bool) async throws {
         try await TestMicroblog.use { test in
             let bob = try await test.signIn("bob")
             let post = try await post(test, as: bob)
             #expect(try await facts(about: post, test) > 4)
-            var settings = Microblog.Settings()
-            settings.undoMilliseconds = 20
-            let blog = Microblog(store: test.store, settings: settings)
-            try await test.following(blog) { try await blog.posts.delete(post, canUndo: canUndo, as: bob) }
-            if canUndo { try await eventually("it is over") { try await facts(about: post, test) == 0 } }
+            let blog = test.microblog
+            try await blog.posts.delete(post, canUndo: canUndo, as: bob)
+            if canUndo {
+                await test.store.pass(milliseconds: blog.posts.undoMilliseconds)
+                let permit = try await blog.database.permit()
+                let seen = try await blog.posts.cleanUp.finishInterrupted(among: [], permit)
+                _ = try await blog.posts.cleanUp.finishInterrupted(among: seen, permit)
+            }
             #expect(try await facts(about: post, test) == 0)
             await expectProblem(.notFound) { try await test.microblog.posts.restore(post, as: bob) }
         }

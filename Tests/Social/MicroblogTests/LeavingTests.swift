@@ -148,6 +148,36 @@ struct LeavingTests {
         }
     }
 
+    @Test(
+        "take their delayed and reserved tuples with them, and tuples of unknown kinds",
+        arguments: [10, FeatureLevels.highest])
+    func hiddenTuples(level: UInt32) async throws {
+        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
+            let (blog, bob, server) = (test.microblog, try await test.signIn("bob"), test.raw(BlogSpaces.server))
+            let posts = Timeline.everyone.template
+            _ = try await blog.posts.post(.init(message: "reserved"), as: bob)
+            _ = try await test.raw("bob").perform(
+                .reserve(space: BlogSpaces.posts, template: posts, timeout: .none, reservationMilliseconds: 600_000),
+                key: nil)
+            _ = try await test.raw("bob").write(Tuple([.string("mine"), .name("bob")]), to: BlogSpaces.own, key: nil)
+            for name in ["bob", "carol"] {
+                let fields: [Value] = [.string(name), .string("tea"), .string("later")]
+                let step = Transaction.Step.writeHidden(
+                    space: BlogSpaces.posts, .init(fields), lease: .forever, until: .after(milliseconds: 600_000))
+                _ = try await test.raw(name).run(Transaction([.init(.always, [step])]))
+            }
+            try await blog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
+            await test.store.pass(milliseconds: 600_000)
+            // Beside servers of release 0.3.0, the posts appear until the job's next round.
+            if level == 10 { try await blog.accounts.finishDeletion(of: bob.account) }
+            #expect(
+                try await blog.database.readAll(posts, from: BlogSpaces.posts).map(\.tuple) == [
+                    Tuple(["carol", "tea", "later"].map(Value.string))
+                ])
+            #expect(try await server.count(Template([.any, .any]), in: BlogSpaces.own, consistency: .local).count == 0)
+        }
+    }
+
     @Test("are cleaned up later if the deletion was interrupted, or an earlier release left data")
     func halfway() async throws {
         try await TestMicroblog.use { test in

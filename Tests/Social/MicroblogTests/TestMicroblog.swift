@@ -16,13 +16,15 @@ struct TestMicroblog {
     /// - Parameters:
     ///   - clock: nil: this machine's.
     ///   - memoryLimit: bytes, for a store with this machine's clock; 0 for no limit.
+    ///   - diskLimit: the same for posts.
     ///   - level: the feature level of such a store.
     init(
-        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, level: UInt32 = 0,
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0, level: UInt32 = 0,
         _ configure: (inout Microblog.Settings) -> Void = { _ in }
     ) {
         var machine = StateMachine()
         machine.memoryLimit = memoryLimit
+        machine.diskLimit = diskLimit
         machine.featureLevel = level
         store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore(holding: machine)
         var settings = Microblog.Settings()
@@ -37,11 +39,11 @@ struct TestMicroblog {
 
     /// Gives the body the microblog with alice, an admin, and bob, carol and mallory, who are users.
     static func use(
-        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, level: UInt32 = 0,
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0, level: UInt32 = 0,
         _ configure: (inout Microblog.Settings) -> Void = { _ in },
         _ body: (TestMicroblog) async throws -> Void
     ) async throws {
-        let test = TestMicroblog(clock: clock, memoryLimit: memoryLimit, level: level, configure)
+        let test = TestMicroblog(clock: clock, memoryLimit: memoryLimit, diskLimit: diskLimit, level: level, configure)
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
         try await eventually("the index is there") { test.microblog.index.isServing }

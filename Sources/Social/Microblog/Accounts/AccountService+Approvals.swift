@@ -27,7 +27,8 @@ extension AccountService {
             reason: try ModerationText.checked(applicant.reason, upTo: BlogLimits.signUpReasonLength))
         applicant.session = app.map {
             SessionRecord(
-                digest: secret.digest, name: name, kind: .application, application: String($0.name.prefix(200)),
+                digest: secret.digest, name: name, kind: .application,
+                application: SessionRecord.shortened(application: $0.name),
                 scopes: $0.scopes, origin: "")
         }
         try await checkQueue(for: name)

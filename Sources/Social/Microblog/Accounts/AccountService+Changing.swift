@@ -45,6 +45,7 @@ extension AccountService {
         if account.name == user.name {
             guard user.role >= role, account.role >= role else { throw BlogError.needs(role) }
             transaction = BlogTransaction(for: user)
+            if changed.standing == .deleted { transaction.payer = nil }
         } else {
             transaction = try BlogTransaction(for: user, atLeast: role)
         }

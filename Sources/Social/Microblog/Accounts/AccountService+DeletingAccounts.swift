@@ -57,7 +57,7 @@ extension AccountService {
                 account.profile = Profile()
                 return .auditEntry("delete account", admin.name, account.name)
             }
-            try await sessions.endSessions(of: account.name)
+            try await shutOut(account.name)
             deleted.append(account.name)
         }
         for name in deleted where ContinuousClock.now < end { try await forget(name) }
@@ -86,7 +86,7 @@ extension AccountService {
         guard try await database.commitIfMatched(transaction) != nil else {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
-        try await sessions.endSessions(of: account.name)
+        try await shutOut(account.name)
         return deleted
     }
 
@@ -100,6 +100,13 @@ extension AccountService {
 
     /// Finishes a deletion that another server or an earlier program left incomplete.
     func finishDeletion(of account: Account, _: JobPermit) async throws {
+        // Each start examines all deleted accounts. Hidden tuples are in memory, so most accounts need no command.
+        if try await server.memory(of: [account.name.text]).users != [0] {
+            try await dropHiddenTuples(of: account.name)
+        }
+        // A delayed post may have appeared while an earlier release was running.
+        let posts = try await server.count(
+            Timeline.user(account.name).template, in: BlogSpaces.posts, consistency: .local)
         let password = try await server.read(
             SessionService.credential(of: account.name), from: BlogSpaces.credentials, timeout: .none,
             consistency: .local)
@@ -108,7 +115,7 @@ extension AccountService {
             let records = state.person(account.name)?.records ?? [:]
             return state.isWanted(account.name) || records.values.contains { !$0.isEmpty }
         }
-        guard password.tuple != nil || isNamed || account.profile != Profile() else { return }
+        guard password.tuple != nil || isNamed || posts.count > 0 || account.profile != Profile() else { return }
         try await forget(account.name)
         var blank = account
         blank.profile = Profile()
@@ -120,9 +127,19 @@ extension AccountService {
                 federating: .nothing))
     }
 
+    /// Makes sure that no more tuples appear in an account's name. Its last wills and waiting transactions are void without its tokens.
+    private func shutOut(_ name: AccountName) async throws {
+        try await sessions.endSessions(of: name)
+        try await dropHiddenTuples(of: name)
+    }
+
+    private func dropHiddenTuples(of name: AccountName) async throws {
+        if database.offers(.droppingHiddenTuples) { _ = try await admin.dropHidden(of: name.text) }
+    }
+
     /// Carries out the `DeletionRule` of every kind of record. This may run repeatedly, and at several servers at once.
     private func forget(_ name: AccountName) async throws {
-        try await sessions.endSessions(of: name)
+        try await shutOut(name)
         // Until the site federates, the spaces of federation may belong to programs.
         let federates = index.read { $0.federation.setting != nil }
         let shapes = Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
@@ -131,7 +148,7 @@ extension AccountService {
         }
         // The password goes last. While it exists, `finishDeletion` knows that the deletion is incomplete.
         let password = SessionService.credential(of: name)
-        let removals = shapes.flatMap { $0.removals(of: name) } + OwnedLayout.templates(ownedBy: name)
+        let removals = shapes.flatMap { $0.removals(of: name) } + OwnedLayout.templates(ofAnyLengthOwnedBy: name)
         for (template, space) in removals where template != password {
             // Most kinds have no tuple, and a local count costs the cluster nothing. This server has applied the end of the sessions.
             guard try await server.count(template, in: space, consistency: .local).count > 0 else { continue }

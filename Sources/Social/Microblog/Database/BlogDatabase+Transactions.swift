@@ -33,9 +33,30 @@ extension BlogDatabase {
     func submit(
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws(Failure) -> BlogTransaction.Receipt? {
+        do { return try await send(transaction, key: key) } catch {
+            guard key == nil, Self.mayRunFree(transaction, after: error) else { throw error }
+            var free = transaction.free
+            free.add(contentsOf: try await steps(toBoundAuditEntriesOf: transaction))
+            return try await send(free, key: nil)
+        }
+    }
+
+    private static func mayRunFree(_ transaction: BlogTransaction, after failure: Failure) -> Bool {
+        let isPaid = transaction.payer != nil || transaction.credential != .user(BlogSpaces.server)
+        switch failure.code {
+        case .limitReached: return isPaid && (transaction.isEssential || transaction.onlyRemoves)
+        // A flood with a stolen key must not keep its owner from changing the password.
+        case .busy: return transaction.payer != nil && transaction.isEssential
+        default: return false
+        }
+    }
+
+    private func send(
+        _ transaction: BlogTransaction, key: IdempotencyKey?
+    ) async throws(Failure) -> BlogTransaction.Receipt? {
         let steps = try await transaction.steps + outboxSteps(for: transaction)
         try Records.checkSizes(of: steps)
-        let store = store.acting(as: transaction.credential)
+        let store = transaction.payer.map(server(chargingTo:)) ?? store.acting(as: transaction.credential)
         let whole = Transaction([.init(transaction.guarded, steps)])
         // A task-local value cannot pass a typed error on, so the error travels as a result.
         let outcome = await LocalAction.$current.withValue(transaction.action) {

@@ -35,6 +35,16 @@ package final class BlogDatabase: Sendable {
     /// The tuplespace with the rights of an operator, who may set policies and register tokens.
     var admin: any TupleStore { store.acting(as: .operator) }
 
+    /// The tuplespace with the rights of a server, and with a user's shares once all servers support that.
+    func server(chargingTo payer: AccountName) -> any TupleStore {
+        offers(.chargedWrites) ? store.acting(as: .server(chargingTo: payer.text)) : server
+    }
+
+    /// Whether a user's share of the memory has room left, as far as this server knows.
+    func hasMemory(for name: AccountName) async throws -> Bool {
+        try await server.memory(of: [name.text]).refusal(to: 0) == nil
+    }
+
     // MARK: - The cluster's own secret
 
     private static let secret = ClusterSecret.layout.template(last: .bytes)

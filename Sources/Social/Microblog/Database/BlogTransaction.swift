@@ -40,6 +40,11 @@ struct BlogTransaction: Sendable {
     private(set) var credential = Credential.user(BlogSpaces.server)
     /// The user who acts; nil for the server or an operator.
     private(set) var user: AccountName?
+    /// The user whose shares pay for a transaction with the server's rights; nil for the site's own work, and for that of its staff.
+    var payer: AccountName?
+    /// Set this if a full share must not prevent the transaction, such as a sign-in. Apart from log entries, it must then add only a bounded
+    /// number of tuples, however often the user repeats it.
+    var isEssential = false
     let guarded: Transaction.Guard
     private(set) var steps: [Transaction.Step]
     /// Must be set if the steps change posts, relations or accounts: see `federate`.
@@ -62,9 +67,10 @@ struct BlogTransaction: Sendable {
     ) {
         self.init(for: user, authorizedBy: guarded, steps, federating: action)
         credential = .user(user.name.text)
+        payer = nil
     }
 
-    /// A transaction with the server's rights, on behalf of a user. It runs only while the user is signed in.
+    /// A transaction with the server's rights, on behalf of a user, who pays for it. It runs only while the user is signed in.
     /// - Parameter guarded: replaces the check of the session.
     init(
         for user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
@@ -72,6 +78,7 @@ struct BlogTransaction: Sendable {
     ) {
         self.init(if: guarded ?? BlogDatabase.isSignedIn(user), steps, federating: action)
         self.user = user.name
+        payer = user.name
     }
 
     /// Like `init(for:)`, but a first step also checks that the account is still active and has the role.
@@ -84,6 +91,7 @@ struct BlogTransaction: Sendable {
         let account = Account.template(of: user.account, as: role > .user ? user.account.role : nil)
         let check = Transaction.Step.read(space: BlogSpaces.accounts, .init(account))
         self.init(for: user, authorizedBy: guarded, [check] + steps, federating: action)
+        if role > .user { payer = nil }
     }
 
     /// A transaction for a user with the role, or for an operator.
@@ -94,6 +102,40 @@ struct BlogTransaction: Sendable {
         case .user(let user): self = try BlogTransaction(for: user, atLeast: role, steps)
         case .operator: self = BlogTransaction(steps)
         }
+    }
+
+    /// The same transaction with a `payer`, for a user who need not be signed in.
+    func charged(to name: AccountName?) -> Self {
+        var copy = self
+        copy.payer = name
+        return copy
+    }
+
+    /// The same transaction with `isEssential`.
+    var essential: Self {
+        var copy = self
+        copy.isEssential = true
+        return copy
+    }
+
+    /// The same transaction in the server's own name, for which nobody pays.
+    var free: Self {
+        var copy = charged(to: nil)
+        copy.credential = .user(BlogSpaces.server)
+        return copy
+    }
+
+    /// Whether the steps surely remove a tuple, and write none. The transaction may still need memory for an outbox entry.
+    var onlyRemoves: Bool {
+        var takes = false
+        for step in steps {
+            switch step {
+            case .write, .writeHidden, .replace: return false
+            case .take: takes = true
+            case .takeIfAny, .read, .absent: continue
+            }
+        }
+        return takes
     }
 
     @discardableResult

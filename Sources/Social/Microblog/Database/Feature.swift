@@ -12,6 +12,7 @@ package enum Feature: Sendable {
         siteLook, spamRules, verifiedLinks, video
     case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
         rightsInLatestState, sealedPushTokens, secretVersions
+    case chargedWrites, droppingHiddenTuples
     case logIndexInLatestState
 
     var level: UInt32 {
@@ -27,6 +28,7 @@ package enum Feature: Sendable {
         case .filesInThreads, .followersOnlyNotice, .mailPlaceholders, .maskedFormSecrets, .publicRuleDetails,
             .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
             10
+        case .chargedWrites, .droppingHiddenTuples: 11
         case .logIndexInLatestState: 11
         }
     }

@@ -61,8 +61,10 @@ struct IrreversibleJobs: BlogService {
         await runner.run("finish the deletion of accounts", every: .seconds(30), if: isDue) { permit in
             for account in blog.accounts.deletedAccounts(except: finished) {
                 await log.attempt(to: "finish the deletion of an account") {
+                    // Until all servers are upgraded, the account's delayed tuples can still appear.
+                    let isFinal = database.offers(.droppingHiddenTuples)
                     try await blog.accounts.finishDeletion(of: account, permit)
-                    finished.insert(account.id)
+                    if isFinal { finished.insert(account.id) }
                 }
             }
         }

@@ -124,7 +124,7 @@ package struct MailboxService: BlogService {
 
     private func commit(_ steps: [Transaction.Step], by who: Administrator) async throws {
         do {
-            try await database.commit(BlogTransaction(by: who, atLeast: .user, steps))
+            try await database.commit(BlogTransaction(by: who, atLeast: .user, steps).essential)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

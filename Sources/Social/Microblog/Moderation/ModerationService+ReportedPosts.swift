@@ -24,7 +24,7 @@ extension ModerationService {
                         [
                             .absent(space: BlogSpaces.reports, .init(same)),
                             .write(copy.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)),
-                        ]))
+                        ]).charged(to: reporter.isRemote ? nil : reporter))
             } catch let failure as Failure where failure.code == .statementFailed {
                 // The same report was sent twice at once.
             }

@@ -28,7 +28,8 @@ extension PictureService {
         var record = found.record
         body(&record)
         let content = record.files?.value ?? found.content
-        let result = try await server.replace(id, in: BlogSpaces.media, with: Tuple(record.fields(content)))
+        let result = try await database.server(chargingTo: user.name).replace(
+            id, in: BlogSpaces.media, with: Tuple(record.fields(content)))
         guard let result else { throw Self.noPicture }
         await index.wait(for: result.position)
         return record

@@ -1,13 +1,25 @@
 import TupleSpace
 
 /// Says that a deleted post's earlier versions, likes and pictures may still be stored. They can be too many for the deletion's transaction, which
-/// writes this record instead.
+/// writes this record instead. It stays while the deletion can be undone.
 struct PostRemains: Sendable {
     enum Column: CaseIterable { case post, author, pictures }
-    static let layout = RecordLayout<Column>(
+    static let layout: RecordLayout<Column> = RecordLayout<Column>(
         "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
-        onAccountDeletion: .remove(whereNamedIn: [.author]),
+        onAccountDeletion: withFacts,
         afterRestore: .fromBackup)
+
+    private static let withFacts = DeletionRule<Column>.custom("goes with `author`, as do the tuples about its post") {
+        name, accounts in
+        let own = layout.template([.author: .name(name)])
+        for remains in try await accounts.database.readAll(own, from: BlogSpaces.settings).compactMap(PostRemains.init)
+        {
+            for (template, space) in OwnedLayout.templates(about: remains.post) {
+                try await accounts.database.takeAll(template, space)
+            }
+        }
+        try await accounts.database.takeAll(own, BlogSpaces.settings)
+    }
 
     let post: TupleID
     let author: AccountName
@@ -19,9 +31,8 @@ struct PostRemains: Sendable {
     }
 
     var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
-    var removal: Transaction.Step {
-        .takeIfAny(space: BlogSpaces.settings, .init(Self.layout.template([.post: .id(post.rawValue)])))
-    }
+    var template: Template { Self.layout.template([.post: .id(post.rawValue)]) }
+    var removal: Transaction.Step { .takeIfAny(space: BlogSpaces.settings, .init(template)) }
 }
 
 extension PostRemains {
@@ -33,25 +44,30 @@ extension PostRemains {
     }
 }
 
-/// Removes the remains of deleted posts. The server that deletes a post does this at once. If it stops or fails, any server finishes the work.
+/// Removes the remains of deleted posts. The server that deletes a post does this at once. If it stops or fails, or if the deletion
+/// can be undone, any server finishes the work later.
 struct PostCleanUp: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
 
     /// Safe to repeat. The record goes last.
     /// - Parameters:
-    ///   - factsStay: the milliseconds for which likes, replies and edits stay; nil to remove them now.
-    ///   - picturesStay: the same for pictures; nil for the time that any unused picture stays.
-    func finish(_ remains: PostRemains, factsStay: UInt64? = nil, picturesStay: UInt64? = nil) async throws {
+    ///   - canUndo: leaves likes, replies and edits to `finishInterrupted`. Leases would move them from the disk to the memory.
+    ///   - picturesStay: the milliseconds for which pictures stay; nil for the time that any unused picture stays.
+    func finish(_ remains: PostRemains, canUndo: Bool = false, picturesStay: UInt64? = nil) async throws {
         // A post that can be restored contains its details.
         try await remove(FactKind.details.template(about: .id(remains.post.rawValue)), BlogSpaces.relations)
-        if let factsStay {
-            try await renewFacts(about: remains.post, lease: .milliseconds(factsStay))
-        } else {
+        if !canUndo {
             for (template, space) in OwnedLayout.templates(about: remains.post) { try await remove(template, space) }
         }
         try await pictures.expire(remains.pictures, of: remains.post, by: remains.author, after: picturesStay)
-        try await database.submit(BlogTransaction([remains.removal]))
+        if !canUndo {
+            try await database.submit(BlogTransaction([remains.removal]))
+        } else if !remains.pictures.isEmpty {
+            // Otherwise the pictures' leases would begin again with the final clean-up.
+            let rest = PostRemains(post: remains.post, author: remains.author, pictures: [])
+            try await database.submit(BlogTransaction([remains.removal, rest.written]))
+        }
     }
 
     /// Most posts have no such tuples, and a local read costs the cluster nothing. This server has applied the deletion.
@@ -62,14 +78,23 @@ struct PostCleanUp: BlogService {
         try await database.takeAll(template, space)
     }
 
-    func renewFacts(about post: TupleID, lease: Timeout) async throws {
+    /// Keeps the remains of a post that is about to be restored. The record lets them go after all if that fails.
+    func keep(_ remains: PostRemains) async throws {
+        let records = try await server.count(remains.template, in: BlogSpaces.settings, consistency: .local).count
+        try await database.submit(BlogTransaction([remains.removal, remains.written]))
+        try await pictures.show(remains.pictures, by: remains.author)
+        // Release 0.3.0 writes no record, and gives the likes, replies and edits leases instead.
+        if records == 0 { try await removeLeases(ofFactsAbout: remains.post) }
+    }
+
+    private func removeLeases(ofFactsAbout post: TupleID) async throws {
         for (template, space) in OwnedLayout.templates(about: post) {
             var pages = PageReader(template, from: space, of: server, first: Page(limit: 100))
             while let tuples = try await pages.next() {
                 // Thousands may like a post, and the cluster handles concurrent requests in one batch.
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     for tuple in tuples {
-                        group.addTask { _ = try await server.renew(tuple.id, in: space, lease: lease) }
+                        group.addTask { _ = try await server.renew(tuple.id, in: space, lease: .forever) }
                     }
                     try await group.waitForAll()
                 }
@@ -77,7 +102,7 @@ struct PostCleanUp: BlogService {
         }
     }
 
-    // MARK: - After an interruption
+    // MARK: - After an interruption, or the time to undo
 
     func isPending() async -> Bool {
         // Until there are accounts, anybody can write such a record.

@@ -142,13 +142,16 @@ extension PostService {
     private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
         // The server writes limited posts for their authors.
         let isPlain = new.limited == nil
+        if !isPlain { try await checkRoom(of: user) }
         var transaction =
             try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
         guard let found = try await onlyOne(post) else {
             let action = LocalAction.edit(post.id, newVersion: nil)
             transaction.federate(action)
             try await database.commit(transaction)
-            try await replace(post, by: new, in: isPlain ? database.store.acting(as: .user(user.name.text)) : server)
+            let store =
+                isPlain ? database.store.acting(as: .user(user.name.text)) : database.server(chargingTo: user.name)
+            try await replace(post, by: new, in: store)
             return try await database.federateAgain(action, as: user)
         }
         if post.space == new.space {

@@ -5,9 +5,8 @@ import TupleSpace
 /// The deletion of posts. Somebody who deletes a post on a page can undo that for five minutes. Until then, a tuple that only servers read keeps the
 /// post. It expires by itself.
 extension PostService {
-    /// Likes, replies and edits stay a little longer than the deleted post, so that it is restored with all of them or
-    /// not at all.
-    private var whatIsSaidMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
+    /// Pictures stay a little longer than the deleted post, so that it is restored with all of them or not at all.
+    private var picturesMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
 
     var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
 
@@ -67,43 +66,49 @@ extension PostService {
         }
         let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
         let remains = PostRemains(post: id, author: post.user, pictures: details.images.map(\.id))
-        var isKept = false
-        if canUndo, await database.canUseLimited() {
-            isKept = true
-            steps.append(
-                .write(
-                    post.deleted(with: details, by: user.name), to: BlogSpaces.limited,
-                    lease: .milliseconds(undoMilliseconds)))
-        }
         let role: Account.Role = isOwn ? .user : .moderator
-        steps = checks + steps
-        do {
-            try await take(
-                post, as: user, atLeast: role, authorizedBy: guarded, canUndo: isKept, steps + [remains.written])
-        } catch let failure as Failure where failure.code == .limitReached {
-            // Deleting must work when there is no room even for the record.
-            try await take(post, as: user, atLeast: role, authorizedBy: guarded, canUndo: isKept, steps)
+        func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
+            let transaction = try BlogTransaction(
+                for: user, atLeast: role, authorizedBy: guarded, checks + steps + [copy].compactMap { $0 } + record,
+                federating: .delete(post.id, by: post.user, canUndo: copy != nil))
+            try await take(post, in: copy == nil ? transaction.essential : transaction)
         }
+        var isKept = false
+        let fields = post.deleted(with: details, by: user.name)
+        // Earlier releases let programs store posts whose copy would not fit into the transaction.
+        let mayCopy = canUndo && fields.encodedBytes <= Limits.statementBytes / 2
+        // The copy counts against its author's share, also if a moderator deletes the post.
+        if mayCopy, await database.canUseLimited(), try await database.hasMemory(for: post.user) {
+            let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .milliseconds(undoMilliseconds))
+            isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
+        }
+        // Deleting must work when there is no room for the copy, or even for the record.
+        if !isKept, try await !Self.fits({ try await remove([remains.written]) }) { try await remove([]) }
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
             _ = try await server.take(id, from: BlogSpaces.posts)
             try await database.takeAll(LimitedPost.template(called: id), BlogSpaces.limited)
         }
         await log.attempt(to: "finish the deletion of a post") {
-            let stay = isKept ? whatIsSaidMilliseconds : nil
+            let stay = isKept ? picturesMilliseconds : 0
             // Authors who delete a post to write it anew still need its pictures.
-            try await cleanUp.finish(remains, factsStay: stay, picturesStay: isOwn ? nil : stay ?? 0)
+            try await cleanUp.finish(remains, canUndo: isKept, picturesStay: isOwn ? nil : stay)
         }
         return post
     }
 
-    private func take(
-        _ post: Post, as user: SignedInUser, atLeast role: Account.Role, authorizedBy guarded: Transaction.Guard?,
-        canUndo: Bool, _ steps: [Transaction.Step]
-    ) async throws {
-        var transaction = try BlogTransaction(
-            for: user, atLeast: role, authorizedBy: guarded, steps,
-            federating: .delete(post.id, by: post.user, canUndo: canUndo))
+    /// - Returns: false if the write was refused for lack of room.
+    private static func fits(_ write: () async throws -> Void) async throws -> Bool {
+        do { try await write() } catch let failure as Failure
+            where failure.code == .limitReached
+        {
+            return false
+        }
+        return true
+    }
+
+    private func take(_ post: Post, in transaction: BlogTransaction) async throws {
+        var transaction = transaction
         guard let found = try await onlyOne(post) else {
             try await database.commit(transaction)
             let taken = try await server.take(post.tupleID, from: post.space)
@@ -134,13 +139,11 @@ extension PostService {
         ]
         if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
         if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
-        // Renew the pictures, likes and replies first. If the server crashes here, the user can try again.
+        // Keep the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
         let remains = PostRemains(post: id, author: author, pictures: images)
-        try await database.submit(BlogTransaction([remains.written]))
+        try await cleanUp.keep(remains)
         steps.append(remains.removal)
-        try await pictures.show(images, by: author)
-        try await cleanUp.renewFacts(about: id, lease: .forever)
         do {
             try await database.commit(
                 BlogTransaction(
@@ -151,7 +154,7 @@ extension PostService {
             // post.
             let there = try await server.read(
                 LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
-            if there.tuple == nil { try await cleanUp.finish(remains, factsStay: whatIsSaidMilliseconds) }
+            if there.tuple == nil { try await cleanUp.finish(remains, canUndo: true) }
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
         }

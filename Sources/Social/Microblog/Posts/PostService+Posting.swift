@@ -112,8 +112,9 @@ extension PostService {
         return index.read { $0.preferences(of: user.name).visibility }
     }
 
-    /// Checks the user's share of the room for posts. The state machine does not check it when a server writes a post for a user.
-    private func checkRoom(of user: SignedInUser) async throws {
+    /// Checks the user's share of the room for posts, as long as the state machine cannot do that for a server's writes.
+    func checkRoom(of user: SignedInUser) async throws {
+        guard !database.offers(.chargedWrites) else { return }
         let report = try await server.disk(of: [user.name.text])
         if let refusal = report.refusalOfPost(by: 0) { throw refusal }
     }

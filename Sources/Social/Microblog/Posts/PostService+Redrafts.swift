@@ -24,7 +24,8 @@ extension PostService {
                 [
                     .takeIfAny(space: BlogSpaces.settings, .init(exactly: mark)),
                     .write(mark, to: BlogSpaces.settings, lease: .milliseconds(Self.redraftMilliseconds)),
-                ]))
+                ]
+            ).essential)
     }
 
     /// Whether a draft from an app may be such a copy.

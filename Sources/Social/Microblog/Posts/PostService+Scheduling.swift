@@ -144,6 +144,11 @@ extension PostService {
             let kind = (error as? BlogError)?.kind
             if kind != .signedOut { log.record(error, failingTo: "publish a scheduled post") }
             guard kind != .signedOut else { return false }
+            if (error as? Failure)?.code == .limitReached {
+                // Other people's posts must not wait until this author has room.
+                index.change { $0.scheduledPosts.add(id.rawValue, at: now + 10_000) }
+                return false
+            }
             guard let reason = Self.reason(ofLasting: error) else { return true }
             if let later = index.read({ $0.scheduled(id.rawValue) }) {
                 await log.attempt(to: "hold a scheduled post") { try await hold(later) }

@@ -138,7 +138,7 @@ package struct FactorEnrolment: BlogService {
         let notice = await database.steps(toTell: user.name, of: .factorsChanged)
         do {
             try await database.commit(
-                BlogTransaction(for: user, atLeast: .user, steps + notice + factors.steps(at: clock.now)))
+                BlogTransaction(for: user, atLeast: .user, steps + notice + factors.steps(at: clock.now)).essential)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.expiredTicket }
     }
 }

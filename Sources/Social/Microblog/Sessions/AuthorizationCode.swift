@@ -4,7 +4,7 @@ import TupleSpace
 struct AuthorizationCode {
     enum Column: CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
     static let layout = RecordLayout<Column>(
-        "code", in: BlogSpaces.sessions, limits: .servers(.large, .passing),
+        "code", in: BlogSpaces.sessions, limits: .servers(.large, .atMost(BlogLimits.openCodes, per: "account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
 
     let user: AccountName

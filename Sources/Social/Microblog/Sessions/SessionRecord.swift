@@ -5,7 +5,8 @@ import TupleSpace
 package struct SessionRecord: Equatable, Sendable, Identifiable {
     enum Column: CaseIterable { case digest, user, kind, application, scopes, origin }
     static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.sessions, limits: .servers(.large, .share),
+        nil, in: BlogSpaces.sessions,
+        limits: .servers(.large, .atMost(BlogLimits.sessionsPerKind, per: "account and kind")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromLatestState)
 
     package enum Kind: String, Sendable {
@@ -63,6 +64,16 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         ])
     }
 
+    /// The beginning of the name that a browser or program gives itself: at most 200 characters, and `BlogLimits.applicationNameBytes`.
+    static func shortened(application name: String) -> String {
+        var bytes = 0
+        let scalars = name.unicodeScalars.prefix { scalar in
+            bytes += UTF8.width(scalar)
+            return bytes <= BlogLimits.applicationNameBytes
+        }
+        return String(String(scalars).prefix(200))
+    }
+
     var lease: Timeout { kind == .browser ? .milliseconds(Self.browserLifetimeMilliseconds) : .forever }
 }
 
@@ -111,6 +122,13 @@ package struct Scopes: Hashable, Sendable {
         return names.contains { name in
             scope.hasPrefix(name) && [nil, UInt8(ascii: ":")].contains(scope.utf8.dropFirst(name.utf8.count).first)
         } || isFollow && names.contains("follow")
+    }
+
+    /// Call this before storing scopes: apps may invent any number of them.
+    func checkSize() throws(BlogError) {
+        guard text.utf8.count <= BlogLimits.scopeBytes else {
+            throw BlogError(.invalid, "An app’s scopes have at most \(BlogLimits.scopeBytes) bytes.")
+        }
     }
 
     /// Whether the other scopes allow all of these.

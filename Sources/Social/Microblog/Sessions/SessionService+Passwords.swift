@@ -23,7 +23,8 @@ extension SessionService {
     func checkPassword(_ password: String, of name: AccountName, evenIfSuspended: Bool = false) async throws
         -> PasswordProof
     {
-        guard password.utf8.count <= PasswordRules.length.upperBound * 4 else { throw BlogError.wrongPassword }
+        // A password that is too long is refused as slowly as any other. Otherwise its time would tell it apart from `refusePassword`.
+        let password = password.utf8.count <= PasswordRules.length.upperBound * 4 ? password : Secret().text
         let found = try await server.read(
             Self.credential(of: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
@@ -38,6 +39,12 @@ extension SessionService {
         return PasswordProof(
             account: account, credential: Template(exactly: found),
             salt: PasswordRecord.layout.row(found)?[.salt].bytes ?? [])
+    }
+
+    /// Takes the same steps as the check of a wrong password, and throws the same error.
+    package func refusePassword(of name: AccountName) async throws {
+        _ = try await checkPassword(Secret().text, of: name)
+        throw BlogError.wrongPassword
     }
 
     /// Asks for an admin's password before something that cannot be undone, and logs the action.
@@ -65,7 +72,8 @@ extension SessionService {
         do {
             try await database.commit(
                 BlogTransaction(
-                    for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change)
+                    for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change
+                ).essential
             )
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
         return try await endSessions(of: user.name, but: user.session)

@@ -83,7 +83,8 @@ extension SessionService {
         let name = proof.account.name
         let steps = try await authorization(by: proof, code: code, for: .browser)
         do {
-            try await database.commit(BlogTransaction(steps + [.auditEntry("export data", name, name)]))
+            try await database.commit(
+                BlogTransaction(steps + [.auditEntry("export data", name, name)]).charged(to: name).essential)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
         return proof.account
     }

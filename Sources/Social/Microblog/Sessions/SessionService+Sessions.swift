@@ -84,11 +84,15 @@ extension SessionService {
         secret: Secret = Secret(), authorizedBy guarded: Transaction.Guard = .always,
         asking steps: [Transaction.Step] = []
     ) async throws -> NewSession {
+        try scopes.checkSize()
+        let replaced = try await SessionQuota(database: database).admit(kind, of: account.name)
         var record = SessionRecord(
-            digest: secret.digest, name: account.name, kind: kind, application: String(application.prefix(200)),
+            digest: secret.digest, name: account.name, kind: kind,
+            application: SessionRecord.shortened(application: application),
             scopes: scopes, origin: origin)
         let same = Account.template(of: account, as: account.role)
         var transaction = BlogTransaction(if: guarded, [.read(space: BlogSpaces.accounts, .init(same))] + steps)
+            .charged(to: account.name).essential
         transaction.add(.auditEntry("sign-in", account.name, kind.rawValue, record.application))
         let written = transaction.add(.write(record.fields, to: BlogSpaces.sessions, lease: record.lease))
         do {
@@ -97,6 +101,7 @@ extension SessionService {
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.notAllowed, "This account has just been changed. Sign in again.")
         }
+        if let replaced { await log.attempt(to: "sign out the oldest browser") { try await end(replaced) } }
         return NewSession(user: SignedInUser(account: account, session: record), secret: secret.text)
     }
 
@@ -122,10 +127,22 @@ extension SessionService {
 
     /// The user's sessions, newest first.
     package func sessions(of user: SignedInUser) async throws -> [SessionRecord] {
-        let template = SessionRecord.template(of: user.name)
-        return try await server.readAll(
-            template, from: BlogSpaces.sessions, page: Page(limit: Limits.pageTuples, order: .newest)
-        ).tuples.compactMap(SessionRecord.init)
+        var found: [StoredTuple] = []
+        // Many sessions of one kind must not hide the others.
+        for kind in [SessionRecord.Kind.browser, .application, .key] {
+            found += try await server.readAll(
+                SessionRecord.template(of: user.name, kind: kind), from: BlogSpaces.sessions,
+                page: Page(limit: BlogLimits.sessionsPerKind, order: .newest)
+            ).tuples
+        }
+        return found.sorted { $0.id > $1.id }.compactMap(SessionRecord.init)
+    }
+
+    /// The member who made a key; nil for a token that an operator has made.
+    package func owner(ofKey digest: TokenDigest) async throws -> AccountName? {
+        try await server.read(
+            SessionRecord.template(digest: digest), from: BlogSpaces.sessions, timeout: .none, consistency: .local
+        ).tuple.flatMap(SessionRecord.init)?.name
     }
 
     /// - Returns: false if the user has no such session.
@@ -217,16 +234,15 @@ extension SessionService {
     /// - Returns: the code that the application exchanges for a token: once, within ten minutes.
     package func grant(_ grant: ApplicationGrant, by user: SignedInUser) async throws -> String {
         if user.lacksSecondFactor { throw BlogError.staffNeedFactor }
+        try grant.scopes.checkSize()
+        let quota = SessionQuota(database: database)
+        // The user reads this refusal, but an app may not show the one that it gets for the code.
+        _ = try await quota.admit(.application, of: user.name)
         let code = Secret(prefix: "")
         let fields = AuthorizationCode(for: grant, by: user.name).fields(digest: code.digest)
-        try await database.commit(
-            BlogTransaction(
-                for: user, atLeast: .user,
-                [
-                    .write(
-                        fields, to: BlogSpaces.sessions,
-                        lease: .milliseconds(BlogLimits.codeMilliseconds))
-                ]))
+        var transaction = try await BlogTransaction(for: user, atLeast: .user, quota.steps(toAdmitCodeOf: user.name))
+        transaction.add(.write(fields, to: BlogSpaces.sessions, lease: .milliseconds(BlogLimits.codeMilliseconds)))
+        try await database.commit(transaction.essential)
         return code.text
     }
 

@@ -34,6 +34,15 @@ struct OwnedLayout: Sendable {
         }
     }
 
+    /// The same with every number of fields, because a member's programs may write any.
+    static func templates(ofAnyLengthOwnedBy name: AccountName) -> [(template: Template, space: String)] {
+        [BlogSpaces.relations, BlogSpaces.own].flatMap { space in
+            (0...Limits.fieldsPerTuple - 2).map {
+                (Template([.any, .literal(.name(name))] + Array(repeating: .any, count: $0)), space)
+            }
+        }
+    }
+
     /// Finds all tuples about a post: its likes, replies, edits, votes, bookmarks and pins, also of kinds that this release does not know.
     static func templates(about post: TupleID) -> [(template: Template, space: String)] {
         let id = Value.id(post.rawValue)

@@ -3,7 +3,7 @@ import TupleSpace
 
 extension DecisionService {
     package func appeal(_ id: TupleID, text: String, as user: SignedInUser) async throws {
-        try await appeal(decision(id, about: user.name), text, in: BlogTransaction(for: user, atLeast: .user))
+        try await appeal(decision(id, about: user.name), text, in: BlogTransaction(for: user, atLeast: .user).essential)
     }
 
     /// Appeals for a suspended person, who has no session.
