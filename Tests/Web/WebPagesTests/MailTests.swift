@@ -42,6 +42,27 @@ struct MailTests {
         }
     }
 
+    @Test(
+        "Wrong passwords do not show whose address was typed, and the address gives no further guesses",
+        arguments: [("bob@example.org", "bob", "alice"), ("bob", "bob@example.org", "other@example.org")])
+    func lockout(guessed: String, same: String, other: String) async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            func statuses(_ name: String) async throws -> [Int] {
+                var found: [Int] = []
+                for _ in 0..<6 {
+                    // The right password is refused, too.
+                    let fields = [("name", name), name == same ? password : ("password", "a wrong guess")]
+                    found.append(try await site.visitor.send("/login", fields).status)
+                }
+                return found
+            }
+            for name in [guessed, same, other] {
+                #expect(try await statuses(name) == [403, 403, 403, 403, 403, 429], "\(name)")
+            }
+        }
+    }
+
     @Test("Missed mentions are mailed once to those who ask, and one request stops that")
     func missedMentions() async throws {
         try await MailingSite.use { site in

@@ -2,16 +2,21 @@ import HTTPServer
 import HTTPMessages
 import Microblog
 import Semaphores
+import Sodium
 import TupleSpace
 
 /// Limits the guessing of passwords and second factors. It counts only wrong ones, and nobody's wrong attempts lock out somebody else.
+///
+/// An e-mail address and its owner's name share their attempts, but no response may show that they belong together. So 429 goes by the entered
+/// text alone. Once the account's attempts are used up under another text, every password is refused as wrong.
 package struct PasswordGuard: Sendable {
     /// A person whose password is checked.
     package enum Claimant: Sendable {
         /// Somebody who signs in.
         /// - Parameter browser: the number of a browser in which this name signed in before. It has its own count, so
         ///   attempts in other browsers do not lock it out.
-        case stranger(name: AccountName, browser: String? = nil)
+        /// - Parameter entered: the text that they typed, if it may be something else than the name.
+        case stranger(name: AccountName, browser: String? = nil, entered: String? = nil)
         /// Somebody who is signed in, and must repeat the password.
         case user(SignedInUser)
         /// Somebody who signs in with a passkey alone, and types no name.
@@ -19,6 +24,8 @@ package struct PasswordGuard: Sendable {
         /// Somebody who makes the first account.
         case founder
     }
+
+    private static let lockedNote = "a password, after too many that were wrong"
 
     package let microblog: Microblog
     package let limits: RequestLimits
@@ -44,12 +51,13 @@ package struct PasswordGuard: Sendable {
         _ claimant: Claimant, _ context: RequestContext, _ body: @Sendable () async throws -> T
     ) async throws -> T {
         let counts = Self.counts(claimant, context.origin.network)
+        let hiddenCounts = Self.accountCounts(claimant, context.origin.network)
         let who = account(claimant)
         @Sendable func checkCounts() throws {
             do {
                 for (kind, key) in counts { try limits.check(kind, of: key) }
             } catch {
-                context.refusal.note("a password, after too many that were wrong", who: who)
+                context.refusal.note(Self.lockedNote, who: who)
                 throw error
             }
         }
@@ -57,11 +65,15 @@ package struct PasswordGuard: Sendable {
         return try await turns.run(for: context.origin.network) {
             // People before this one in the line may have used up the attempts.
             try checkCounts()
+            let isLocked = hiddenCounts.contains { (try? limits.check($0, of: $1)) == nil }
             do {
+                if isLocked, case .stranger(let name, _, _) = claimant {
+                    try await microblog.sessions.refusePassword(of: name)
+                }
                 return try await body()
             } catch let problem as BlogError where problem.kind == .notAllowed {
-                for (kind, key) in counts { _ = try? limits.count(kind, of: key) }
-                context.refusal.note("a password: \(problem.description)", who: who)
+                for (kind, key) in counts + (isLocked ? [] : hiddenCounts) { _ = try? limits.count(kind, of: key) }
+                context.refusal.note(isLocked ? Self.lockedNote : "a password: \(problem.description)", who: who)
                 throw problem
             }
         }
@@ -102,19 +114,32 @@ package struct PasswordGuard: Sendable {
 
     private static func counts(_ claimant: Claimant, _ network: String) -> [(RequestLimits.Kind, String)] {
         switch claimant {
-        case .stranger(let name, let browser):
-            // Somebody may have typed a long text, so do not keep all of it.
-            let key = String(name.key.prefix(PostRules.userLength.upperBound + 1))
-            if let browser { return [(.wrong, "\(key) in \(browser)")] }
-            return [(.wrong, "\(key) at \(network)"), (.wrongForName, key), (.wrongFromAddress, network)]
+        case .stranger(let name, let browser, let entered):
+            let own = counts(of: "text \((entered.map { AccountName($0) } ?? name).key)", browser, network)
+            return browser == nil ? own + [(.wrongFromAddress, network)] : own
         case .user(let user): return [(.wrong, "session \(user.session.digest.text)")]
         case .founder, .passkeyHolder: return [(.wrongFromAddress, network)]
         }
     }
 
+    /// The counts of the account, by whichever text it was named.
+    private static func accountCounts(_ claimant: Claimant, _ network: String) -> [(RequestLimits.Kind, String)] {
+        guard case .stranger(let name, let browser, _) = claimant else { return [] }
+        return counts(of: "account \(name.key)", browser, network)
+    }
+
+    private static func counts(of subject: String, _ browser: String?, _ network: String) -> [(
+        RequestLimits.Kind, String
+    )] {
+        // Somebody may have typed a long text, so do not keep it.
+        let key = Secret.text(of: SHA256.hash(subject))
+        if let browser { return [(.wrong, "\(key) in \(browser)")] }
+        return [(.wrong, "\(key) at \(network)"), (.wrongForName, key)]
+    }
+
     private func account(_ claimant: Claimant) -> String {
         switch claimant {
-        case .stranger(let name, _): microblog.accounts.account(named: name)?.name.text ?? "an unknown user name"
+        case .stranger(let name, _, _): microblog.accounts.account(named: name)?.name.text ?? "an unknown user name"
         case .user(let user): user.name.text
         case .founder, .passkeyHolder: "nobody"
         }

@@ -141,7 +141,8 @@ extension SignInPages {
             let name = try await microblog.mail.addresses.owner(of: text) ?? AccountName(text)
             let browser = try await pages.sessions.knownBrowser(context, name)
             let (password, agent) = (entered["password"] ?? "", Self.agent(context))
-            let progress = try await pages.passwords.check(.stranger(name: name, browser: browser), context) {
+            let claimant = PasswordGuard.Claimant.stranger(name: name, browser: browser, entered: text)
+            let progress = try await pages.passwords.check(claimant, context) {
                 try await microblog.sessions.beginSignIn(name: name, password: password, application: agent)
             }
             return try await proceed(progress, viewer, context, to: back)
