@@ -11,6 +11,7 @@ package struct RequestAdmission: Sendable {
     package let sessions: WebSessions
     package let limits: RequestLimits
     package let accounts: AccountPresence
+    private let tokenNames = TokenNames()
 
     package init(microblog: Microblog, sessions: WebSessions, limits: RequestLimits, accounts: AccountPresence) {
         self.microblog = microblog
@@ -129,18 +130,27 @@ package struct RequestAdmission: Sendable {
     /// Admits a request to the tuplespace's interfaces. It counts nobody before there are accounts: queues and locks ask thousands of times a second.
     private func program(_ context: RequestContext) async throws -> Caller {
         guard await accounts.hasAny() else { return Caller() }
-        if case .token(let digest)? = try? context.credential() {
-            let name = digest.text
-            // A client that makes up tokens counts as a stranger with each of them.
-            let isKnown = if limits.knows(.program, of: name) { true } else { await isKnown(digest) }
-            if isKnown {
-                try limits.count(.program, of: name)
-                return Caller(name: name)
-            }
+        // A client that makes up tokens counts as a stranger with each of them.
+        if case .token(let digest)? = try? context.credential(), let name = await countedName(of: digest) {
+            try limits.count(.program, of: name)
+            return Caller(name: name, token: digest.text)
         }
         let network = context.origin.network
         try limits.count(.stranger, of: network)
         return Caller(name: network)
+    }
+
+    /// All keys of a member count together. Each token of an admin, or from an operator, counts by itself.
+    /// - Returns: nil if the token is unknown.
+    private func countedName(of digest: TokenDigest) async -> String? {
+        if let name = tokenNames[digest] { return name }
+        guard await isKnown(digest) else { return nil }
+        // If this server cannot read now, the request itself gets that error.
+        let owner = try? await microblog.sessions.owner(ofKey: digest)
+        let name =
+            owner.flatMap { microblog.accounts.account(named: $0)?.role == .admin ? nil : $0.text } ?? digest.text
+        tokenNames.set(name, for: digest)
+        return name
     }
 
     /// A page of another site may read every response to a request with a token, so the token must be valid.

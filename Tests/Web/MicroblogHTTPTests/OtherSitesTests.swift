@@ -83,6 +83,24 @@ struct OtherSitesTests {
         try await body(admission, context)
     }
 
+    @Test("All keys of a member count against one rate limit")
+    func keysOfMember() async throws {
+        try await withContext(.get, "/v1/spaces", .program) { admission, first in
+            let (blog, password) = (admission.microblog, "wet paper boats 77")
+            _ = try await blog.accounts.create(name: "bob", password: password, role: .user, by: "a test")
+            for _ in 0..<2 {
+                let key = try await blog.sessions.makeKey(name: "bob", password: password, application: "a test")
+                let head = HTTPRequest(
+                    method: .get, authority: "here.example", path: "/v1/spaces",
+                    headerFields: [.authorization: "Bearer \(key.secret)"])
+                var context = RequestContext(Request(head: head), on: Connection(), first.origin)
+                context.options = .program
+                #expect(try await admission.admit(context).name == "bob")
+            }
+            #expect(try admission.limits.count(.program, of: "bob").remaining == GatewayLimits.programRequests - 3)
+        }
+    }
+
     @Test("An invalid token counts against the rate limit of the sender's network")
     func madeUp() async throws {
         try await withContext(.get, "/v1/spaces", .program, [.authorization: "Bearer x"]) { admission, context in

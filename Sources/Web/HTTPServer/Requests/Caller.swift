@@ -6,13 +6,17 @@ package struct Caller: Sendable {
     package var allowance: RequestLimits.Allowance?
     /// Nil if the caller sends no credentials.
     package var identity: (any CallerIdentity)?
+    /// The digest of a program's token, for the log.
+    package var token: String?
 
     package init(
-        name: String? = nil, allowance: RequestLimits.Allowance? = nil, identity: (any CallerIdentity)? = nil
+        name: String? = nil, allowance: RequestLimits.Allowance? = nil, identity: (any CallerIdentity)? = nil,
+        token: String? = nil
     ) {
         self.name = name
         self.allowance = allowance
         self.identity = identity
+        self.token = token
     }
 }
 

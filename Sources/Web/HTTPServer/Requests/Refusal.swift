@@ -39,7 +39,7 @@ package final class Refusal: Sendable {
             guard left != nil else { return }
         }
         let caller = context.caller
-        let token = caller.name.flatMap { $0 == context.origin.network ? nil : "the token \($0.prefix(12))…" }
+        let token = caller.token.map { "the token \($0.prefix(12))…" }
         let rest = left?.remaining == 0 ? "; further refusals there are not logged for a few minutes" : ""
         logger.notice(
             "refused: \(what.prefix(200))\(rest)",
