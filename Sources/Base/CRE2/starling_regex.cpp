@@ -9,13 +9,27 @@
 
 namespace {
 
-constexpr size_t kept = 256;
+/// The memory that RE2 may use for all kept patterns of a thread. A search only for a match uses about a third of it.
+constexpr int64_t kept_bytes = 64 << 20;
+
+/// Compiles a pattern with the least memory that leaves room for its table of states. A full table makes a search slower, but not its result different.
+std::unique_ptr<re2::RE2> compile(const std::string &pattern) {
+    re2::RE2::Options options;
+    options.set_log_errors(false);
+    options.set_never_capture(true);
+    for (int64_t bytes = 256 << 10;; bytes *= 8) {
+        options.set_max_mem(bytes);
+        auto expression = std::make_unique<re2::RE2>(pattern, options);
+        if (bytes >= 16 << 20 || (expression->ok() && (bytes > 256 << 10 || expression->ProgramSize() <= 32))) return expression;
+    }
+}
 
 /// Of one thread.
 struct Patterns {
     std::unordered_map<std::string, std::unique_ptr<re2::RE2>> compiled;
     const std::string *last_pattern = nullptr;
     const re2::RE2 *last = nullptr;
+    int64_t bytes = 0;
 
     const re2::RE2 *find(const char *pattern, size_t length) {
         if (last_pattern && last_pattern->size() == length && std::memcmp(last_pattern->data(), pattern, length) == 0)
@@ -23,15 +37,13 @@ struct Patterns {
         std::string key(pattern, length);
         auto found = compiled.find(key);
         if (found == compiled.end()) {
-            if (compiled.size() >= kept) {
+            auto expression = compile(key);
+            if (bytes + expression->options().max_mem() > kept_bytes) {
                 compiled.clear();
-                last_pattern = nullptr;
+                bytes = 0;
             }
-            re2::RE2::Options options;
-            options.set_log_errors(false);
-            options.set_never_capture(true);
-            options.set_max_mem(16 << 20);
-            found = compiled.emplace(key, std::make_unique<re2::RE2>(key, options)).first;
+            bytes += expression->options().max_mem();
+            found = compiled.emplace(key, std::move(expression)).first;
         }
         last_pattern = &found->first;
         last = found->second.get();
