@@ -21,6 +21,8 @@ struct PendingCommands: Sendable {
         var bytesInFlight: Int
         /// The time by which the state machine must know the command, or must have answered it if it waits there.
         var answerBy: MonotonicTime
+        /// The end of this server's log when the command came. Earlier entries can only have an earlier attempt.
+        var lastIndex: LogIndex
     }
 
     /// Commands on their way to the state machine. They are checked several times a second.
@@ -40,12 +42,13 @@ struct PendingCommands: Sendable {
     /// - Returns: false if the same command waits here already; the token then waits with it.
     mutating func insert(
         _ key: CommandKey, command: [UInt8], token: RequestToken, at now: MonotonicTime, answerBy: MonotonicTime,
-        isSent: Bool
+        isSent: Bool, after lastIndex: LogIndex
     ) -> Bool {
         if !waiting.isEmpty, waiting[key]?.join(token) != nil { return false }
         let fresh = Pending(
             command: command, token: token, arrival: arrivals + 1, arrivedAt: now, sentAt: isSent ? now : nil,
-            timesSent: isSent ? 1 : 0, bytesInFlight: byteCount + command.count, answerBy: answerBy)
+            timesSent: isSent ? 1 : 0, bytesInFlight: byteCount + command.count, answerBy: answerBy,
+            lastIndex: lastIndex)
         if var known = inFlight.updateValue(fresh, forKey: key) {
             known.join(token)
             inFlight[key] = known
@@ -124,6 +127,9 @@ extension PendingCommands.Pending {
         timesSent -= 1
         self.isQueued = isQueued
     }
+
+    /// Whether another copy of the command may follow the one in this entry.
+    func mayRecur(after index: LogIndex) -> Bool { timesSent > 1 || index <= lastIndex }
 
     func isLate(_ lateness: Lateness) -> Bool { lateness.isLate(answerBy, token) }
 

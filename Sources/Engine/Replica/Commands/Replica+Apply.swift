@@ -133,6 +133,11 @@ extension Replica {
                     continue
                 }
                 let reply = UnsafeRawBufferPointer(rebasing: bytes[outcome.range])
+                // `busy` promises that the command is not done, but the state machine would try another copy again.
+                if pending.mayRecur(after: index), Reply.isBusy(reply) {
+                    for token in pending.tokens { effects.reply(.failed(.unconfirmed), to: token) }
+                    continue
+                }
                 effects.reply(encoded: reply, to: pending.token)
                 for token in pending.laterTokens { effects.reply(encoded: reply, to: token) }
             }

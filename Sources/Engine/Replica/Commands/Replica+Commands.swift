@@ -89,7 +89,8 @@ extension Replica {
         guard
             commands.pending.insert(
                 key, command: command, token: token, at: now,
-                answerBy: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds), isSent: hasLeader)
+                answerBy: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds), isSent: hasLeader,
+                after: raft.lastIndex)
         else { return }
         if hasLeader { send(key, command) }
     }

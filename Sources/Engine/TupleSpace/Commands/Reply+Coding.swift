@@ -23,6 +23,12 @@ enum ReplyCode {
 extension Reply {
     /// The first byte of an encoded `noMatch`. No other reply begins with it.
     public static let noMatchCode = ReplyCode.noMatch
+
+    package static func isBusy(_ encoded: UnsafeRawBufferPointer) -> Bool {
+        guard encoded.first == ReplyCode.failed else { return false }
+        var reader = ByteReader(encoded, from: 1)
+        return (try? Failure(from: &reader))?.code == .busy
+    }
 }
 
 extension Reply {
