@@ -107,7 +107,7 @@ let engine = folder(
             [
                 "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
                 "Raft", "TupleSpace", "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport",
-                "Blobs", "Storage", "TupleFiles",
+                "Blobs", "Storage", "TupleFiles", "Semaphores",
             ]),
         module("ObjectStorage", ["InputFiles", "WebBasics", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
     ])

@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <string>
@@ -9,18 +10,23 @@
 
 namespace {
 
-/// The memory that RE2 may use for all kept patterns of a thread. A search only for a match uses about a third of it.
-constexpr int64_t kept_bytes = 64 << 20;
+/// The memory that RE2 may use for all kept patterns of a thread. A search only for a match uses about a third of it. There is room for one
+/// pattern in each field of a template.
+constexpr int64_t kept_bytes = 128 << 20;
 
 /// Compiles a pattern with the least memory that leaves room for its table of states. A full table makes a search slower, but not its result different.
 std::unique_ptr<re2::RE2> compile(const std::string &pattern) {
     re2::RE2::Options options;
     options.set_log_errors(false);
     options.set_never_capture(true);
-    for (int64_t bytes = 256 << 10;; bytes *= 8) {
+    // A short pattern with few choices has few states.
+    auto is_choice = [](char c) { return std::strchr(".[\\|?*+", c) != nullptr; };
+    bool is_plain = pattern.size() <= 48 && pattern.find('{') == std::string::npos
+        && std::count_if(pattern.begin(), pattern.end(), is_choice) <= 4;
+    for (int64_t bytes = is_plain ? 256 << 10 : 2 << 20;; bytes *= 8) {
         options.set_max_mem(bytes);
         auto expression = std::make_unique<re2::RE2>(pattern, options);
-        if (bytes >= 16 << 20 || (expression->ok() && (bytes > 256 << 10 || expression->ProgramSize() <= 32))) return expression;
+        if (bytes >= 16 << 20 || expression->ok()) return expression;
     }
 }
 

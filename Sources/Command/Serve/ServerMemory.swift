@@ -119,5 +119,7 @@ extension ReplicaSettings {
         snapshotBytes = min(snapshotBytes, part)
         trailingBytes = min(trailingBytes, part / 2)
         maximumPendingBytes = min(maximumPendingBytes, part)
+        maximumPendingReadBytes = min(maximumPendingReadBytes, part / 2)
+        maximumListenerBytes = min(maximumListenerBytes, part / 4)
     }
 }

@@ -38,7 +38,7 @@ extension Replica {
 
     /// Whether the next pass should come at once, because there is something to apply or to answer, or because reads wait for the present time.
     public var needsAnotherPass: Bool {
-        !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick
+        !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick || reads.backlog.isCutShort
             || commands.batch.isEmpty && (commands[.short].canAdvance || commands[.long].canAdvance)
             || snapshots.installing == nil && reads.canBeginLane
             || snapshots.installing == nil && applying.apart == nil
@@ -48,7 +48,7 @@ extension Replica {
     /// Whether there is work that continues in every pass, or that waits for something else than a time.
     private var hasUnplannedWork: Bool {
         if commands.postponed != nil || commands.queuedBytes > 0 || reads.rounds.hasGathered { return true }
-        if subscriptions.areCatchingUp || !snapshots.sender.outgoing.isEmpty || !requests.isIdle { return true }
+        if !reads.backlog.waiting.isEmpty || !snapshots.sender.outgoing.isEmpty || !requests.isIdle { return true }
         if !floor.subscriptions.isEmpty { return true }
         // After its start, a server hurries to hear the others.
         return standstill.isRecent || now.since(startedAt) < 1_000_000_000 || isLeader && awaitsClocks

@@ -44,11 +44,27 @@ public struct ReplicaEffects: Sendable {
         public var range: Range<Int>
         /// The position at which a query was answered. Events after it follow without a gap. Nil stands for the present position.
         public var position: Position?
+        /// The reader who pays for the answer to a query.
+        package var reader: Reader?
     }
 
     public struct EventDelivery: Sendable {
         public var token: RequestToken
-        public var batch: EventBatch
+        package var reader: Reader
+        /// Encoded events, one after another.
+        public var events: [UInt8]
+        /// Everything up to and including this position has been seen.
+        public var position: Position
+
+        /// Decodes the events, which may take long.
+        public var batch: EventBatch {
+            events.withUnsafeBytes { bytes in
+                var (rest, decoded) = (ByteReader(bytes), [Event]())
+                // The tuples were validated when they were written.
+                while !rest.isAtEnd, let event = try? Event(from: &rest) { decoded.append(event) }
+                return EventBatch(events: decoded, position: position)
+            }
+        }
     }
 
     public struct SnapshotToTake: Sendable {
@@ -138,11 +154,12 @@ public struct ReplicaEffects: Sendable {
 
     /// - Parameter position: the position of the state that the reply was read from; nil for the present one.
     mutating func reply(
-        encoded reply: UnsafeRawBufferPointer, to token: RequestToken, at position: Position? = nil
+        encoded reply: UnsafeRawBufferPointer, to token: RequestToken, at position: Position? = nil,
+        for reader: Reader? = nil
     ) {
         let start = replyBytes.count
         replyBytes.write(raw: reply)
-        replies.append(ReplyRange(token: token, range: start..<replyBytes.count, position: position))
+        replies.append(ReplyRange(token: token, range: start..<replyBytes.count, position: position, reader: reader))
     }
 
     /// - Parameter haste: nil to choose the priority by the message's length.
@@ -205,6 +222,8 @@ public enum Notice: Sendable, Equatable {
     /// This server has no state, and asks a peer for it, or hears none that has one.
     case asksForState(NodeID)
     case nobodyHasState
+    /// This user's reads or subscriptions wait behind others, or are refused. The name is empty for callers without a token.
+    case costlyReader(String)
     /// A member sent a message that could not be used, for this reason. Reported at most once a second.
     case refused(from: NodeID, String)
 }

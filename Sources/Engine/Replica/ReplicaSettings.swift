@@ -32,6 +32,8 @@ public struct ReplicaSettings: Sendable, Equatable {
     /// The bytes of commands that a follower sends to the leader in one message. A single command may exceed this.
     public var forwardedBytes = 1 << 20
     public var maximumPendingReads = 100_000
+    /// The bytes of their queries, and of answers that wait for a later pass.
+    public var maximumPendingReadBytes = 64 << 20
     /// The bytes of commands that seem forbidden, and wait until that is certain.
     public var maximumDoubtfulBytes = 16 << 20
     /// A query that examines more tuples than `tuplesPerAnswer` is answered on another thread. The other settings limit how many such queries may
@@ -40,6 +42,15 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var maximumLongReads = 2_000
     public var maximumLongReadBytes = 16 << 20
     public var longReadsPerPicture = 8
+    /// The work of the replica's thread for one query or one page of older events, in nanoseconds of a nominal machine. Other threads do the rest.
+    public var workPerAnswer = 5_000_000
+    /// After this much work for queries, and as much for pages of events, further ones wait for the next pass.
+    public var readWorkPerPass = 2_000_000
+    /// The work of one pass to give new events to one reader's waiting reads and subscriptions.
+    public var listenerWorkPerPass = 10_000_000
+    /// The work of another thread for one reader before the next has a turn, and the most for one query of a reader who has a share.
+    public var workPerTurn = 100_000_000
+    public var workPerQuery = 30_000_000_000
     /// The bytes of replies to reads that one pass creates, which takes a fraction of a millisecond. The next pass creates the rest. So a write never
     /// waits for more than this, however much others read.
     public var replyBytesPerPass = 256 << 10
@@ -49,6 +60,8 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var readPauseMilliseconds: UInt64 = 10
     public var maximumWatches = 100_000
     public var maximumSubscriptions = 20_000
+    /// The bytes of the templates of waiting reads, and of subscriptions.
+    public var maximumListenerBytes = 32 << 20
     /// The number of events that a subscription gets at a time.
     public var eventsPerDelivery = 1_000
     /// How often an idle subscription is told its position.

@@ -88,7 +88,7 @@ struct TemplateIndexTests {
         let event = Event(
             position: Position(index: 1, ordinal: 0), kind: .write, space: "s",
             tuple: StoredTuple(id: TupleID(1), tuple: tuple), caller: "")
-        #expect(withView(of: event) { index.candidateCount(for: $0) } == 1)
+        #expect(withView(of: event) { index.candidates(for: $0).count } == 1)
         #expect(withView(of: event) { index.matches($0) } == [5])
     }
 

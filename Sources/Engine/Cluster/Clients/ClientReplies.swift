@@ -7,6 +7,8 @@ import ZeroMQ
 final class ClientReplies {
     /// Bytes of replies that may wait until one client reads them. A client that leaves more unread is forgotten.
     static let queuedBytesPerConnection = 32 << 20
+    /// The same for all clients of one address.
+    static let queuedBytesPerAddress = 128 << 20
     /// Bytes of memory that a connection keeps for its next replies.
     static let retainedBytesPerConnection = 64 << 10
 
@@ -14,6 +16,8 @@ final class ClientReplies {
     private var dirty: [ClientConnection] = []
     /// Clients that do not read, and are about to be forgotten.
     private var lost: [ClientConnection] = []
+    /// The connections with many unread bytes. libzmq holds these bytes even after a client is forgotten.
+    private var backlogs: [(network: String, budget: ByteBudget)] = []
     private(set) var dropped: UInt64 = 0
 
     init(_ socket: Socket) { self.socket = socket }
@@ -64,12 +68,21 @@ final class ClientReplies {
         }
     }
 
+    private func addressHasRoom(for bytes: Int, to target: ClientConnection) -> Bool {
+        guard target.budget.used + bytes > Self.retainedBytesPerConnection, !target.isOperator else { return true }
+        backlogs.removeAll { $0.budget.used == 0 || $0.budget === target.budget }
+        backlogs.append((target.network, target.budget))
+        return backlogs.reduce(bytes) { $1.network == target.network ? $0 + $1.budget.used : $0 }
+            <= Self.queuedBytesPerAddress
+    }
+
     private func send(_ bytes: [UInt8], to target: ClientConnection) throws(ZeroMQError)
         -> Socket.SendResult
     {
         // Check this before the first frame is sent, because the second one must then follow.
         let budget = target.budget
         guard budget.used == 0 || budget.used + bytes.count <= budget.limit else { return .overBudget }
+        guard addressHasRoom(for: bytes.count, to: target) else { return .overBudget }
         let result = try socket.send(target.routingID, more: true)
         guard result == .sent else { return result }
         return try socket.send(count: bytes.count, within: budget) { memory in

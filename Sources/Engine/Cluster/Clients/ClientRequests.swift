@@ -305,9 +305,7 @@ final class ClientRequests {
 
     func deliver(_ delivery: ReplicaEffects.EventDelivery) {
         guard let request = waiting[delivery.token] else { return }
-        replies.respond(request.connection, request.id, .events, delivery.batch.position) { writer in
-            for event in delivery.batch.events { event.encode(into: &writer) }
-        }
+        replies.respond(request.connection, request.id, .events, delivery.position) { $0.write(raw: delivery.events) }
     }
 
     func end(_ token: RequestToken, _ failure: Failure, at position: Position) {

@@ -3,6 +3,7 @@ import ClientProtocol
 import InputFiles
 import Raft
 import Replica
+import Semaphores
 import Synchronization
 import TupleSpace
 
@@ -64,7 +65,7 @@ final class LocalClient: Sendable {
         /// The continuation is nil if nobody waits. The outcome still matters.
         case command(Command, AnswerContinuation?)
         case opening(SessionID)
-        case subscription(EventStream.Continuation)
+        case subscription(UnreadBatch.Stream.Continuation)
         case cluster(CheckedContinuation<ClusterOutcome, Never>)
     }
 
@@ -105,6 +106,9 @@ final class LocalClient: Sendable {
 
     let state = Mutex(State())
     let inbox: ReplicaInbox
+    let unread = UnreadBytes()
+    /// Large answers are decoded one at a time, so that they never occupy all threads of the gateways. `unread` limits the queue.
+    let decoding = FairSemaphore(permits: 1, queueLimit: nil)
     let feeds = ChangeQueues()
     /// The replica's position at the last call of `onReplica`.
     let lastRead = Mutex(Position(index: 0, ordinal: 0))
@@ -316,7 +320,7 @@ final class LocalClient: Sendable {
         } onCancel: {
             forget(token)
         }
-        return answer.decoded
+        return await decode(answer)
     }
 
     private func forget(_ token: UInt64) {
@@ -327,7 +331,7 @@ final class LocalClient: Sendable {
     func subscribe(
         to space: String, _ template: Template?, after position: Position?, as credential: Credential
     ) -> EventStream {
-        EventStream(bufferingPolicy: .bufferingOldest(LocalClient.unreadBatches)) { continuation in
+        let batches = UnreadBatch.Stream(bufferingPolicy: .bufferingOldest(LocalClient.unreadBatches)) { continuation in
             let token: UInt64? = state.withLock { state in
                 guard !state.isClosed else { return nil }
                 let token = state.newToken()
@@ -341,17 +345,18 @@ final class LocalClient: Sendable {
             }
             inbox.post(.subscribe(RequestToken(token), space: space, template, after: position, credential))
         }
+        return UnreadBatch.decoding(batches)
     }
 
     // MARK: - From the replica thread
 
-    func deliver(_ token: UInt64, encoded reply: UnsafeRawBufferPointer, at position: Position) {
+    func deliver(_ token: UInt64, encoded reply: UnsafeRawBufferPointer, at position: Position, for reader: Reader?) {
         let query = state.withLock { state -> QueryContinuation? in
             guard case .query(let continuation)? = state.waiting[token] else { return nil }
             state.waiting[token] = nil
             return continuation
         }
-        if let query { return query.resume(returning: .encoded([UInt8](reply), at: position)) }
+        if let query { return query.resume(returning: answer(with: reply, at: position, for: reader)) }
         deliver(token, Answer(decoding: reply, at: position))
     }
 
@@ -374,12 +379,15 @@ final class LocalClient: Sendable {
         }
     }
 
-    func deliver(_ token: UInt64, _ batch: EventBatch) {
-        let continuation = state.withLock { state -> EventStream.Continuation? in
+    func deliver(_ delivery: ReplicaEffects.EventDelivery) {
+        let token = delivery.token.rawValue
+        let continuation = state.withLock { state -> UnreadBatch.Stream.Continuation? in
             if case .subscription(let continuation) = state.waiting[token] { continuation } else { nil }
         }
         guard let continuation else { return }
-        if case .dropped = continuation.yield(batch) {
+        let ticket: UnreadBytes.Ticket
+        do { ticket = try unread.hold(delivery.events.count, for: delivery.reader) } catch { return end(token, error) }
+        if case .dropped = continuation.yield(UnreadBatch(delivery: delivery, ticket: ticket)) {
             end(
                 token,
                 Failure(

@@ -360,7 +360,7 @@ final class ReplicaThread<Files: FileSystem> {
                 if !reply.token.isLocal {
                     endpoint.requests.reply(reply.token, encoded, at: position)
                 } else {
-                    localClient.deliver(reply.token.rawValue, encoded: encoded, at: position)
+                    localClient.deliver(reply.token.rawValue, encoded: encoded, at: position, for: reply.reader)
                 }
             }
         }
@@ -368,7 +368,7 @@ final class ReplicaThread<Files: FileSystem> {
             if !delivery.token.isLocal {
                 endpoint.requests.deliver(delivery)
             } else {
-                localClient.deliver(delivery.token.rawValue, delivery.batch)
+                localClient.deliver(delivery)
             }
         }
         for (token, failure) in effects.endedSubscriptions {

@@ -178,7 +178,12 @@ final class StatusBoard: Sendable {
     }
 
     func note(_ notice: Notice) {
-        if case .leaderChanged(.some, _) = notice { status.withLock { $0.leaderChanges += 1 } }
+        switch notice {
+        case .leaderChanged(.some, _): status.withLock { $0.leaderChanges += 1 }
+        // Only the log names users. These notices would also push the cluster's own events off the list.
+        case .costlyReader, .costlyCommand: return
+        default: break
+        }
         let names = current
         func name(_ id: NodeID) -> String { names.name(of: id) ?? "\(id)" }
         note(notice.text(name), meaning: notice.meaning(name, here: names.cluster.server))
@@ -211,6 +216,7 @@ extension Notice {
         case .snapshotDamaged, .snapshotRefused, .diverged, .transferFailed, .refused, .removed, .forgot, .peerForgot,
             .lost, .clockIsWrong, .overloaded, .disksAreSlow, .diskTooSlowToLead, .linkTooSlowToLead, .nobodyHasState:
             .warning
+        case .costlyReader: .warning
         default: .info
         }
     }
@@ -289,6 +295,9 @@ extension Notice {
             "this server's link to the others is too slow for the load: it hands leadership to \(name(successor)), whose link is faster"
         case .unfitToLead(let successor): "this server cannot serve yet: it hands leadership to \(name(successor))"
         case .asksForState(let id): "this server has its log, but no usable state: it asks \(name(id)) for a snapshot"
+        case .costlyReader(let user):
+            "the reads or subscriptions of \(user.isEmpty ? "callers with no token" : "user \(user.debugDescription)") are costly:"
+                + " they wait for others, or get busy. See docs/administration/limits.md"
         case .nobodyHasState:
             "this server has its log, but no usable state, and hears no server that can send one. Start or upgrade the other servers."
                 + " If none has a sound state, use `starling operator salvage`: see docs/administration/troubleshooting.md"

@@ -1,39 +1,51 @@
-import StarlingCollections
 import TupleSpace
 
 /// Replies that wait for a later pass. A short query may ask for megabytes, and one write may wake very many readers. So each pass creates only a
 /// limited amount, and clients that do not read are detected before all their replies are created.
 struct DeferredReplies: Sendable {
+    struct Answer: Sendable {
+        var token: RequestToken
+        var reader: Reader
+        /// An encoded `Reply`.
+        var reply: [UInt8]
+        /// The position of the state that it was read from; nil for the present one.
+        var position: Position?
+        /// Whether a later answer shares the reply's memory, and pays for it.
+        var isCopy = false
+    }
+
     enum Item: Sendable {
         /// A read, which may also be answered from any later state.
         case read(ReadRounds.Read)
-        case reply(RequestToken, Reply)
-        /// An encoded reply, and the position of the state that it was read from.
-        case answer(RequestToken, [UInt8], Position)
+        case answer(Answer)
 
-        var token: RequestToken {
+        fileprivate var request: (token: RequestToken, reader: Reader, bytes: Int) {
             switch self {
-            case .read(let read): read.token
-            case .reply(let token, _), .answer(let token, _, _): token
+            case .read(let read): (read.token, read.reader, read.query.count)
+            case .answer(let answer): (answer.token, answer.reader, answer.isCopy ? 0 : answer.reply.count)
             }
         }
     }
 
-    private var items: Deque<Item> = []
+    private var items = Turns<Item>()
     /// The requests whose clients still wait.
     private var wanted: Set<RequestToken> = []
+    private(set) var held = Holdings()
 
     var isEmpty: Bool { items.isEmpty }
-    var count: Int { items.count }
 
     mutating func append(_ item: Item) {
-        items.append(item)
-        wanted.insert(item.token)
+        let (token, reader, bytes) = item.request
+        items.append(item, of: reader)
+        wanted.insert(token)
+        held.add(bytes: bytes, for: reader)
     }
 
     mutating func next() -> Item? {
-        while let item = items.popFirst() {
-            if wanted.remove(item.token) != nil { return item }
+        while let item = items.next() {
+            let (token, reader, bytes) = item.request
+            held.remove(bytes: bytes, for: reader)
+            if wanted.remove(token) != nil { return item }
         }
         return nil
     }

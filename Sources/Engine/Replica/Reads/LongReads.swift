@@ -1,131 +1,81 @@
-import ByteCoding
 import TupleSpace
 
 /// Queries that examine very many tuples. Another thread answers them from a picture of the state, so that they do not delay anything else.
 ///
-/// Callers take turns, so that a caller with many queries delays only itself. Equal queries of one caller share an answer.
+/// Readers take turns. Equal queries of one caller share an answer.
 struct LongReads: Sendable {
     struct Question: Hashable, Sendable {
         /// An encoded `Query`.
         var query: [UInt8]
         var credential: Credential
+        var reader: Reader
     }
 
-    private struct Waiting {
+    private struct Group {
+        var question: Question
+        /// The reads whose clients still wait.
         var reads: [ReadRounds.Read] = []
-        /// The order of arrival.
-        var number: UInt64
     }
 
-    private var waiting: [Question: Waiting] = [:]
+    private var groups: [UInt64: Group] = [:]
     private var lastNumber: UInt64 = 0
-    /// The reads that are being answered.
-    private var inFlight: [[ReadRounds.Read]] = []
-    /// The questions whose clients still wait.
-    private var wanted: [RequestToken: Question] = [:]
-    /// The size of the waiting questions.
-    private(set) var byteCount = 0
+    /// The numbers of the groups that have not begun.
+    private var waiting: [Question: UInt64] = [:]
+    /// May also have the numbers of groups that were forgotten.
+    private var turns = Turns<UInt64>()
+    private var inFlight: [UInt64] = []
+    private var numbers: [RequestToken: UInt64] = [:]
+    private(set) var held = Holdings()
 
-    var count: Int { wanted.count }
     /// Whether there are queries, and the thread that answers them is free.
     var canBegin: Bool { inFlight.isEmpty && !waiting.isEmpty }
 
     mutating func append(_ read: ReadRounds.Read) {
-        var read = read
-        var question = Question(query: read.query, credential: read.credential)
-        if let index = waiting.index(forKey: question) {
-            // Share one copy of the query's bytes.
-            question = waiting[index].key
-            read.query = question.query
-        } else {
-            lastNumber += 1
-            waiting[question] = Waiting(number: lastNumber)
-            byteCount += question.query.count
-        }
-        waiting[question]?.reads.append(read)
-        wanted[read.token] = question
+        let question = Question(query: read.query, credential: read.credential, reader: read.reader)
+        let number = waiting[question] ?? open(question)
+        groups[number]?.reads.append(read)
+        numbers[read.token] = number
+        held.add(bytes: read.query.count, for: read.reader)
+    }
+
+    private mutating func open(_ question: Question) -> UInt64 {
+        if turns.count > 2 * waiting.count { turns.removeAll { [groups] in groups[$0] == nil } }
+        lastNumber += 1
+        groups[lastNumber] = Group(question: question)
+        waiting[question] = lastNumber
+        turns.append(lastNumber, of: question.reader)
+        return lastNumber
     }
 
     mutating func forget(_ token: RequestToken) {
-        guard let question = wanted.removeValue(forKey: token) else { return }
-        waiting[question]?.reads.removeAll { $0.token == token }
-        if waiting[question]?.reads.isEmpty ?? false { remove(question) }
+        guard let number = numbers.removeValue(forKey: token), let question = groups[number]?.question else { return }
+        held.remove(bytes: question.query.count, for: question.reader)
+        groups[number]?.reads.removeAll { $0.token == token }
+        guard groups[number]?.reads.isEmpty == true else { return }
+        groups[number] = nil
+        if !inFlight.contains(number) { waiting[question] = nil }
     }
 
-    @discardableResult
-    private mutating func remove(_ question: Question) -> [ReadRounds.Read] {
-        guard let reads = waiting.removeValue(forKey: question)?.reads else { return [] }
-        byteCount -= question.query.count
-        return reads
-    }
-
-    /// Removes and returns the next questions: first the oldest of each caller, then the second of each, and so on.
+    /// Returns the next questions. They are in flight until `end`.
     mutating func begin(atMost limit: Int) -> [(question: Question, reads: [ReadRounds.Read])] {
-        var turns: [Credential: Int] = [:]
-        let inOrder = waiting.sorted { $0.value.number < $1.value.number }.map { question, waiting in
-            turns[question.credential, default: 0] += 1
-            return (question: question, turn: turns[question.credential] ?? 0, number: waiting.number)
+        var begun: [(question: Question, reads: [ReadRounds.Read])] = []
+        while begun.count < limit, let number = turns.next() {
+            guard let group = groups[number] else { continue }
+            waiting[group.question] = nil
+            inFlight.append(number)
+            begun.append((group.question, group.reads))
         }
-        let next = inOrder.sorted { ($0.turn, $0.number) < ($1.turn, $1.number) }.prefix(limit)
-        let begun = next.map { (question: $0.question, reads: remove($0.question)) }
-        inFlight = begun.map(\.reads)
         return begun
     }
 
     /// - Returns: for each question, in order, the reads whose clients still wait.
     mutating func end() -> [[ReadRounds.Read]] {
-        defer { inFlight = [] }
-        return inFlight.map { reads in reads.filter { wanted.removeValue(forKey: $0.token) != nil } }
-    }
-}
-
-/// Some questions, and the state to answer them from, on any thread.
-///
-/// This is a class because effects are moved several times in each pass. So they contain only a reference, and not a whole state machine.
-public final class LongReadsToAnswer: Sendable {
-    /// Each lane needs a thread of its own, so that a page of old posts does not wait for a query that reads all of them.
-    public enum Lane: CaseIterable, Sendable {
-        /// For queries that are short, except that they read the tuple file. Those that turn out to be long go on to the other lane.
-        case file
-        case long
-    }
-
-    /// The reads of the tuple file that a query may make in the lane `file`. That is enough for the largest page.
-    private static let fileReads = 4 * Limits.pageTuples
-
-    public let lane: Lane
-    /// How many tuples a query may examine.
-    private let limit: Int
-    private let picture: StateMachine
-    private let questions: [LongReads.Question]
-    /// The position of that state.
-    private let position: Position
-
-    init(picture: StateMachine, questions: [LongReads.Question], position: Position, lane: Lane, limit: Int) {
-        self.lane = lane
-        self.limit = limit
-        self.picture = picture
-        self.questions = questions
-        self.position = position
-    }
-
-    public struct Answers: Sendable {
-        /// An encoded `Reply` to each question; nil if it is too long for the lane.
-        var replies: [[UInt8]?]
-        var lane: Lane
-        var position: Position
-    }
-
-    /// Answers all questions. This may take long.
-    public func answer() -> Answers {
-        let replies = questions.map { question -> [UInt8]? in
-            var reply = ByteWriter()
-            let isAnswered = question.query.withUnsafeBytes {
-                picture.answer(
-                    encoded: $0, as: question.credential, lookingAt: limit, reading: Self.fileReads, into: &reply)
-            }
-            return isAnswered ? reply.take() : nil
+        let ended = inFlight.map { groups.removeValue(forKey: $0)?.reads ?? [] }
+        inFlight = []
+        for read in ended.joined() {
+            numbers[read.token] = nil
+            held.remove(bytes: read.query.count, for: read.reader)
         }
-        return Answers(replies: replies, lane: lane, position: position)
+        return ended
     }
 }

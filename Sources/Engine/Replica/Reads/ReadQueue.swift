@@ -1,4 +1,5 @@
 import Raft
+import TupleSpace
 
 /// Unanswered reads that came to this server.
 struct ReadQueue: Sendable {
@@ -9,25 +10,33 @@ struct ReadQueue: Sendable {
     /// When this server gave the last large answer, and the entry with the next write after that.
     var lastLargeReply: (time: MonotonicTime, next: LogIndex)?
     /// Reads that are answered on other threads, by `LongReadsToAnswer.Lane`.
-    private var lanes = (file: LongReads(), long: LongReads())
+    private var lanes = LongReadsToAnswer.Lane.forQueries.map { _ in LongReads() }
     /// Reads that found nothing and wait for a tuple.
     var watches = Watches()
+    var backlog = Backlog()
+    /// The work of this pass: for queries, and for each reader's listeners.
+    var work = 0
+    var listenerBudgets: [Reader: ReadBudget] = [:]
+    /// The readers whom the log has named since a time.
+    var named: (since: MonotonicTime, readers: Set<Reader>) = (.zero, [])
 
-    /// The number of reads, without those that wait for a tuple.
-    var count: Int { rounds.count + deferred.count + lanes.file.count + lanes.long.count }
-    var canBeginLane: Bool { lanes.file.canBegin || lanes.long.canBegin }
+    var canBeginLane: Bool { lanes.indices.contains { lanes[$0].canBegin } }
 
     subscript(lane: LongReadsToAnswer.Lane) -> LongReads {
-        get { lane == .file ? lanes.file : lanes.long }
-        _modify { if lane == .file { yield &lanes.file } else { yield &lanes.long } }
+        get { lanes[lane.rawValue] }
+        _modify { yield &lanes[lane.rawValue] }
+    }
+
+    mutating func beginPass() {
+        work = 0
+        if !listenerBudgets.isEmpty { listenerBudgets.removeAll(keepingCapacity: true) }
     }
 
     /// Forgets a read whose client no longer waits.
     mutating func forget(_ token: RequestToken) {
         rounds.forget(token)
         deferred.forget(token)
-        lanes.file.forget(token)
-        lanes.long.forget(token)
+        for lane in lanes.indices { lanes[lane].forget(token) }
         watches.forget(token)
     }
 }

@@ -10,6 +10,7 @@ struct ReadRounds: Sendable {
         var query: [UInt8]
         /// The credential of the client.
         var credential: Credential
+        var reader = Reader()
         /// How long a read that finds nothing waits for a tuple.
         var timeout: Timeout
         /// The time by which the read must be confirmed. Otherwise it fails.
@@ -37,10 +38,11 @@ struct ReadRounds: Sendable {
     private var wanted: Set<RequestToken> = []
     /// Whether some collected reads come from a failed round, and may be late.
     private var mayBeOverdue = false
-    private(set) var count = 0
+    private(set) var held = Holdings()
     /// The size of doubtful commands.
     private(set) var commandBytes = 0
 
+    var count: Int { held.total.count }
     var hasGathered: Bool { !gathered.isEmpty }
     /// Whether a round is in progress.
     var isAsking: Bool { !rounds.isEmpty }
@@ -56,7 +58,7 @@ struct ReadRounds: Sendable {
     }
 
     private mutating func note(_ read: Read) {
-        count += 1
+        held.add(bytes: read.query.count, for: read.reader)
         commandBytes += read.command?.operation.count ?? 0
         if read.timeout != .none { wanted.insert(read.token) }
     }
@@ -141,8 +143,10 @@ struct ReadRounds: Sendable {
 
     /// Removes finished reads from the counts, and returns those whose clients still wait.
     private mutating func over(_ reads: [Read]) -> [Read] {
-        count -= reads.count
-        for read in reads { commandBytes -= read.command?.operation.count ?? 0 }
+        for read in reads {
+            held.remove(bytes: read.query.count, for: read.reader)
+            commandBytes -= read.command?.operation.count ?? 0
+        }
         guard !wanted.isEmpty else { return reads.filter { $0.timeout == .none } }
         return reads.filter { $0.timeout == .none || wanted.remove($0.token) != nil }
     }

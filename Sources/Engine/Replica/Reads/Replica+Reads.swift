@@ -18,14 +18,11 @@ extension Replica {
                 to: token)
         }
         guard stateRepair == nil else { return effects.reply(.failed(.lacksState), to: token) }
-        let limit = settings.maximumPendingReads
-        guard reads.count < limit else {
-            return effects.reply(
-                .failed(Failure(.busy, "this server holds \(limit) unanswered reads, which is its limit")), to: token)
-        }
         let read = ReadRounds.Read(
-            token: token, query: [UInt8](query), credential: credential, timeout: timeout,
+            token: token, query: [UInt8](query), credential: credential, reader: machine.reader(credential),
+            timeout: timeout,
             deadline: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds))
+        if let refusal = refusal(toHold: query.count, for: read.reader) { return refuse(read, refusal) }
         switch consistency {
         case .local:
             if hasReachedFloor { serve(read) } else { reads.rounds.wait(read, for: .zero) }
@@ -42,6 +39,25 @@ extension Replica {
         }
     }
 
+    private mutating func refusal(toHold bytes: Int, for reader: Reader) -> Failure? {
+        reads.rounds.held.refusal(
+            ofBytes: bytes, for: reader, limit: (settings.maximumPendingReads, settings.maximumPendingReadBytes),
+            "unanswered reads", with: reads.deferred.held)
+    }
+
+    mutating func refuse(_ read: ReadRounds.Read, _ failure: Failure) {
+        noteCostly(read.reader)
+        reads.watches.forget(read.token)
+        effects.reply(.failed(failure), to: read.token)
+    }
+
+    /// Names a reader in the log, at most once a minute.
+    mutating func noteCostly(_ reader: Reader) {
+        guard reader.hasShare else { return }
+        if now.since(reads.named.since) >= 60_000_000_000 { reads.named = (now, []) }
+        if reads.named.readers.insert(reader).inserted { effects.notices.append(.costlyReader(reader.name)) }
+    }
+
     mutating func beginReads() {
         guard reads.rounds.hasGathered, raft.leader != nil else { return }
         fail(reads.rounds.overdueAfterFailedRounds(at: lateness))
@@ -55,7 +71,10 @@ extension Replica {
         for read in reads.rounds.ready(at: applied) { serve(read) }
     }
 
-    var hasRoomForReplies: Bool { effects.replyBytes.count < settings.replyBytesPerPass && readPause == nil }
+    var hasRoomForReplies: Bool {
+        effects.replyBytes.count < settings.replyBytesPerPass && reads.work < settings.readWorkPerPass
+            && readPause == nil
+    }
 
     /// The time until which reads wait for a write; nil if they need not.
     var readPause: MonotonicTime? {
@@ -66,30 +85,49 @@ extension Replica {
         return now < end ? end : nil
     }
 
-    private mutating func serve(_ read: ReadRounds.Read) {
+    mutating func serve(_ read: ReadRounds.Read) {
         guard reads.deferred.isEmpty, hasRoomForReplies else { return reads.deferred.append(.read(read)) }
         answer(read)
     }
 
-    /// Creates deferred replies, in the order in which they were deferred. Call this first in a pass.
+    /// Creates deferred replies, each reader's in their order. Call this first in a pass.
     mutating func serveDeferred() {
+        reads.beginPass()
         while hasRoomForReplies, let item = reads.deferred.next() {
             switch item {
             case .read(let read): answer(read)
-            case .reply(let token, let reply): effects.reply(reply, to: token)
-            case .answer(let token, let reply, let position):
-                reply.withUnsafeBytes { effects.reply(encoded: $0, to: token, at: position) }
+            case .answer(let answer): send(answer)
             }
         }
+    }
+
+    mutating func send(_ answer: DeferredReplies.Answer) {
+        answer.reply.withUnsafeBytes {
+            effects.reply(encoded: $0, to: answer.token, at: answer.position, for: answer.reader)
+        }
+    }
+
+    /// - Returns: the reason if there is room for neither.
+    mutating func sendOrDefer(_ answer: DeferredReplies.Answer) -> Failure? {
+        if hasRoomForReplies {
+            send(answer)
+            return nil
+        }
+        let refusal = refusal(toHold: answer.reply.count, for: answer.reader)
+        if refusal == nil { reads.deferred.append(.answer(answer)) }
+        return refusal
     }
 
     private mutating func answer(_ read: ReadRounds.Read) {
         if let command = read.command { return reconsider(command, read.token) }
         let start = effects.replyBytes.count
+        var budget = ReadBudget(settings.workPerAnswer)
         let isAnswered = read.query.withUnsafeBytes {
             machine.answer(
-                encoded: $0, as: read.credential, lookingAt: settings.tuplesPerAnswer, into: &effects.replyBytes)
+                encoded: $0, as: read.credential, lookingAt: settings.tuplesPerAnswer, within: &budget,
+                into: &effects.replyBytes)
         }
+        reads.work += budget.used + read.query.count
         guard isAnswered else {
             let mayReadFile = machine.tuplesInFile > 0 && read.query.withUnsafeBytes(machine.mayConcernDisk)
             return answerApart(read, in: mayReadFile ? .file : .long)
@@ -98,38 +136,43 @@ extension Replica {
             reads.lastLargeReply = (now, raft.lastIndex.next)
         }
         let isNothing = effects.replyBytes.bytes[start] == Reply.noMatchCode
-        if isNothing, read.timeout != .none, let (space, template) = Query.waitable(read.query) {
+        if isNothing, read.timeout != .none, let filter = EventFilter(read: read.query) {
             effects.replyBytes.bytes.removeSubrange(start...)
-            watch(read, space, template, until: deadline(read.timeout))
+            watch(read, filter, until: deadline(read.timeout))
             return
         }
-        effects.replies.append(.init(token: read.token, range: start..<effects.replyBytes.count, position: position))
+        effects.replies.append(
+            .init(token: read.token, range: start..<effects.replyBytes.count, position: position, reader: read.reader))
     }
 
-    private func deadline(_ timeout: Timeout) -> MonotonicTime {
+    func deadline(_ timeout: Timeout) -> MonotonicTime {
         switch timeout {
-        case .forever: MonotonicTime(nanoseconds: .max)
+        case .forever: Watches.never
         case .milliseconds(let ms): now.advanced(byMilliseconds: min(ms, Limits.timeoutMilliseconds))
         }
     }
 
     @discardableResult
-    private mutating func watch(
-        _ read: ReadRounds.Read, _ space: String, _ template: Template, until deadline: MonotonicTime
-    ) -> Bool {
-        let limit = settings.maximumWatches
-        guard reads.watches.count < limit else {
-            effects.reply(
-                .failed(Failure(.busy, "\(limit) reads wait at this server, which is its limit")), to: read.token)
-            return false
+    mutating func watch(_ read: ReadRounds.Read, _ filter: EventFilter, until deadline: MonotonicTime) -> Bool {
+        // A read goes on watching while it moves from one lane to the next.
+        guard reads.watches[read.token] == nil else { return true }
+        let refusal = reads.watches.held.refusal(
+            ofBytes: read.query.count, for: read.reader,
+            limit: (settings.maximumWatches, settings.maximumListenerBytes),
+            "reads that wait for a tuple")
+        if let refusal {
+            refuse(read, refusal)
+        } else {
+            reads.watches.insert(read.token, .init(read: read, filter: filter, deadline: deadline))
         }
-        reads.watches.insert(
-            read.token, .init(space: space, template: template, credential: read.credential, deadline: deadline))
-        return true
+        return refusal == nil
     }
 
     mutating func reviewReads() {
-        for token in reads.watches.takeExpired(at: now) { effects.reply(.noMatch, to: token) }
+        for watch in reads.watches.takeExpired(at: now, grace: settings.answerTimeoutMilliseconds) {
+            // A read that has not seen all events cannot tell that there was no match.
+            effects.reply(watch.behindAt == nil ? .noMatch : .failed(.watchIsBehind), to: watch.read.token)
+        }
         fail(reads.rounds.overdue(at: lateness))
         reviewPositions()
     }
@@ -137,78 +180,5 @@ extension Replica {
     private mutating func fail(_ late: [ReadRounds.Read]) {
         counters.failedCommands += UInt64(late.count { $0.command != nil })
         for read in late { effects.reply(.failed(reason(whyLate: read)), to: read.token) }
-    }
-
-    // MARK: - Long queries
-
-    private mutating func answerApart(_ read: ReadRounds.Read, in lane: LongReadsToAnswer.Lane) {
-        let (limit, bytes) = (settings.maximumLongReads, settings.maximumLongReadBytes)
-        guard reads[lane].count < limit, reads[lane].byteCount + read.query.count <= bytes else {
-            let what = reads[lane].count < limit ? "\(bytes) bytes of reads" : "\(limit) reads"
-            return effects.reply(
-                .failed(
-                    Failure(.busy, "\(what) that examine very many tuples are waiting, which is this server's limit")),
-                to: read.token)
-        }
-        reads[lane].append(read)
-    }
-
-    /// Starts to answer long queries on other threads.
-    mutating func beginLongReads() {
-        guard reads.canBeginLane, snapshots.installing == nil else { return }
-        for lane in LongReadsToAnswer.Lane.allCases where reads[lane].canBegin { begin(lane) }
-    }
-
-    /// A read that may wait begins to watch before its query runs, so that it misses no tuple.
-    private mutating func begin(_ lane: LongReadsToAnswer.Lane) {
-        let begun = reads[lane].begin(atMost: settings.longReadsPerPicture)
-        guard !begun.isEmpty else { return }
-        for read in begun.flatMap(\.reads) where read.timeout != .none {
-            guard let (space, template) = Query.waitable(read.query) else { continue }
-            if !watch(read, space, template, until: MonotonicTime(nanoseconds: .max)) { reads[lane].forget(read.token) }
-        }
-        let needsHolders = begun.contains { StateMachine.asksForHolders($0.question.query) }
-        effects.longReads.append(
-            LongReadsToAnswer(
-                picture: needsHolders ? machine.pictureWithHolders() : machine.picture(),
-                questions: begun.map(\.question), position: position, lane: lane,
-                limit: lane == .file ? settings.tuplesPerAnswer : .max))
-    }
-
-    /// Handles the answers to `effects.longReads`.
-    public mutating func answered(_ answers: LongReadsToAnswer.Answers) {
-        for (askers, reply) in zip(reads[answers.lane].end(), answers.replies) {
-            for read in askers {
-                if read.timeout != .none, Query.waitable(read.query) != nil {
-                    // Skip reads that an event has answered meanwhile.
-                    guard reads.watches[read.token] != nil else { continue }
-                    if reply?.first == Reply.noMatchCode {
-                        reads.watches.setDeadline(of: read.token, deadline(read.timeout))
-                        continue
-                    }
-                    reads.watches.forget(read.token)
-                }
-                guard let reply else {
-                    answerApart(read, in: .long)
-                    continue
-                }
-                if hasRoomForReplies {
-                    reply.withUnsafeBytes { effects.reply(encoded: $0, to: read.token, at: answers.position) }
-                } else {
-                    reads.deferred.append(.answer(read.token, reply, answers.position))
-                }
-            }
-        }
-    }
-}
-
-extension Query {
-    /// The space and the template of an encoded `read`, which is the only query that can wait. Nil for any other query.
-    static func waitable(_ bytes: [UInt8]) -> (space: String, template: Template)? {
-        bytes.withUnsafeBytes { bytes in
-            var reader = ByteReader(bytes)
-            guard case .read(let space, let template) = try? Query(from: &reader) else { return nil }
-            return (space, template)
-        }
     }
 }

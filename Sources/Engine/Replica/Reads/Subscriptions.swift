@@ -8,6 +8,7 @@ struct Subscriptions: Sendable {
         var space: String
         /// The credential of the subscriber, who gets only events that they may read.
         var credential: Credential
+        var reader = Reader()
         /// The position up to which the subscriber has seen everything. If it is not catching up, it may have seen more: see `seen`.
         var position: Position
         /// Whether the subscriber still reads older events from the ring. New events follow later.
@@ -16,28 +17,29 @@ struct Subscriptions: Sendable {
     }
 
     private var subscriptions: [RequestToken: Subscription] = [:]
+    /// The subscribers that are not catching up.
     private var index = TemplateIndex()
     /// Ascending, so that simulations with the same seed deliver in the same order.
     private(set) var tokens: [RequestToken] = []
-    /// The subscribers that read older events from the ring.
-    private var catchingUp: Set<RequestToken> = []
+    private(set) var held = Holdings()
     /// When idle subscribers were last checked.
     var lookedAt = MonotonicTime.zero
     /// The position up to which events have been delivered to all subscribers that are not catching up.
     var dispatched = Position(index: 0, ordinal: 0)
 
     var isEmpty: Bool { tokens.isEmpty }
-    var areCatchingUp: Bool { !catchingUp.isEmpty }
-    var tokensCatchingUp: [RequestToken] { catchingUp.sorted() }
     var count: Int { tokens.count }
 
-    subscript(token: RequestToken) -> Subscription? {
-        get { subscriptions[token] }
-        set {
-            guard let newValue, subscriptions[token] != nil else { return }
-            subscriptions[token] = newValue
-            if newValue.isCatchingUp { catchingUp.insert(token) } else { catchingUp.remove(token) }
-        }
+    subscript(token: RequestToken) -> Subscription? { subscriptions[token] }
+
+    mutating func told(_ token: RequestToken, at now: MonotonicTime) { subscriptions[token]?.toldAt = now }
+
+    /// Notes that a subscriber has seen everything up to a position.
+    mutating func advance(_ token: RequestToken, to position: Position, isCatchingUp: Bool) {
+        guard var subscription = subscriptions[token] else { return }
+        (subscription.position, subscription.isCatchingUp) = (max(subscription.position, position), isCatchingUp)
+        subscriptions[token] = subscription
+        if isCatchingUp { index.remove(token.rawValue) } else { index.insert(token.rawValue, subscription.filter) }
     }
 
     func areConcerned(by news: SpacesWithNews) -> Bool { news.concern(index) }
@@ -45,15 +47,15 @@ struct Subscriptions: Sendable {
     mutating func insert(_ token: RequestToken, _ subscription: Subscription) {
         guard subscriptions.updateValue(subscription, forKey: token) == nil else { return }
         tokens.insert(token, at: place(of: token))
-        index.insert(token.rawValue, subscription.filter)
-        if subscription.isCatchingUp { catchingUp.insert(token) }
+        if !subscription.isCatchingUp { index.insert(token.rawValue, subscription.filter) }
+        held.add(bytes: subscription.filter.byteCount, for: subscription.reader)
     }
 
     mutating func end(_ token: RequestToken) {
-        guard subscriptions.removeValue(forKey: token) != nil else { return }
+        guard let subscription = subscriptions.removeValue(forKey: token) else { return }
         tokens.remove(at: place(of: token))
         index.remove(token.rawValue)
-        catchingUp.remove(token)
+        held.remove(bytes: subscription.filter.byteCount, for: subscription.reader)
     }
 
     /// The index at which the token is, or belongs.
@@ -66,13 +68,8 @@ struct Subscriptions: Sendable {
         return low
     }
 
-    /// The subscribers whose filter matches an event, ascending. This includes those that are catching up, or have seen the event elsewhere.
-    func matches(_ event: EventView) -> [RequestToken] { index.matches(event).map(RequestToken.init) }
-
-    /// Whether to deliver a new event to a subscriber now. Not if it will read the event from the ring later, or has seen it at another server.
-    func isNews(_ position: Position, for token: RequestToken) -> Bool {
-        subscriptions[token].map { !$0.isCatchingUp && position > $0.position } ?? false
-    }
+    /// The subscribers whose filter may match a new event, ascending. This includes those that have seen the event elsewhere.
+    func candidates(for event: EventView) -> [RequestToken] { index.candidates(for: event).map(RequestToken.init) }
 
     /// The position up to which a subscriber has seen everything, including the present delivery.
     func seen(_ subscription: Subscription) -> Position {
@@ -80,14 +77,14 @@ struct Subscriptions: Sendable {
     }
 
     /// Handles that the state was replaced by another one at this position. All subscribers continue by reading the ring.
-    mutating func restart(at position: Position) {
-        for token in tokens {
-            guard var subscription = subscriptions[token] else { continue }
-            subscription.position = seen(subscription)
-            subscription.isCatchingUp = true
-            subscriptions[token] = subscription
+    /// - Returns: those that did not do so before.
+    @discardableResult
+    mutating func restart(at position: Position) -> [(token: RequestToken, reader: Reader)] {
+        defer { dispatched = position }
+        return tokens.compactMap { token in
+            guard let subscription = subscriptions[token], !subscription.isCatchingUp else { return nil }
+            advance(token, to: dispatched, isCatchingUp: true)
+            return (token, subscription.reader)
         }
-        catchingUp = Set(tokens)
-        dispatched = position
     }
 }

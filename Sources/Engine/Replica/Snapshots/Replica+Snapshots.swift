@@ -256,15 +256,7 @@ extension Replica {
         }
         effects.notices.append(.snapshotInstalled(metadata.index, from: snapshots.installingFrom))
         answerFromSnapshot()
-        subscriptions.restart(at: self.machine.lastPosition)
-        for (token, watch) in reads.watches.all {
-            let reply = self.machine.answer(
-                .read(space: watch.space, template: watch.template), as: watch.credential)
-            if reply != .noMatch {
-                reads.watches.forget(token)
-                effects.reply(reply, to: token)
-            }
-        }
+        restartListeners()
         applyBacklog()
         serveReads()
     }

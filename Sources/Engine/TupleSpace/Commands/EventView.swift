@@ -25,6 +25,19 @@ public struct EventView {
         encoding = bytes
     }
 
+    package var byteCount: Int { encoding.count }
+
+    /// Like `Event.encode`.
+    package func encode(into writer: inout ByteWriter) { writer.write(raw: encoding) }
+
+    /// Writes the reply to a read that has found the event's tuple.
+    package func encodeAsFound(into writer: inout ByteWriter) {
+        writer.write(ReplyCode.found)
+        writer.write(id)
+        position.encode(into: &writer)
+        writer.write(raw: tuple)
+    }
+
     /// The decoded event; nil only if the ring's bytes are malformed.
     public var event: Event? {
         var reader = ByteReader(tuple)
@@ -49,10 +62,33 @@ public struct EventFilter: Sendable {
         }
     }
 
+    /// The filter for an encoded `read`, which is the only query that can wait. Nil for any other query.
+    package init?(read query: [UInt8]) {
+        guard query.first == QueryCode.read,
+            let parts = query.withUnsafeBytes({ QueryView($0).map { (Array($0.space), Array($0.template)) } })
+        else { return nil }
+        (space, template) = (parts.0, parts.1)
+    }
+
+    package var spaceName: String { String(decoding: space, as: UTF8.self) }
+    package var byteCount: Int { space.count + (template?.count ?? 0) }
+
+    func isForSpace(_ name: UnsafeRawBufferPointer) -> Bool { space.withUnsafeBytes { $0.isSame(as: name) } }
+
+    /// - Returns: nil if the budget is not enough to find out.
+    package func matches(_ event: EventView, within budget: inout ReadBudget) -> Bool? {
+        guard isForSpace(event.space) else { return false }
+        guard let template else { return true }
+        return template.withUnsafeBytes {
+            var price = SearchPrice($0)
+            return price.matches(event.tuple, within: &budget)
+        }
+    }
+
     public func matches(_ event: EventView) -> Bool { matches(event.tuple, in: event.space) }
 
     func matches(_ tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer) -> Bool {
-        guard self.space.withUnsafeBytes({ $0.isSame(as: space) }) else { return false }
+        guard isForSpace(space) else { return false }
         return template?.withUnsafeBytes { EncodedTemplate.matches($0, tuple) } ?? true
     }
 }

@@ -11,6 +11,8 @@ public struct TemplateIndex: Sendable {
 
     private struct Entry: Sendable {
         var bucket: UInt64
+        /// The index within the bucket.
+        var place: Int
         var space: UInt64
         var filter: EventFilter
     }
@@ -32,7 +34,8 @@ public struct TemplateIndex: Sendable {
     public mutating func insert(_ key: Key, _ filter: EventFilter) {
         remove(key)
         let space = filter.space.withUnsafeBytes { FieldKeys.whole($0) }
-        let entry = Entry(bucket: bucket(filter), space: space, filter: filter)
+        let bucket = bucket(filter)
+        let entry = Entry(bucket: bucket, place: buckets[bucket]?.count ?? 0, space: space, filter: filter)
         entries[key] = entry
         spaces.set(space, spaces[space] + 1)
         buckets[entry.bucket, default: []].append(key)
@@ -57,29 +60,26 @@ public struct TemplateIndex: Sendable {
         guard let entry = entries.removeValue(forKey: key) else { return }
         let others = spaces[entry.space] - 1
         if others > 0 { spaces.set(entry.space, others) } else { spaces.remove(entry.space) }
-        guard let index = buckets[entry.bucket]?.lastIndex(of: key) else { return }
         // The order within a bucket does not matter, because matches are sorted.
-        let last = (buckets[entry.bucket]?.count ?? 1) - 1
-        buckets[entry.bucket]?.swapAt(index, last)
-        buckets[entry.bucket]?.removeLast()
-        if last == 0 { buckets[entry.bucket] = nil }
+        if let last = buckets[entry.bucket]?.popLast(), last != key {
+            buckets[entry.bucket]?[entry.place] = last
+            entries[last]?.place = entry.place
+        } else if entry.place == 0 {
+            buckets[entry.bucket] = nil
+        }
     }
 
     /// The keys of all entries whose filter matches, in ascending order.
     public func matches(_ event: EventView) -> [Key] {
-        var matches: [Key] = []
-        forEachBucket(for: event) { keys in
-            for key in keys where entries[key]?.filter.matches(event) == true { matches.append(key) }
-        }
-        if matches.count > 1 { matches.sort() }
-        return matches
+        candidates(for: event).filter { entries[$0]?.filter.matches(event) == true }
     }
 
-    /// The number of entries that an event examines.
-    func candidateCount(for event: EventView) -> Int {
-        var count = 0
-        forEachBucket(for: event) { count += $0.count }
-        return count
+    /// The keys of the entries that an event must be compared with, in ascending order.
+    package func candidates(for event: EventView) -> [Key] {
+        var keys: [Key] = []
+        forEachBucket(for: event) { keys += $0 }
+        if keys.count > 1 { keys.sort() }
+        return keys
     }
 
     private func forEachBucket(for event: EventView, _ visit: ([Key]) -> Void) {

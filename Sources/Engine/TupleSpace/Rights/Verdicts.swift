@@ -2,6 +2,8 @@
 struct Verdicts {
     /// The maximum number of verdicts to remember. Without it there could be one for each tuple, if each has another author.
     private static let limit = 10_000
+    /// The price of identifying a caller, and of finding their permission.
+    static let setupPrice = 2_000
 
     private let permission: Permission
     private let caller: Caller
@@ -14,22 +16,35 @@ struct Verdicts {
         self.caller = caller
         // A condition that names the caller never holds for an anonymous caller, so its fields do not matter.
         let conditions = permission.clauses.joined().filter { !caller.name.isEmpty || !$0.asksForCaller }
-        fields = Set(conditions.flatMap(\.fieldNumbers)).sorted()
+        fields = permission.clauses.isEmpty ? [] : Set(conditions.flatMap(\.fieldNumbers)).sorted()
     }
 
     /// - Parameter machine: decides once for all tuples that have the same values in the relevant fields. Passing a closure instead could copy
     ///   the whole machine for each tuple.
     mutating func allows(_ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine) -> Bool {
+        var budget = ReadBudget(.max)
+        return allows(tuple, in: machine, within: &budget) == true
+    }
+
+    /// - Returns: nil if the budget is not enough to find out.
+    mutating func allows(
+        _ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine, within budget: inout ReadBudget
+    ) -> Bool? {
         if permission.isEverything { return true }
+        guard budget.spend(WorkPrices.comparison + tuple.count) else { return nil }
+        var bytes = 0
         // The hash has a random seed for each process, so that nobody can construct a tuple whose hash equals that of another.
         var hasher = Hasher()
         for number in fields {
             let field = EncodedTuple.field(number, of: tuple)
             hasher.combine(field?.count ?? -1)
+            bytes += field?.count ?? 0
             if let field { hasher.combine(bytes: field) }
         }
         let key = hasher.finalize()
         if let verdict = known[key] { return verdict }
+        // Each condition may copy the fields, fold their case, and search for them.
+        guard budget.spend(permission.price * (1 + bytes / 16)) else { return nil }
         let verdict = machine.allows(permission, tuple, for: caller)
         if known.count >= Self.limit { known.removeAll(keepingCapacity: true) }
         known[key] = verdict

@@ -14,20 +14,27 @@ enum HiddenSelection {
 ///
 /// For a caller who may read everything, the time of these queries does not grow with the number of reservations.
 extension StateMachine {
-    /// A page of the hidden tuples that the caller may read.
-    func hidden(in space: String, _ selection: HiddenSelection, limit: Int, for caller: Caller) -> Reply {
+    /// A page of the hidden tuples that the caller may read; nil if the budget is not enough.
+    func hidden(
+        in space: String, _ selection: HiddenSelection, limit: Int, for caller: Caller, within budget: inout ReadBudget
+    ) -> Reply? {
         guard (1...Limits.pageTuples).contains(limit) else { return .failed(.pageLimit(limit)) }
         let (permission, number) = access(to: space, for: caller)
         if let failure = permission.failure { return .failed(failure) }
         guard let number else { return .hidden([], more: false) }
+        guard budget.spend(priceOfSessionHolders) else { return nil }
+        var (verdicts, isPaid) = (Verdicts(permission, for: caller), true)
         var page: [HiddenTuple] = []
         var (bytes, misses, more) = (0, 0, false)
         forEachHolder(in: number, selection) { holder in
             let found = tuples.with(holder.tuple) { _, tuple -> HiddenTuple? in
-                guard allows(permission, tuple, for: caller) else { return nil }
+                let isAllowed = mayDescribe(tuple, &verdicts, within: &budget)
+                isPaid = isAllowed != nil
+                guard isAllowed == true else { return nil }
                 bytes += tuple.count
                 return holder.describe(tuple, rest)
             }
+            guard isPaid else { return false }
             guard let hidden = found ?? nil else {
                 misses += 1
                 more = misses > tuples.examinedCandidates
@@ -37,6 +44,7 @@ extension StateMachine {
             if !more { page.append(hidden) }
             return !more
         }
+        guard isPaid else { return nil }
         return more && page.isEmpty ? .failed(.templateTooBroad) : .hidden(page, more: more)
     }
 
@@ -48,18 +56,38 @@ extension StateMachine {
     /// The number of sessions that are searched for held tuples.
     var sessionsExamined: Int { tuples.heldCount > reservations.count ? table.count : 0 }
 
-    func locate(_ id: TupleID, in space: String, for caller: Caller) -> Reply {
+    private var priceOfSessionHolders: Int {
+        guard sessionsExamined > 0 else { return 0 }
+        return table.ids.reduce(0) { sum, id in
+            sum + WorkPrices.comparison * (1 + (table.slot(of: id).map { table[$0].windowCount } ?? 0))
+        }
+    }
+
+    /// Whether the caller may read a tuple; nil if the budget is not enough to find out, or to decode it.
+    private func mayDescribe(
+        _ tuple: UnsafeRawBufferPointer, _ verdicts: inout Verdicts, within budget: inout ReadBudget
+    ) -> Bool? {
+        let isAllowed = verdicts.allows(tuple, in: self, within: &budget)
+        guard isAllowed == true else { return isAllowed }
+        return budget.spend(WorkPrices.search + tuple.count * ReadBudget.decodedByte) ? true : nil
+    }
+
+    /// - Returns: nil if the budget is not enough.
+    func locate(_ id: TupleID, in space: String, for caller: Caller, within budget: inout ReadBudget) -> Reply? {
         let (permission, number) = access(to: space, for: caller)
         if let failure = permission.failure { return .failed(failure) }
         guard let number, tuples.shape(of: id.rawValue)?.space == number else { return .noMatch }
+        guard !tuples.isHeld(id.rawValue) || budget.spend(priceOfSessionHolders) else { return nil }
+        var (verdicts, isAllowed) = (Verdicts(permission, for: caller), Bool?(false))
         let holder =
             reservations.id(ofTuple: id.rawValue, in: number).flatMap(holder(ofReservation:))
             ?? (tuples.isHeld(id.rawValue) ? sessionHolders(in: number).first { $0.tuple == id.rawValue } : nil)
         let found = tuples.with(id.rawValue) { _, tuple -> HiddenTuple? in
-            guard allows(permission, tuple, for: caller) else { return nil }
+            isAllowed = mayDescribe(tuple, &verdicts, within: &budget)
+            guard isAllowed == true else { return nil }
             return (holder ?? Holder(tuple: id.rawValue, caller: [])).describe(tuple, rest)
         }
-        guard let tuple = found ?? nil else { return .noMatch }
+        guard let tuple = found ?? nil else { return isAllowed == nil ? nil : .noMatch }
         return holder == nil ? .found(tuple.stored, position: lastPosition) : .hidden([tuple], more: false)
     }
 

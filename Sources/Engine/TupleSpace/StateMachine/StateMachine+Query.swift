@@ -23,38 +23,57 @@ extension StateMachine {
         encoded query: UnsafeRawBufferPointer, as credential: Credential = .anonymous, lookingAt limit: Int = .max,
         reading reads: Int = readsPerQuery, into reply: inout ByteWriter
     ) -> Bool {
+        var budget = ReadBudget(.max)
+        return answer(encoded: query, as: credential, lookingAt: limit, reading: reads, within: &budget, into: &reply)
+    }
+
+    /// The same, but it also returns false if the query needs more work than the budget has.
+    package func answer(
+        encoded query: UnsafeRawBufferPointer, as credential: Credential, lookingAt limit: Int,
+        reading reads: Int = readsPerQuery, within budget: inout ReadBudget, into reply: inout ByteWriter
+    ) -> Bool {
+        guard budget.spend(query.count * ReadBudget.decodedByte) else { return false }
         guard let query = QueryView(query) else {
             Reply.failed(.malformedQuery(query)).encode(into: &reply)
             return true
         }
         guard limit < .max, tuples.mayHaveFile, tuples.spaces.rule.concerns(query.space) else {
-            return answer(query, as: credential, limit, into: &reply)
+            return answer(query, as: credential, limit, &budget, into: &reply)
         }
         let start = reply.count
-        let made = trial(reads: reads) { $0.answer(query, as: credential, limit, into: &reply) }
+        let made = trial(reads: reads) { $0.answer(query, as: credential, limit, &budget, into: &reply) }
         if made == nil { reply.bytes.removeSubrange(start...) }
         return made?.result ?? false
     }
 
-    private func answer(_ query: QueryView, as credential: Credential, _ limit: Int, into reply: inout ByteWriter)
+    private func answer(
+        _ query: QueryView, as credential: Credential, _ limit: Int, _ budget: inout ReadBudget,
+        into reply: inout ByteWriter
+    )
         -> Bool
     {
-        if credential == .anonymous { return answer(query, for: Caller(name: Self.nobody), limit, into: &reply) }
-        let isAnswered = credential.withBytes { identify($0) { answer(query, for: $0, limit, into: &reply) } }
+        if credential == .anonymous {
+            return answer(query, for: Caller(name: Self.nobody), limit, &budget, into: &reply)
+        }
+        let isAnswered = credential.withBytes { identify($0) { answer(query, for: $0, limit, &budget, into: &reply) } }
         if isAnswered == nil { Reply.failed(.unknownToken).encode(into: &reply) }
         return isAnswered ?? true
     }
 
     private func answer(
-        _ query: QueryView, for caller: Caller, _ limit: Int, into reply: inout ByteWriter
+        _ query: QueryView, for caller: Caller, _ limit: Int, _ budget: inout ReadBudget, into reply: inout ByteWriter
     ) -> Bool {
         switch query.kind {
         case .spaces(let after, let page):
-            guard tuples.spaces.count <= limit else { return false }
+            guard tuples.spaces.count <= limit, budget.spend(tuples.spaces.count * Verdicts.setupPrice) else {
+                return false
+            }
             spaces(after: after, limit: page, for: caller).encode(into: &reply)
         case .policy(let name): policy(of: name, for: caller).encode(into: &reply)
         case .tokens(let after, let page):
-            guard rights.tokens.count <= limit else { return false }
+            guard rights.tokens.count <= limit, budget.spend(rights.tokens.count * WorkPrices.search) else {
+                return false
+            }
             tokens(after: after, limit: page, for: caller).encode(into: &reply)
         case .memory(let users): memory(of: users, for: caller).encode(into: &reply)
         case .disk(let users): disk(of: users, for: caller).encode(into: &reply)
@@ -62,12 +81,16 @@ extension StateMachine {
             guard tuples.heldCount == 0 || tuples.records.count <= limit else { return false }
             countHeld(in: space, before: id, for: caller).encode(into: &reply)
         case .hidden(let space, let selection, let page):
-            guard hiddenExamined(in: space, for: caller) <= limit else { return false }
-            hidden(in: space, selection, limit: page, for: caller).encode(into: &reply)
+            guard hiddenExamined(in: space, for: caller) <= limit,
+                let page = hidden(in: space, selection, limit: page, for: caller, within: &budget)
+            else { return false }
+            page.encode(into: &reply)
         case .counts(let space): counts(of: space, for: caller).encode(into: &reply)
         case .locate(let space, let id):
-            guard !tuples.isHeld(id.rawValue) || sessionsExamined <= limit else { return false }
-            locate(id, in: space, for: caller).encode(into: &reply)
+            guard !tuples.isHeld(id.rawValue) || sessionsExamined <= limit,
+                let place = locate(id, in: space, for: caller, within: &budget)
+            else { return false }
+            place.encode(into: &reply)
         case .read, .readAll, .count:
             guard SpaceName.isValid(query.space) else {
                 Reply.failed(.invalidSpace).encode(into: &reply)
@@ -78,50 +101,76 @@ extension StateMachine {
                 Reply.failed(failure).encode(into: &reply)
                 return true
             }
-            return search(query, permission, for: caller, limit, into: &reply)
+            return search(query, permission, for: caller, limit, &budget, into: &reply)
         }
         return true
     }
 
     private func search(
-        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, into reply: inout ByteWriter
+        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, _ budget: inout ReadBudget,
+        into reply: inout ByteWriter
     ) -> Bool {
         switch query.kind {
-        case .readAll(let page): readAll(query, page, permission, for: caller, limit, into: &reply)
-        case .count: count(query, permission, for: caller, limit, into: &reply)
-        default: read(query, permission, for: caller, limit, into: &reply)
+        case .readAll(let page): readAll(query, page, permission, for: caller, limit, &budget, into: &reply)
+        case .count: count(query, permission, for: caller, limit, &budget, into: &reply)
+        default: read(query, permission, for: caller, limit, &budget, into: &reply)
         }
     }
 
+    private enum SearchEnd: Equatable {
+        case complete
+        /// Too many tuples did not match, up to this one.
+        case gaveUp(UInt64)
+        /// The search must begin again with higher limits.
+        case tooLong
+    }
+
+    /// Calls `visit` with the matches that the caller may read, until it returns false.
+    @inline(__always)
+    private func forEachMatch(
+        _ query: QueryView, _ bounds: TupleTable.Bounds, _ permission: Permission, for caller: Caller,
+        _ limit: Int, _ budget: inout ReadBudget, _ visit: (UInt64, UnsafeRawBufferPointer) -> Bool
+    ) -> SearchEnd {
+        var allowance = WorkAllowance(work: budget.left, misses: min(limit, tuples.examinedCandidates))
+        var verdicts = permission.isEverything ? nil : Verdicts(permission, for: caller)
+        var isAllowed: Bool? = true
+        let last = tuples.search(query.template, in: query.space, bounds, within: &allowance, rightsPrice: 0) { tuple in
+            if !permission.isEverything { isAllowed = verdicts?.allows(tuple, in: self, within: &budget) }
+            // An undecided tuple goes on to the next closure, because only that one can end the search.
+            return isAllowed != false
+        } _: { id, tuple in
+            isAllowed == true && visit(id, tuple)
+        }
+        budget.charge(allowance.used)
+        guard isAllowed != nil else { return .tooLong }
+        guard let last else { return .complete }
+        return allowance.shortage == .misses && limit >= tuples.examinedCandidates ? .gaveUp(last) : .tooLong
+    }
+
     private func count(
-        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, into reply: inout ByteWriter
+        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, _ budget: inout ReadBudget,
+        into reply: inout ByteWriter
     ) -> Bool {
         if permission.isEverything, let count = tuples.countOfAll(query.template, in: query.space) {
             Reply.count(count).encode(into: &reply)
             return true
         }
-        var verdicts = Verdicts(permission, for: caller)
         var count = 0
-        let gaveUp = tuples.search(
-            query.template, in: query.space, examining: min(limit, tuples.examinedCandidates),
-            where: { verdicts.allows($0, in: self) }
-        ) { _, _ in
+        let end = forEachMatch(query, .init(), permission, for: caller, limit, &budget) { _, _ in
             count += 1
             return count <= limit
         }
-        if count > limit || gaveUp != nil && limit < tuples.examinedCandidates { return false }
-        (gaveUp == nil ? Reply.count(UInt64(count)) : .failed(.templateTooBroad)).encode(into: &reply)
+        if count > limit || end == .tooLong { return false }
+        (end == .complete ? Reply.count(UInt64(count)) : .failed(.templateTooBroad)).encode(into: &reply)
         return true
     }
 
     private func read(
-        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, into reply: inout ByteWriter
+        _ query: QueryView, _ permission: Permission, for caller: Caller, _ limit: Int, _ budget: inout ReadBudget,
+        into reply: inout ByteWriter
     ) -> Bool {
         let start = reply.count
-        let gaveUp = tuples.search(
-            query.template, in: query.space, examining: min(limit, tuples.examinedCandidates),
-            where: { allows(permission, $0, for: caller) }
-        ) { id, tuple in
+        let end = forEachMatch(query, .init(), permission, for: caller, limit, &budget) { id, tuple in
             reply.write(ReplyCode.found)
             reply.write(id)
             lastPosition.encode(into: &reply)
@@ -129,8 +178,8 @@ extension StateMachine {
             return false
         }
         if reply.count > start { return true }
-        if gaveUp != nil, limit < tuples.examinedCandidates { return false }
-        (gaveUp == nil ? Reply.noMatch : .failed(.templateTooBroad)).encode(into: &reply)
+        if end == .tooLong { return false }
+        (end == .complete ? Reply.noMatch : .failed(.templateTooBroad)).encode(into: &reply)
         return true
     }
 
@@ -138,23 +187,20 @@ extension StateMachine {
     /// says where the search stopped, so that the reader can continue there.
     private func readAll(
         _ query: QueryView, _ page: Page, _ permission: Permission, for caller: Caller, _ limit: Int,
+        _ budget: inout ReadBudget,
         into reply: inout ByteWriter
     ) -> Bool {
         guard (1...Limits.pageTuples).contains(page.limit) else {
             Reply.failed(.pageLimit(page.limit)).encode(into: &reply)
             return true
         }
-        var verdicts = Verdicts(permission, for: caller)
         let start = reply.count
         reply.write(ReplyCode.tuples)
         reply.write(false)
         reply.write(UInt32(0))
         var count: UInt32 = 0
         var more = false
-        let gaveUp = tuples.search(
-            query.template, in: query.space, TupleTable.Bounds(page), examining: min(limit, tuples.examinedCandidates),
-            where: { verdicts.allows($0, in: self) }
-        ) { id, tuple in
+        let end = forEachMatch(query, .init(page), permission, for: caller, limit, &budget) { id, tuple in
             let fits = count < page.limit && (count == 0 || reply.count - start + tuple.count + 8 <= Limits.pageBytes)
             guard fits else {
                 more = true
@@ -165,16 +211,16 @@ extension StateMachine {
             count += 1
             return true
         }
-        if gaveUp != nil, limit < tuples.examinedCandidates {
+        if end == .tooLong {
             reply.bytes.removeSubrange(start...)
             return false
         }
-        if let gaveUp, count == 0 {
+        if case .gaveUp(let last) = end, count == 0 {
             reply.bytes.removeSubrange(start...)
-            Reply.noneSoFar(TupleID(gaveUp)).encode(into: &reply)
+            Reply.noneSoFar(TupleID(last)).encode(into: &reply)
             return true
         }
-        if more || gaveUp != nil { reply.bytes[start + 1] = 1 }
+        if more || end != .complete { reply.bytes[start + 1] = 1 }
         reply.patch(count, at: start + 2)
         return true
     }

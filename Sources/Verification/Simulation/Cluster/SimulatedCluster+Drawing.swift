@@ -113,6 +113,7 @@ extension SimulatedCluster {
         let entries = random.pick([4, 16, 40, 120]) ?? 40
         let trailing = random.pick([0, 0, 3, 30]) ?? 3
         settings.tuplesPerAnswer = entries / 4
+        settings.listenerWorkPerPass = entries * entries
         settings.raft.farBehindEntries = entries
         settings.raft.catchUpBytesPerSecond = 20_000
         var chunk = random.pick([100, 4 << 10, 512 << 10]) ?? 4 << 10

@@ -1,0 +1,22 @@
+/// The user who pays for a query or a subscription, whichever of their tokens it has. All callers without a valid token are one reader.
+package struct Reader: Hashable, Sendable {
+    package var name = ""
+    /// False for operators and servers, and for everybody if no policy tells callers apart.
+    package var hasShare = false
+
+    package init() {}
+}
+
+extension StateMachine {
+    package func reader(_ credential: Credential) -> Reader {
+        var reader = Reader()
+        switch credential {
+        case .operator: return reader
+        case .anonymous: break
+        case .token(let digest): reader.name = rights.tokens[digest]?.user ?? ""
+        case .user(let name): reader.name = name
+        }
+        reader.hasShare = rights.hasPolicies && !Credential.isServer(reader.name)
+        return reader
+    }
+}
