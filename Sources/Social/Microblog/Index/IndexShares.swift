@@ -40,7 +40,7 @@ package final class IndexShares: Sendable {
         of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine,
         further: () -> Failure?
     ) -> Failure? {
-        guard !header.caller.isEmpty, header.caller != BlogSpaces.server, header.caller != Credential.operator.text,
+        guard !header.caller.isEmpty, !Credential.isServer(header.caller), header.caller != Credential.operator.text,
             Self.namesIndexedSpace(operation), let progress = progress.withLock({ $0 })
         else { return further() }
         var writer = ByteWriter()
