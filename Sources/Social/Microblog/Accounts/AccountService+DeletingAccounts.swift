@@ -104,9 +104,11 @@ extension AccountService {
         if try await server.memory(of: [account.name.text]).users != [0] {
             try await dropHiddenTuples(of: account.name)
         }
-        // A delayed post may have appeared while an earlier release was running.
+        // A delayed post or like may have appeared while an earlier release was running.
         let posts = try await server.count(
             Timeline.user(account.name).template, in: BlogSpaces.posts, consistency: .local)
+        let reactions = try await server.count(
+            OwnedLayout.reactions(by: account.name), in: BlogSpaces.relations, consistency: .local)
         let password = try await server.read(
             SessionService.credential(of: account.name), from: BlogSpaces.credentials, timeout: .none,
             consistency: .local)
@@ -115,7 +117,8 @@ extension AccountService {
             let records = state.person(account.name)?.records ?? [:]
             return state.isWanted(account.name) || records.values.contains { !$0.isEmpty }
         }
-        guard password.tuple != nil || isNamed || posts.count > 0 || account.profile != Profile() else { return }
+        guard password.tuple != nil || isNamed || posts.count + reactions.count > 0 || account.profile != Profile()
+        else { return }
         try await forget(account.name)
         var blank = account
         blank.profile = Profile()

@@ -74,23 +74,6 @@ extension BlogDatabase {
             AuditRecord.init)
     }
 
-    /// For a transaction that nobody pays for: the steps by which each of its entries replaces the oldest one of its kind, if there are many.
-    func steps(toBoundAuditEntriesOf transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
-        var steps: [Transaction.Step] = []
-        for case .write(BlogSpaces.audit, let entry, _) in transaction.steps {
-            let values = entry.fields.compactMap { field -> Value? in
-                if case .value(let value) = field { value } else { nil }
-            }
-            guard let row = AuditRecord.layout.row(values) else { continue }
-            let alike = AuditRecord.layout.template([.what: row[.what], .who: row[.who], .about: row[.about]])
-            let count = try await server.count(alike, in: BlogSpaces.audit, consistency: .local).count
-            if count >= BlogLimits.recordsBeyondShare {
-                steps.append(.takeIfAny(space: BlogSpaces.audit, .init(alike)))
-            }
-        }
-        return steps
-    }
-
     /// The reason that a moderator gave for a suspension; empty if there is none.
     package func suspensionReason(of name: AccountName) async throws -> String {
         for record in try await audit(about: name, limit: Limits.pageTuples) {

@@ -36,7 +36,7 @@ extension BlogDatabase {
         do { return try await send(transaction, key: key) } catch {
             guard key == nil, Self.mayRunFree(transaction, after: error) else { throw error }
             var free = transaction.free
-            free.add(contentsOf: try await steps(toBoundAuditEntriesOf: transaction))
+            free.add(contentsOf: try await steps(toBoundHistoryOf: transaction))
             return try await send(free, key: nil)
         }
     }
@@ -49,6 +49,20 @@ extension BlogDatabase {
         case .busy: return transaction.payer != nil && transaction.isEssential
         default: return false
         }
+    }
+
+    /// For a transaction that nobody pays for: the steps by which each log entry or notice replaces the oldest one of its kind, if there are many.
+    private func steps(toBoundHistoryOf transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
+        var steps: [Transaction.Step] = []
+        for case .write(let space, let tuple, _) in transaction.steps {
+            let fields = tuple.knownFields
+            guard space == BlogSpaces.audit || PersonalRecord(fields)?.kind == .notice else { continue }
+            // In both records, the first three fields name the user and the event.
+            let alike = Template(fields.enumerated().map { $0.offset < 3 ? .literal($0.element) : .any })
+            let count = try await server.count(alike, in: space, consistency: .local).count
+            if count >= BlogLimits.recordsBeyondShare { steps.append(.takeIfAny(space: space, .init(alike))) }
+        }
+        return steps
     }
 
     private func send(

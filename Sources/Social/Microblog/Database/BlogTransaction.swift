@@ -42,7 +42,7 @@ struct BlogTransaction: Sendable {
     private(set) var user: AccountName?
     /// The user whose shares pay for a transaction with the server's rights; nil for the site's own work, and for that of its staff.
     var payer: AccountName?
-    /// Set this if a full share must not prevent the transaction, such as a sign-in. Apart from log entries, it must then add only a bounded
+    /// Set this if a full share must not prevent the transaction, such as a sign-in. Apart from log entries and notices, it must then add only a bounded
     /// number of tuples, however often the user repeats it.
     var isEssential = false
     let guarded: Transaction.Guard

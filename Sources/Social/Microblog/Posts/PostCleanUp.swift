@@ -81,10 +81,10 @@ struct PostCleanUp: BlogService {
     /// Keeps the remains of a post that is about to be restored. The record lets them go after all if that fails.
     func keep(_ remains: PostRemains) async throws {
         let records = try await server.count(remains.template, in: BlogSpaces.settings, consistency: .local).count
-        try await database.submit(BlogTransaction([remains.removal, remains.written]))
-        try await pictures.show(remains.pictures, by: remains.author)
         // Release 0.3.0 writes no record, and gives the likes, replies and edits leases instead.
         if records == 0 { try await removeLeases(ofFactsAbout: remains.post) }
+        try await database.submit(BlogTransaction([remains.removal, remains.written]))
+        try await pictures.show(remains.pictures, by: remains.author)
     }
 
     private func removeLeases(ofFactsAbout post: TupleID) async throws {

@@ -144,9 +144,9 @@ extension PostService {
             let kind = (error as? BlogError)?.kind
             if kind != .signedOut { log.record(error, failingTo: "publish a scheduled post") }
             guard kind != .signedOut else { return false }
-            if (error as? Failure)?.code == .limitReached {
-                // Other people's posts must not wait until this author has room.
-                index.change { $0.scheduledPosts.add(id.rawValue, at: now + 10_000) }
+            if let code = (error as? Failure)?.code, code == .limitReached || code == .busy {
+                // Other people's posts must not wait for this author's shares.
+                index.change { $0.scheduledPosts.add(id.rawValue, at: now + (code == .busy ? 1_000 : 10_000)) }
                 return false
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }

@@ -106,16 +106,21 @@ struct MemberShareTests {
         }
     }
 
-    @Test("beyond their share is bounded: a browser replaces the oldest one, and so does its log entry")
+    @Test("beyond their share is bounded: a browser replaces the oldest one, and so do log entries and notices")
     func beyondShare() async throws {
         try await use { test, bob in
             let blog = test.microblog
             try await overfill(test)
             for _ in 0..<BlogLimits.recordsBeyondShare + 5 {
                 _ = try await blog.sessions.open(bob.account, .browser, application: "a test")
+                let notice = await blog.database.steps(toTell: "bob", of: .passwordChanged)
+                try await blog.database.commit(BlogTransaction(notice).charged(to: "bob").essential)
             }
             let sessions = try await blog.sessions.sessions(of: bob)
             #expect(sessions.count == BlogLimits.recordsBeyondShare && !sessions.contains(bob.session))
+            let notices = try await blog.database.readAll(
+                PersonalRecord.Kind.notice.template(by: "bob"), from: BlogSpaces.own)
+            #expect(notices.count == BlogLimits.recordsBeyondShare)
             let entries = try await blog.database.audit(of: "bob", limit: 1_000)
             #expect(entries.count { $0.what == "sign-in" } == BlogLimits.recordsBeyondShare)
         }

@@ -166,5 +166,5 @@ package enum Records {
 
 extension Transaction.TupleExpression {
     /// Servers compute only ids, so null can stand for those fields.
-    fileprivate var knownFields: [Value] { fields.map { if case .value(let value) = $0 { value } else { .null } } }
+    var knownFields: [Value] { fields.map { if case .value(let value) = $0 { value } else { .null } } }
 }
