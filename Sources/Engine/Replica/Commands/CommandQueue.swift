@@ -94,6 +94,7 @@ struct ApplyQueue: Sendable {
     var offsetInEntry = 0
     /// The index of the first entry while another thread applies it.
     var apart: LogIndex?
+    var apartSince = MonotonicTime.zero
     var costly = CostlyCommandLog()
     /// When the present series of such entries began, and until when it extends the time limits of requests.
     var holdUp: (since: MonotonicTime, until: MonotonicTime)?

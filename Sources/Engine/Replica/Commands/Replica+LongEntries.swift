@@ -37,6 +37,8 @@ package final class EntryToApply: Sendable {
 extension Replica {
     /// A read of the tuple file takes as long as applying this many bytes, if the disk is slow.
     private static let bytesPerRead = 1 << 10
+    /// Many entries go to the other thread only as a precaution, and are quicker than this. They extend no time limit.
+    private static let shortestHoldUp: UInt64 = 10_000_000
     private static let longestAllowance: UInt64 = 60_000_000_000
 
     /// The nanoseconds by which long entries extend the time limits of the requests that wait for them.
@@ -56,7 +58,7 @@ extension Replica {
             return false
         }
         if applying.holdUp.map({ now >= $0.until }) ?? true { applying.holdUp = (now, now) }
-        applying.apart = entry.index
+        (applying.apart, applying.apartSince) = (entry.index, now)
         counters.longEntries += 1
         effects.entryToApply = EntryToApply(entry, to: machine)
         return true
@@ -67,7 +69,9 @@ extension Replica {
         // A snapshot from the leader may have replaced the entry.
         guard applying.apart == result.index, let entry = applying.entries.popFirst() else { return }
         applying.apart = nil
-        applying.holdUp?.until = now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds)
+        if now.since(applying.apartSince) >= Self.shortestHoldUp {
+            applying.holdUp?.until = now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds)
+        }
         if isLeader { confirmProposed(through: entry.index) }
         machine = result.machine
         applied = result.applied

@@ -9,10 +9,14 @@ extension StateMachine {
         return true
     }
 
-    /// Whether the session knows this number, so that a command with it is a repetition and will never be executed.
+    /// Whether the session knows this number, so that a command with it is a repetition and will never be executed. A waiting command does not
+    /// count: if it ends with `busy`, its repetition runs again.
     public func hasApplied(_ session: SessionID, _ sequence: UInt64) -> Bool {
         guard let slot = table.slot(of: session.rawValue) else { return false }
-        return table[slot].outcome(sequence) != nil
+        switch table[slot].outcome(sequence) {
+        case nil, .pending?: return false
+        default: return true
+        }
     }
 
     /// Appends the encoded reply that the session still keeps for this command.
