@@ -146,10 +146,14 @@ struct WorkBudgetTests {
             .take(space: "jobs", template: Template([.regex(regex)]), timeout: .forever, holds: false)
         }
         let text = Tuple([.string(String(repeating: "ab", count: 500_000))])
-        #expect(site.failures(of: take("a[ab]{255}c")) == [])
+        #expect(site.failures(of: take("a[ab]{255}c")) == [] && site.reads(go) == nil)
         #expect(site.failures(of: .write(space: "jobs", tuple: text), as: "bob") == [.tooMuchWork, nil])
         #expect(site.failures(of: take("a[ab]{255}c")) == [.tooMuchWork])
         #expect(site.failures(of: take("^a.*b$")) == [nil])
+        // This one is quick once it is compiled, which takes seconds.
+        let wide = "^([^" + String(repeating: "😀", count: 55) + "]{240}){4}"
+        site.send(.write(space: "jobs", tuple: Tuple([.string("a"), .string("b")])))
+        #expect(site.failures(of: steps(1, of: absent([.regex(wide), .regex(wide)], in: "jobs"))) == [.tooMuchWork])
     }
 
     @Test(
@@ -159,6 +163,15 @@ struct WorkBudgetTests {
         ])
     func choices(regex: String, count: Int) {
         #expect(Array(regex.utf8).withUnsafeBytes { RegexDialect.shape(of: $0).choices } == count)
+    }
+
+    @Test("Taking and releasing a large tuple over and over uses up the share")
+    func largeTuple() throws {
+        let site = try TestSite.with(posts: 0)
+        site.send(.write(space: "jobs", tuple: Tuple([.bytes(Array(repeating: 0, count: 1_000_000))])))
+        let take = Operation.reserve(
+            space: "jobs", template: Template([.any]), timeout: .none, reservationMilliseconds: 1)
+        #expect((0..<200).contains { _ in site.send(take)?.failure == .shareOfWorkIsUsed })
     }
 
     @Test("Large variables and long lists are charged by their size")

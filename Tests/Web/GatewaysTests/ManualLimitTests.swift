@@ -109,6 +109,7 @@ struct ManualLimitTests {
         "passing over a post that has only some of the template's values": WorkPrices.leap,
         "passing over a byte of a list or map": WorkPrices.nestedByte,
         "each byte of a text under a regex": WorkPrices.regex(.init(size: 1, choices: 0)).byte,
+        "each byte beyond 4 KiB of such a tuple, or of a taken one": WorkPrices.copies(bytes: 4_097),
         "each tuple that a transaction finds or writes": WorkPrices.step(bytes: 0),
         "each byte that a transaction finds or writes": WorkPrices.step(bytes: 1) - WorkPrices.step(bytes: 0),
         "alternatives of a transaction": Limits.alternatives,

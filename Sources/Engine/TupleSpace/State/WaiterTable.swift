@@ -151,7 +151,8 @@ struct WaiterView {
             return nil
         }
         guard isMatch, self.space.isSame(as: space) else { return false }
-        return allowance.spend(WorkPrices.waking(transactionBytes: transaction.count) + template.count / 8) ? true : nil
+        let copies = template.count / 8 + (isTransaction ? 0 : WorkPrices.copies(bytes: tuple.count))
+        return allowance.spend(WorkPrices.waking(transactionBytes: transaction.count) + copies) ? true : nil
     }
 
     func encode(into writer: inout ByteWriter) {
@@ -219,6 +220,7 @@ struct WaiterTable: Sendable {
         }
         index.insert(waiter.indexKey, id)
         positions.add(waiter)
+        searching.insert(id, template: waiter.template)
         if waiter.deadline != WaiterView.forever { deadlines.insert(Deadline(time: waiter.deadline, id: id)) }
     }
 

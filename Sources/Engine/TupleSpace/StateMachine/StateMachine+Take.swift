@@ -19,14 +19,15 @@ extension StateMachine {
         let permission = permission(.read, .take, in: take.space, for: command.who)
         if let failure = permission.failure { return .failed(failure) }
         var allowance = work.allowance(for: .init(command.who))
-        var id: UInt64 = 0
+        var (id, bytes) = (UInt64(0), 0)
         let isComplete = search(take.template, in: take.space, .init(), permission, for: command.who, &allowance) {
-            found, _ in
-            id = found
+            found, tuple in
+            (id, bytes) = (found, tuple.count)
             return false
         }
+        let isPaid = isComplete && allowance.spend(WorkPrices.copies(bytes: bytes))
         work.charge(allowance, to: .init(command.who))
-        guard isComplete else { return .failed(allowance.failure) }
+        guard isPaid else { return .failed(allowance.failure) }
         let hold: Hold = milliseconds.map { .reservation($0) } ?? (take.holds ? .session : .none)
         if id > 0 { return takeOut(id, hold, caller: command.caller) }
         if take.timeout == 0 { return .noMatch }

@@ -1,4 +1,5 @@
-/// The waiting transactions whose steps search. Any entry may wake them, through a chain of others or a deadline, so no trial can foresee their work.
+/// The waiting transactions whose steps search, and the waiters with a slow regular expression. Any entry may wake them, through a chain of others
+/// or a deadline, so no trial can foresee their work.
 struct SearchingWaiters: Sendable {
     private struct Searches: Sendable {
         var all = 0
@@ -28,8 +29,18 @@ struct SearchingWaiters: Sendable {
                 if isOnDisk || hasRegex { searches.slow += 1 }
             }
         }
-        guard searches.all > 0 else { return }
-        waiters[id] = searches
+        if searches.all > 0 { add(searches, to: id) }
+    }
+
+    mutating func insert(_ id: UInt64, template: UnsafeRawBufferPointer) {
+        EncodedTemplate.forEachRegex(template) {
+            if RegexDialect.shape(of: $0).isSlow { add(Searches(all: 1, slow: 1), to: id) }
+        }
+    }
+
+    private mutating func add(_ searches: Searches, to id: UInt64) {
+        let known = waiters[id] ?? Searches()
+        waiters[id] = Searches(all: known.all + searches.all, slow: known.slow + searches.slow)
         total.all += searches.all
         total.slow += searches.slow
     }

@@ -75,7 +75,7 @@ extension Failure {
 
     static let shareOfWorkIsUsed = Failure(
         .busy,
-        "Costly commands have used up the caller's share of work, so nothing was done; try again in up to \(WorkShares.longestWaitSeconds) seconds, or use more literals."
+        "Costly commands have used up the caller's share of work, or that of all callers, so nothing was done; try again in up to \(WorkShares.longestWaitSeconds) seconds, or use more literals."
     )
 
     static let wokenWithoutBudget = Failure(

@@ -21,7 +21,11 @@ struct WorkBudget: Sendable {
         init(_ caller: Caller) { (name, isOperator) = (caller.charged.name, caller.name.isEmpty && caller.isAdmin) }
 
         /// Of all marked credentials, only an operator's has one byte.
-        init(_ waiter: WaiterView) { (name, isOperator) = (waiter.caller, waiter.credential.count == 1) }
+        init(_ waiter: WaiterView) {
+            (name, isOperator) = (
+                Credential.payer(in: waiter.credential) ?? waiter.caller, waiter.credential.count == 1
+            )
+        }
 
         var isServer: Bool { name.first == Self.server.first && name.elementsEqual(Self.server) }
         var hasShare: Bool { !isOperator && !isServer }

@@ -17,15 +17,15 @@ enum WorkPrices {
     /// Encoding and hashing a byte of a transaction's template.
     static let templateByte = 8
     /// A tuple that a transaction finds or writes.
-    static func step(bytes: Int) -> Int { 2_000 + 2 * bytes }
+    static func step(bytes: Int) -> Int { 2_000 + 2 * bytes + copies(bytes: bytes) }
+    /// The copies of a large tuple in events and replies, which a command of a few bytes can cause. They all exist until the entry ends.
+    static func copies(bytes: Int) -> Int { 8 * max(0, bytes - 4_096) }
     /// Offering a tuple to a waiter that matches. A transaction must be decoded again.
     static func waking(transactionBytes bytes: Int) -> Int { 1_000 + 20 * bytes }
 
-    /// With more choices, an expression can have too many states for a table. RE2 then follows all its parts through each byte.
-    static let simpleChoices = 10
-
+    /// Compiling includes the table of states. Without such a table, RE2 follows all parts of the expression through each byte.
     static func regex(_ shape: RegexDialect.Shape) -> (compiling: Int, byte: Int) {
-        let compiling = 4_000 + 500 * shape.size + 1_000 << min(shape.choices, simpleChoices)
-        return (compiling, shape.choices <= simpleChoices ? 2 : 10 * shape.size)
+        let compiling = 4_000 + 500 * shape.size + 3_000 * shape.classBytes + 2_000 << min(shape.choices, 10)
+        return (compiling, shape.isSlow ? 10 * shape.size : 2)
     }
 }
