@@ -12,9 +12,14 @@ package struct RequestBody: AsyncSequence, Sendable {
     package init(source: @escaping Source) { (bytes, self.source) = ([], source) }
 
     /// The whole body; nil if it has more than `limit` bytes.
-    package func collect(upTo limit: Int) async throws -> [UInt8]? {
+    /// - Parameter admit: sees each part before it is kept, and throws to refuse it.
+    package func collect(upTo limit: Int, admit: ([UInt8]) throws -> Void = { _ in }) async throws -> [UInt8]? {
+        try admit(bytes)
         var all = bytes
-        while all.count <= limit, let part = try await source?() { all += part }
+        while all.count <= limit, let part = try await source?() {
+            try admit(part)
+            all += part
+        }
         return all.count <= limit ? all : nil
     }
 

@@ -45,6 +45,17 @@ public final class FairSemaphore: Sendable {
         }
     }
 
+    public struct Permit: Sendable {
+        fileprivate let semaphore: FairSemaphore
+        fileprivate let ticket: UInt64
+        fileprivate let timer: Task<Void, any Error>?
+
+        public func release() {
+            timer?.cancel()
+            semaphore.release(ticket)
+        }
+    }
+
     private let permits: Int
     private let queueLimit: QueueLimit?
     private let longestHold: Duration?
@@ -64,18 +75,23 @@ public final class FairSemaphore: Sendable {
 
     /// - Throws: the error of the queue's limit, `CancellationError` if the task is cancelled before its turn, or the body's error.
     public func run<Result>(for key: String = "", _ body: () async throws -> Result) async throws -> Result {
+        let permit = try await permit(for: key)
+        defer { permit.release() }
+        return try await body()
+    }
+
+    /// Waits for a turn, for work that is not one closure. The caller must release the permit.
+    /// - Throws: the error of the queue's limit, or `CancellationError`.
+    public func permit(for key: String = "") async throws -> Permit {
         let ticket = try await acquire(for: key)
         let timer = longestHold.map { duration in
             Task {
+                // The operation loses its permit after this time.
                 try await Task.sleep(for: duration)
                 release(ticket)
             }
         }
-        defer {
-            timer?.cancel()
-            release(ticket)
-        }
-        return try await body()
+        return Permit(semaphore: self, ticket: ticket, timer: timer)
     }
 
     private func acquire(for key: String) async throws -> UInt64 {

@@ -42,6 +42,8 @@ public final class HTTPParser {
     /// The number of buffered bytes. The buffer has no limit, so the caller should stop reading above a threshold. That threshold must
     /// exceed `headBytes`, because a head stays in the buffer until it is complete.
     public var unusedCount: Int { input.count - start }
+    /// The memory of the buffer. One unused byte keeps all of it.
+    public var bufferBytes: Int { input.capacity }
 
     public func append(_ bytes: [UInt8]) {
         guard !input.isEmpty else { return input = bytes }
