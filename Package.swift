@@ -156,6 +156,7 @@ let web = folder(
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
                 "Semaphores", "Blobs", "RichText", "Pictures", "Microblog", "HTTPServer", "HTTPMessages",
+                "StarlingCollections",
             ]),
         module(
             "TupleAPI",
@@ -169,20 +170,21 @@ let web = folder(
                 "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
                 "TupleJSON", "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog",
                 "AccountArchives", "HTTPServer", "MicroblogHTTP", "TupleAPI", "SMTP", "HTTPMessages", "HTMLTemplates",
+                "StarlingCollections",
             ]),
         module(
             "MastodonAPI",
             [
                 "CVersion", "Localization", "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures",
                 "OutgoingHTTP", "WebPush", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
-                "HTTPMessages", "ServerLogging",
+                "HTTPMessages", "ServerLogging", "StarlingCollections",
             ]),
         module(
             "FederationHTTP",
             [
                 "CVersion", "InputFiles", "Localization", "Timeouts", "WebBasics", "Sodium", "TupleSpace", "TupleJSON",
                 "Pictures", "OutgoingHTTP", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
-                "HTTPMessages", "ServerLogging",
+                "HTTPMessages", "ServerLogging", "StarlingCollections",
             ]),
         module(
             "LegacyClients",
@@ -194,7 +196,7 @@ let web = folder(
             "LinkPreviews",
             [
                 "WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "RichText", "Federation", "Microblog",
-                "ServerLogging",
+                "ServerLogging", "StarlingCollections",
             ]),
         module(
             "Gateways",
@@ -328,7 +330,7 @@ let socialTests = folder(
             [
                 "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
                 "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium", "StarlingCrypto",
-                "WriteAheadLog", "Storage", "Simulation", "TestKeys",
+                "WriteAheadLog", "Storage", "Simulation", "TestKeys", "StarlingCollections", "Semaphores",
             ]),
         tests(
             "FederationTests",

@@ -81,7 +81,10 @@ struct ServePlan {
         configuration.settings.trailingEntries = try settings.count(.trailingEntries)
         configuration.settings.trailingBytes = try settings.count(.trailingMebibytes) << 20
         let memory = try settings[.memoryMebibytes].map { _ in UInt64(try settings.count(.memoryMebibytes)) << 20 }
-        configuration.settings.useMemory(min(memory ?? ServerMemory.ofMachine(), ServerMemory.ofProcess()))
+        let room = min(memory ?? ServerMemory.ofMachine(), ServerMemory.ofProcess())
+        configuration.settings.useMemory(room)
+        gateway.memory = GatewayMemory(bytes: Int(clamping: room))
+        gateway.connections = gateway.memory.connections
         let disk = try settings[.diskMebibytes].map { _ in UInt64(try settings.count(.diskMebibytes)) << 20 }
         configuration.settings.useDisk(disk ?? ServerDisk.size(at: data))
         configureMedia(memory: memory ?? ServerMemory.ofMachine())

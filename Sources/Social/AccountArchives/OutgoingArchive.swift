@@ -40,6 +40,9 @@ package struct OutgoingArchive: Sendable {
         pictures = Set(shown + ofProfile).sorted(by: >)
     }
 
+    /// An estimate of the memory that the archive holds until its end: the posts, and a file with all of them.
+    package var memoryBytes: Int { export.posts.reduce(Self.pieceBytes) { $0 + 2_000 + 6 * $1.message.utf8.count } }
+
     /// - Returns: the next piece, or nil at the end.
     package mutating func next() async throws -> [UInt8]? {
         if let (content, sent) = current, sent < content.byteCount {

@@ -3,6 +3,7 @@ import Federation
 import Foundation
 import Pictures
 import Semaphores
+import StarlingCollections
 import TupleSpace
 
 /// The microblog at one server: accounts, posts and what people do with them, over a tuplespace. Its data is in tuples, and tuples that must change
@@ -56,6 +57,8 @@ package final class Microblog: Sendable {
         package var makeSigningKey: @Sendable () -> SigningKey? = { SigningKey.make() }
         /// The directory for the search index and uploads; nil for a temporary place.
         package var directory: String?
+        /// The number of requests that make large responses at the same time.
+        package var largeResponses = 1
         /// Keeps the index in a file; nil for commands, and in most tests.
         package var indexKeeper: IndexKeeper?
         /// Learns whose changes take the index's time; nil for commands, and in most tests.
@@ -117,7 +120,8 @@ package final class Microblog: Sendable {
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
         let words = SearchIndex(directory: settings.directory, restored: settings.restored?.time, log: log)
-        let timelines = TimelineService(database: database, words: words)
+        let timelines = TimelineService(
+            database: database, words: words, turns: ReadingTurns(large: settings.largeResponses))
         let federation = FederationService(database: database, endpoint: settings.endpoint)
         let posts = PostService(
             database: database, pictures: pictures, timelines: timelines, federation: federation,
@@ -195,5 +199,5 @@ package final class Microblog: Sendable {
     package func saveBeforeStop() async { await restoring.saveBeforeStop(IrreversibleJobs(self).runner) }
 
     /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the index is rebuilt.
-    package func changes() -> AsyncStream<[BlogChange]> { index.changeFeed.listen() }
+    package func changes() -> BoundedStream<[BlogChange]> { index.changeFeed.listen() }
 }

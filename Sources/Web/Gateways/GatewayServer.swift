@@ -31,6 +31,7 @@ package struct GatewayConfiguration: Sendable {
     package var stopTimeout: Duration
     /// The maximum number of open connections. Others wait to be accepted.
     package var connections = GatewayLimits.connections
+    package var memory = GatewayMemory()
     /// The secret with which somebody can make the first account. If nil, it is random, and nobody knows it.
     package var setupSecret: String?
     /// Whether `starling demo` runs this server. Then visitors act as a guest until there are accounts, and hints name the demo's commands.
@@ -102,6 +103,7 @@ package struct GatewayServer: Sendable {
             await FederationEndpoint(address: address, cluster: "\(cluster.snapshot().id)")
         }
         settings.memberKeys = { await cluster.snapshot().memberKeys }
+        settings.largeResponses = configuration.memory.largeResponses
         microblog = Microblog(store: store, settings: settings)
         streams = MastodonStreams(microblog: microblog)
         push = PushDelivery(
@@ -185,10 +187,12 @@ package struct GatewayServer: Sendable {
             admission: RequestAdmission(
                 microblog: microblog, sessions: sessions, limits: limits, accounts: accounts
             ).admit, limits: limits,
-            readThreads: ReadThreads(),
+            readThreads: ReadThreads(), memory: RequestMemory(limit: configuration.memory.requestBytes),
             entrance: Entrance(microblog: microblog, names: names, routes: routes).check,
             errorPage: { await pages.errorPage($0, $1) })
-        let connections = OpenConnections(limit: configuration.connections, proxies: configuration.trustedProxies)
+        let connections = OpenConnections(
+            limit: configuration.connections, proxies: configuration.trustedProxies,
+            bufferBytes: configuration.memory.bufferBytes)
         let challenge = { @Sendable [microblog] (token: String) in
             try await microblog.site.answer(toChallenge: token)
         }

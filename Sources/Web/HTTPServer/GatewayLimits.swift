@@ -16,8 +16,10 @@ package enum GatewayLimits {
     /// else all that are left.
     package static let leastBytes = 12_000
     package static let leastBytesSeconds = 120
-    /// Bytes of responses that stay in memory until the clients of one address read them.
+    /// Bytes that the connections of one address keep in memory: unread responses and events, long heads, and input that no handler has read.
     package static let unreadBytes = 128 << 20
+    /// The memory of a request that is not counted, so that ordinary requests pass beside any flood. The number of connections bounds the sum.
+    package static let uncountedBytes = 8 << 10
     /// Bytes of a request that a connection keeps for its handler before it stops reading. This exceeds `headerListBytes`, or a long head would never
     /// be complete.
     package static let bufferedBytes = 64 << 10
@@ -80,6 +82,8 @@ package enum GatewayLimits {
     package static let rememberedCounts = 100_000
     /// Bytes of finished texts that are kept for the next reader, for each kind of text.
     package static let cachedTextBytes = 16 << 20
+    /// Bytes of each cache of whole responses.
+    package static let cachedResponseBytes = 8 << 20
     /// People at one address who wait for their password check at the same time. The checks run one after the other, and the addresses take turns.
     package static let waitingSignIns = 16
     package static let totalWaitingSignIns = 256
@@ -94,6 +98,8 @@ package enum GatewayLimits {
     package static let messageBytes = 16 << 10
     /// Messages of a client that the server has not handled yet.
     package static let unreadMessages = 64
+    /// Bytes of the events that wait for one app to read them.
+    package static let unreadEventBytes = 4 << 20
     /// Streams that one WebSocket can follow at the same time.
     package static let streamsPerSocket = 100
     /// Posts on one page of a timeline.
@@ -102,9 +108,7 @@ package enum GatewayLimits {
     package static let repliesPerPage = 100
     /// The number of newest posts from which the lists of topics and users are made.
     package static let recentPosts = 300
-    /// Bytes of one message that a page shows. The message of a raw tuple may have 1 MiB.
-    package static let shownBytes = 64 << 10
-    /// The same for a post in a list, which is folded long before that.
+    /// Bytes of a message that a list shows. It is folded long before that.
     package static let listedBytes = 5_000
     /// Bytes of the page's post form. Each byte of the message may take three when it is percent-encoded.
     package static let formBytes = 128 << 10

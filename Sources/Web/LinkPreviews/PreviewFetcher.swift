@@ -1,6 +1,7 @@
 import ServerLogging
 import Microblog
 import OutgoingHTTP
+import StarlingCollections
 import Synchronization
 import TupleSpace
 

@@ -279,9 +279,10 @@ package struct MastodonAPI: Sendable {
             response = known
         } else {
             response = try await answer(self.call(context, call.parameters), known)
+            let bytes = response.body.contentLength ?? 0
             // A long thread takes megabytes, and each session would have a copy.
-            if session == nil || response.body.contentLength ?? 0 <= 256 << 10 {
-                cache.keep(response, at: address, revision: revision)
+            if session == nil || bytes <= 256 << 10 {
+                cache.keep(response, bytes: bytes, at: address, revision: revision)
             }
         }
         left?.add(to: &response.headers)

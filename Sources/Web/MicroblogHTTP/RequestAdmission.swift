@@ -28,6 +28,7 @@ package struct RequestAdmission: Sendable {
         }
         let stage = try await restoreStage(context)
         var caller = try await counted(context)
+        RequestScope.note(caller: caller.identity?.userName ?? context.origin.network)
         if stage == .awaitsAdmin { try await checkIsAdmin(context) }
         guard caller.identity?.userName == nil, try await needsMember(context) else { return caller }
         if !context.options.isForPrograms, let user = try await sessions.user(context) {

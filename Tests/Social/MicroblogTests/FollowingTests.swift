@@ -1,5 +1,6 @@
 import Foundation
 @testable import Microblog
+import StarlingCollections
 import Synchronization
 import Testing
 import TupleSpace

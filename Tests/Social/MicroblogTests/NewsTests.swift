@@ -1,4 +1,5 @@
 @testable import Microblog
+import StarlingCollections
 import Testing
 import TupleSpace
 

@@ -129,6 +129,27 @@ final class OpenConnectionTests: Sendable {
         #expect(open.map(isOpen) == [false, true, true, true])
     }
 
+    @Test("if all buffers together are too large, the address that holds the most loses connections, even served ones")
+    func allBuffers() throws {
+        let connections = OpenConnections(limit: 100, bufferBytes: 1_000)
+        let modest = try connection(of: "192.0.2.1", among: connections, .awaited(since: Self.second(0)))
+        connections.noteUnread(300, modest)
+        let greedy = try (1...9).map { _ in try connection(of: "192.0.2.2", among: connections, .served) }
+        for one in greedy { connections.noteInput(200, one) }
+        #expect(isOpen(modest) && greedy.count(where: isOpen) == 3)
+    }
+
+    @Test("the events that wait for a client count only while it is behind")
+    func backlog() throws {
+        let connections = OpenConnections(limit: 100, bufferBytes: 1_000)
+        let stream = try connection(of: "192.0.2.1", among: connections, .served)
+        connections.noteBacklog(2_000, stream)
+        connections.noteUnread(10, stream)
+        #expect(isOpen(stream))
+        connections.noteBacklog(2_000, stream)
+        #expect(!isOpen(stream))
+    }
+
     @Test("a large unread response ends as many small ones as it takes to keep the limit")
     func largeUnread() throws {
         let connections = OpenConnections(limit: 100, unreadBytes: 1_000)

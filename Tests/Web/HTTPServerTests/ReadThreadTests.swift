@@ -82,6 +82,19 @@ struct ReadThreadTests {
         }
     }
 
+    @Test("the response to a write is compressed even if no reader is admitted", arguments: [2_000, 100_000])
+    func compressedWrite(bytes: Int) async throws {
+        var routes = Routes(.app)
+        routes.on(.post, "/statuses") { _ in .json([UInt8](repeating: 49, count: bytes)) }
+        let responder = GatewayResponder(
+            routes: routes, logger: Logger.silent, readThreads: ReadThreads(threads: 1, waiting: 0), entrance: { _ in },
+            errorPage: { error, _ in error.response })
+        var head = HTTPRequest(method: .post, authority: "here", path: "/statuses")
+        head.headerFields[.acceptEncoding] = "gzip"
+        let response = try await responder.respond(to: Request(head: head), on: Connection())
+        #expect(response.status == .ok && response.headers[.contentEncoding] == "gzip")
+    }
+
     @Test("while readers hold all their threads a write and a health check are answered")
     func othersGoOn() async throws {
         let gate = Gate()

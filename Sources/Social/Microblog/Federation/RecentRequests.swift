@@ -10,7 +10,8 @@ struct RecentRequests: Sendable {
         var end: UInt64
     }
 
-    private var entries: [String: Entry] = [:]
+    /// By the hash of the reason, which may be a long address.
+    private var entries: [Int: Entry] = [:]
     /// Before this time, the table is too full for another reason.
     private var fullUntil: UInt64 = 0
 
@@ -28,9 +29,9 @@ struct RecentRequests: Sendable {
                 return false
             }
         }
-        let recent = (entries[reason]?.times ?? []).filter { $0 + period > now }
+        let recent = (entries[reason.hashValue]?.times ?? []).filter { $0 + period > now }
         guard recent.count < limit else { return false }
-        entries[reason] = Entry(times: recent + [now], end: now + period)
+        entries[reason.hashValue] = Entry(times: recent + [now], end: now + period)
         return true
     }
 }

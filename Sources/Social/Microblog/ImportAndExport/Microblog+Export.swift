@@ -10,6 +10,7 @@ extension Microblog {
 
     /// The same for an admin or operator. The caller has to check the rights, and log this.
     package func export(of user: Account) async throws -> AccountExport {
+        try await timelines.turns.awaitLargeTurn()
         var export = AccountExport()
         export.profile = user.profile
         let descriptions = pictures.descriptions(ofProfile: user)

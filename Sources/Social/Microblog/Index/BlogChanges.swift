@@ -1,3 +1,4 @@
+import StarlingCollections
 import Synchronization
 import TupleSpace
 
@@ -31,16 +32,14 @@ package enum PostReaders: Equatable, Sendable {
 
 /// Passes changes to all listeners at this server.
 final class BlogChanges: Sendable {
-    private let listeners = Mutex<[UInt64: AsyncStream<[BlogChange]>.Continuation]>([:])
+    private let listeners = Mutex<[UInt64: BoundedStream<[BlogChange]>.Source]>([:])
     private let lastNumber = Mutex<UInt64>(0)
 
     /// The number of unread batches after which a listener is cut off.
     private static let unheard = 1_024
 
-    /// The same for the size of these batches, without the newest one. All listeners share their memory.
+    /// The same for the size of these batches. All listeners share their memory.
     static let unheardBytes = 16 << 20
-    /// The sizes of the last batches, as a ring.
-    private let sizes = Mutex((bytes: [Int](repeating: 0, count: BlogChanges.unheard), newest: 0))
 
     /// - Parameter tupleBytes: the size of the tuples that the changes may contain.
     func publish(_ changes: [BlogChange], tupleBytes: Int = 0) {
@@ -49,25 +48,7 @@ final class BlogChanges: Sendable {
         for case .removed(_, _, .only(let readers)) in changes {
             bytes += readers.capacity * MemoryLayout<AccountName>.stride
         }
-        sizes.withLock { sizes in
-            sizes.newest = (sizes.newest + 1) % Self.unheard
-            sizes.bytes[sizes.newest] = bytes
-        }
-        let listeners = listeners.withLock { Array($0.values) }
-        for listener in listeners {
-            if case .enqueued(let room) = listener.yield(changes), mayWait(Self.unheard - room) { continue }
-            // The stream ends, so that a listener notices that it missed something.
-            listener.finish()
-        }
-    }
-
-    /// Whether a listener may leave the last batches unread.
-    private func mayWait(_ batches: Int) -> Bool {
-        guard batches > 1 else { return true }
-        let bytes = sizes.withLock { sizes in
-            (1..<batches).reduce(0) { $0 + sizes.bytes[(sizes.newest + Self.unheard - $1) % Self.unheard] }
-        }
-        return bytes <= Self.unheardBytes
+        for listener in listeners.withLock({ Array($0.values) }) { listener.send(changes, bytes: bytes) }
     }
 
     /// Ends all streams, because there are changes that they will not get.
@@ -76,15 +57,16 @@ final class BlogChanges: Sendable {
     }
 
     /// Streams all changes until the task is cancelled, or until it has missed some.
-    func listen() -> AsyncStream<[BlogChange]> {
-        AsyncStream(bufferingPolicy: .bufferingOldest(Self.unheard)) { continuation in
-            let number = lastNumber.withLock { last in
-                last += 1
-                return last
-            }
-            continuation.onTermination = { [weak self] _ in self?.listeners.withLock { $0[number] = nil } }
-            listeners.withLock { $0[number] = continuation }
+    func listen() -> BoundedStream<[BlogChange]> {
+        let number = lastNumber.withLock { last in
+            last += 1
+            return last
         }
+        let stream = BoundedStream<[BlogChange]>(count: Self.unheard, bytes: Self.unheardBytes) { [weak self] in
+            self?.listeners.withLock { $0[number] = nil }
+        }
+        listeners.withLock { $0[number] = stream.source }
+        return stream
     }
 }
 

@@ -1,3 +1,4 @@
+import Semaphores
 import Synchronization
 import TupleSpace
 
@@ -8,6 +9,12 @@ package final class RequestScope: Sendable {
         var session: TokenDigest?
         /// After a write, a refusal would wrongly tell the caller that nothing was done.
         var hasWritten = false
+        /// The user or address as which the request takes turns.
+        var caller = ""
+        /// The estimated size of the posts that it has read.
+        var readBytes = 0
+        /// Its turn to make a large response. See `ReadingTurns`.
+        var turn: FairSemaphore.Permit?
     }
 
     @TaskLocal private static var scope: RequestScope?
@@ -20,8 +27,22 @@ package final class RequestScope: Sendable {
 
     package static func run<Result>(_ request: () async throws -> Result) async rethrows -> Result {
         let new = RequestScope()
-        defer { new.facts.withLock { $0 = nil } }
+        defer { new.facts.withLock { $0.take() }?.turn?.release() }
         return try await $scope.withValue(new) { try await request() }
+    }
+
+    package static func note(caller: String) { scope?.facts.withLock { $0?.caller = caller } }
+
+    static func noteRead(bytes: Int) { scope?.facts.withLock { $0?.readBytes += bytes } }
+
+    /// Keeps a turn until the request ends.
+    static func keep(_ turn: FairSemaphore.Permit) {
+        let isKept = scope?.facts.withLock { facts in
+            guard facts != nil, facts?.turn == nil else { return false }
+            facts?.turn = turn
+            return true
+        }
+        if isKept != true { turn.release() }
     }
 
     static func noteWrite() { scope?.facts.withLock { $0?.hasWritten = true } }

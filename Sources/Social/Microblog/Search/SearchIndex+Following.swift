@@ -1,3 +1,4 @@
+import StarlingCollections
 import Storage
 import Synchronization
 import Timeouts

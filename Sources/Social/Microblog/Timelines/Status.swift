@@ -57,6 +57,8 @@ package struct Status: Equatable, Sendable, Identifiable {
 package struct PostContent: Equatable, Sendable {
     package var topic: String
     package var message: String
+    /// Whether `message` is only the beginning. See `ResponseLimits`.
+    package var isShortened = false
     package var visibility = Visibility.public
     package var details = PostDetails()
     @Boxed package var poll: PollResults?

@@ -22,13 +22,41 @@ extension TimelineService {
     }
 
     /// The posts and boosts with these ids, in the same order. Those that are gone or that the reader may not see are left out.
-    package func statuses(_ ids: [TupleID], for reader: Reader?) async throws -> [Status] {
+    ///
+    /// Every list of posts comes from here, so `ResponseLimits` hold for all pages, feeds and apps.
+    /// - Parameter limit: the list ends once its estimated size exceeds this many bytes.
+    package func statuses(_ ids: [TupleID], for reader: Reader?, upTo limit: Int = .max) async throws -> [Status] {
+        // Writes read single posts, and must not wait for lists.
+        guard ids.count > 1 else { return try await batch(ids, isList: false, for: reader) }
+        var (list, bytes, longBytes) = ([Status](), 0, 0)
+        for start in stride(from: 0, to: ids.count, by: ResponseLimits.batch) where bytes <= limit {
+            let part = try await turns.read {
+                let found = try await batch(
+                    Array(ids[start...].prefix(ResponseLimits.batch)), isList: true, for: reader)
+                let sizes = found.map(\.renderedBytes)
+                return (zip(found, sizes), sizes.reduce(0, +))
+            }
+            for var (status, size) in part where bytes <= limit {
+                if size > ResponseLimits.shortPostBytes { longBytes += size }
+                if size > ResponseLimits.shortPostBytes, longBytes > ResponseLimits.longPostsBytes {
+                    status = status.changed { $0.shorten() }
+                    size = status.renderedBytes
+                }
+                list.append(status)
+                bytes += size
+            }
+        }
+        return list
+    }
+
+    private func batch(_ ids: [TupleID], isList: Bool, for reader: Reader?) async throws -> [Status] {
         let boosts = index.read(each: ids) { $0.boosts[$1.rawValue] }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
         let found = index.read(each: ids.indices) { state, place -> Status? in
-            guard let post = posts[place] else { return nil }
-            let status = state.status(post, for: reader)
+            guard let post = posts[place], let status = shown(post, isInList: isList, for: reader, state) else {
+                return nil
+            }
             guard boosts[place] != nil else { return status }
             // A rebuild may have given people other numbers since the boost was read.
             guard let boost = state.boosts[ids[place].rawValue], state.canRead(ids[place].rawValue, reader) else {
@@ -42,6 +70,29 @@ extension TimelineService {
         return filtered(try await withQuotes(found, for: reader), for: reader.name)
     }
 
+    /// A post without the oversized fields that a program may have stored. The reader's right was checked by the whole post.
+    /// - Returns: nil if its author's name is oversized.
+    private func shown(_ post: Post, isInList: Bool, for reader: Reader?, _ state: BlogIndex.State) -> Status? {
+        var post = post
+        let isLong = post.message.utf8.count > ResponseLimits.messageBytes
+        // This comes first, because finding the mentions of a long text would hold the index's lock.
+        if isLong {
+            post.message.shorten(toBytes: isInList ? ResponseLimits.excerptBytes : ResponseLimits.messageBytes)
+        }
+        let status = post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.status(post, for: reader)
+        if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
+            post.topic.utf8.count <= ResponseLimits.nameBytes
+        {
+            return status
+        }
+        log.leftOut.report("part of a post", of: post.user, id: post.id, from: .page)
+        return status?.changed { content in
+            content.isShortened = isLong
+            content.topic.shorten(toBytes: ResponseLimits.nameBytes)
+            if content.details.hasOversizedField { content.shortenDetails() }
+        }
+    }
+
     /// Adds the quoted posts that the reader may see. Their own quotes are not followed, so a chain or circle of quotes costs nothing.
     func withQuotes(_ statuses: [Status], for reader: Reader?) async throws -> [Status] {
         let quotes = statuses.compactMap(\.quote)
@@ -50,7 +101,7 @@ extension TimelineService {
         let found = readable.isEmpty ? [] : try await posts(Array(readable), for: reader)
         return index.read { state in
             var quoted: [TupleID: Status] = [:]
-            for post in found { if let post { quoted[post.id] = state.status(post, for: reader) } }
+            for post in found { if let post { quoted[post.id] = shown(post, isInList: true, for: reader, state) } }
             return statuses.map { status in
                 status.changed { post in
                     guard var quote = post.quote else { return }
@@ -73,37 +124,6 @@ extension TimelineService {
     package func status(_ id: TupleID, for reader: Reader?) async throws -> Status {
         guard let status = try await statuses([id], for: reader).first else { throw BlogError.noPost }
         return status
-    }
-
-    /// All versions of a post, oldest first, each with the id that tells its time.
-    package func history(of id: TupleID, for reader: Reader?) async throws -> [(
-        since: TupleID, message: String, details: PostDetails
-    )] {
-        let status = try await status(id, for: reader)
-        var versions: [(since: TupleID, message: String, details: PostDetails)] = []
-        var since = id
-        let edits = index.read { state in
-            var edits: [(UInt64, Fact)] = []
-            state.edits(of: id.rawValue).forEach(newestFirst: false) { edit in
-                if let fact = state.facts[edit] { edits.append((edit, fact)) }
-                return true
-            }
-            return edits
-        }
-        for (edit, fact) in edits {
-            guard case .edit(_, _, let message, let details) = fact else { continue }
-            versions.append((since, message, details))
-            since = TupleID(edit)
-        }
-        guard case .post(let post) = status.content else { return versions }
-        // If the author removed a picture from the post, it was deleted.
-        let shown = Set(post.details.images.map(\.id))
-        for position in versions.indices { versions[position].details.images.removeAll { !shown.contains($0.id) } }
-        versions.append((since, post.message, post.details))
-        guard let quoted = post.quote?.post else { return versions }
-        return versions.map { since, message, details in
-            (since, details.message(details.ownText(of: message, quoting: quoted)), details)
-        }
     }
 
     /// The people who boosted or liked a post, newest first.

@@ -30,7 +30,14 @@ extension TimelineService {
             let isListed = state.isListed(for: reader)
             return (above.filter(isListed), below.filter(isListed))
         }
-        return (try await inThread(above, for: reader), try await inThread(below, for: reader))
+        // The nearest ancestors come first, in case the thread is cut.
+        let ids = (above.reversed() + below).map { TupleID($0) }
+        let found = try await statuses(ids, for: reader, upTo: ResponseLimits.threadBytes).filter {
+            !$0.isHidden(in: .thread)
+        }
+        let isAbove = Set(above)
+        let ancestors = found.prefix { isAbove.contains($0.id.rawValue) }
+        return (ancestors.reversed(), Array(found.dropFirst(ancestors.count)))
     }
 
     /// The posts with these ids, without those that the reader's filters hide in threads.

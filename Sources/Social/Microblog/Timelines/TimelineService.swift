@@ -2,5 +2,6 @@
 package struct TimelineService: BlogService {
     let database: BlogDatabase
     let words: SearchIndex
+    let turns: ReadingTurns
     let knownFilters = KnownFilters()
 }

@@ -1,5 +1,6 @@
 import Federation
 import Microblog
+import StarlingCollections
 import Synchronization
 import TupleSpace
 
@@ -8,12 +9,11 @@ import TupleSpace
 /// Usually the other instance's instance actor signs these requests. It is not stored in the cluster, so it is kept in
 /// memory.
 final class KnownSigners: Sendable {
-    private static let limit = 1_000
 
     private let microblog: Microblog
     private let client: FederationClient
     /// The signers by the ids of their keys.
-    private let signers = Mutex<[String: RemotePerson]>([:])
+    private let signers = Mutex(ByteCache<String, RemotePerson>(limit: 8 << 20))
 
     init(microblog: Microblog, client: FederationClient) {
         self.microblog = microblog
@@ -25,7 +25,8 @@ final class KnownSigners: Sendable {
     func check(_ request: SignedRequest, date: UInt64?, at site: SiteAddress) async -> Int? {
         let key = request.signature?.keyID ?? ""
         var check = SignerCheck(
-            request, at: site, date: date, now: microblog.clock.now, remembered: signers.withLock { $0[key] })
+            request, at: site, date: date, now: microblog.clock.now, remembered: signers.withLock { $0.value(for: key) }
+        )
         var step = check.begin(microblog.federation)
         while case .fetch(let fetch) = step {
             step = check.resume(await client.get(fetch, at: site), microblog.federation)
@@ -34,12 +35,8 @@ final class KnownSigners: Sendable {
         case .answer(let status): return status
         case .fetch: return 503
         case .signed(let signer):
-            signers.withLock { signers in
-                if signers.count >= Self.limit, let oldest = signers.min(by: { $0.value.fetched < $1.value.fetched }) {
-                    signers[oldest.key] = nil
-                }
-                signers[key] = signer
-            }
+            let bytes = key.utf8.count + 2 * signer.fields.reduce(0) { $0 + $1.encodedByteCount }
+            _ = signers.withLock { $0.set(signer, for: key, bytes: bytes) }
             return nil
         }
     }

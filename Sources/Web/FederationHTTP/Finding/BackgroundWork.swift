@@ -14,8 +14,8 @@ final class BackgroundWork: Sendable {
 
     private struct State {
         var tasks: [String: Task<Void, Never>] = [:]
-        /// When each work may begin again.
-        var next: [String: ContinuousClock.Instant] = [:]
+        /// When each work may begin again, by the hash of its name, which may be a long address.
+        var next: [Int: ContinuousClock.Instant] = [:]
     }
 
     private let turns = HostTurns(perHost: 2, inAll: atOnce)
@@ -46,10 +46,10 @@ final class BackgroundWork: Sendable {
         let now = now()
         return state.withLock { state in
             if let task = state.tasks[name] { return task }
-            if let next = state.next[name], next > now { return nil }
+            if let next = state.next[name.hashValue], next > now { return nil }
             if state.next.count >= Self.remembered { state.next = state.next.filter { $0.value > now } }
             guard state.tasks.count < Self.limit, state.next.count < Self.remembered else { return nil }
-            state.next[name] = now + pause
+            state.next[name.hashValue] = now + pause
             let task = Task {
                 _ = await self.turns.run(host) { ((), await work()) }
                 self.state.withLock { $0.tasks[name] = nil }

@@ -4,6 +4,7 @@ import Federation
 import HTTPServer
 import Microblog
 import OutgoingHTTP
+import StarlingCollections
 import Synchronization
 import Timeouts
 import TupleJSON
@@ -15,7 +16,7 @@ import WebBasics
 final class FederationClient: Sendable {
     /// The milliseconds for which a result is remembered. Many activities may arrive at once that need the same document.
     private static let memory: UInt64 = 10_000
-    private static let rememberedResults = 64
+    private static let rememberedBytes = 4 << 20
     /// Requests to one host at the same time.
     static let connections = 16
 
@@ -27,7 +28,7 @@ final class FederationClient: Sendable {
     private let state = Mutex(State())
 
     private struct State {
-        var recent: [Fetch: (result: FetchResult, valid: Range<UInt64>)] = [:]
+        var recent = ByteCache<Fetch, (result: FetchResult, valid: Range<UInt64>)>(limit: rememberedBytes)
         /// The fetches in flight, each with the number of callers who wait for it.
         var running: [Fetch: (number: UInt64, task: Task<FetchResult, Never>, callers: Int)] = [:]
         var lastNumber: UInt64 = 0
@@ -47,7 +48,9 @@ final class FederationClient: Sendable {
         guard let url = OutgoingURL(written: fetch.url) else { return .missing }
         let now = microblog.clock.now
         let (known, number, task) = state.withLock { state -> (FetchResult?, UInt64, Task<FetchResult, Never>?) in
-            if !isFresh, let known = state.recent[fetch], known.valid.contains(now) { return (known.result, 0, nil) }
+            if !isFresh, let known = state.recent.value(for: fetch), known.valid.contains(now) {
+                return (known.result, 0, nil)
+            }
             if let running = state.running[fetch] {
                 state.running[fetch]?.callers += 1
                 return (nil, running.number, running.task)
@@ -87,9 +90,8 @@ final class FederationClient: Sendable {
         state.withLock { state in
             if state.running[fetch]?.number == number { state.running[fetch] = nil }
             guard let result, !Task.isCancelled else { return }
-            state.recent = state.recent.filter { $0.value.valid.contains(now) }
-            if state.recent.count >= Self.rememberedResults { state.recent.removeAll() }
-            state.recent[fetch] = (result, now..<now + Self.memory)
+            state.recent.set(
+                (result, now..<now + Self.memory), for: fetch, bytes: fetch.url.utf8.count + result.memoryBytes)
         }
         return result ?? .silence
     }
@@ -289,4 +291,23 @@ struct RequestSigner: Sendable {
 extension SiteAddress {
     /// The header `User-Agent`. Some instances refuse requests without it.
     var agent: String { "Starling/\(FederationHTTP.release) (+\(self)/about)" }
+}
+
+extension FetchResult {
+    fileprivate var memoryBytes: Int {
+        switch self {
+        case .found(let document, let url): Self.memoryBytes(of: document) + url.utf8.count
+        case .page(let document): document.utf8.count
+        case .gone, .notFound, .missing, .silence: 0
+        }
+    }
+
+    private static func memoryBytes(of json: JSON) -> Int {
+        switch json {
+        case .string(let text): 64 + text.utf8.count
+        case .array(let elements): elements.reduce(64) { $0 + memoryBytes(of: $1) }
+        case .object(let members): members.reduce(64) { $0 + $1.name.utf8.count + memoryBytes(of: $1.value) }
+        case .null, .bool, .int, .double: 64
+        }
+    }
 }

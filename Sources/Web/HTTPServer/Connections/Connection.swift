@@ -34,6 +34,11 @@ package struct Connection: Sendable {
         if let open { connections?.note(open, bears: client) }
     }
 
+    /// Notes the bytes of the events that wait to be written. This may end the connection.
+    package func note(backlog bytes: Int) {
+        if let open { connections?.noteBacklog(bytes, open) }
+    }
+
     /// The task's result. The task is cancelled when the client hangs up or the caller is cancelled.
     func whileConnected<T: Sendable>(_ task: Task<T, any Error>) async throws -> T {
         line.send(.watch { task.cancel() })

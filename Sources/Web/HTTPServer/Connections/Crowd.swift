@@ -23,12 +23,14 @@ struct Crowd {
         places[last.id] = place
     }
 
+    /// All connections of a small crowd, or some random ones.
+    var candidates: ContiguousArray<OpenConnection> {
+        count <= Self.sample ? members : ContiguousArray((0..<Self.sample).compactMap { _ in members.randomElement() })
+    }
+
     /// The connection whose end does the least harm; nil if none may end.
     func leastMissed(but one: OpenConnection? = nil, at now: ConnectionTime) -> OpenConnection? {
-        let looked =
-            count <= Self.sample
-            ? members : ContiguousArray((0..<Self.sample).compactMap { _ in members.randomElement() })
-        return looked.lazy.filter { $0 !== one }.compactMap { member in
+        candidates.lazy.filter { $0 !== one }.compactMap { member in
             member.phase.dispensability(at: now).map { (member, $0) }
         }
         .min { $0.1 < $1.1 }?.0

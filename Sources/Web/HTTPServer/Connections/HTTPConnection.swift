@@ -11,6 +11,8 @@ actor HTTPConnection: StreamOwner {
         let task: Task<Void, Never>
         /// The id by which a page asks whether this request has arrived.
         let requestID: String?
+        /// The memory of the request, without the parts of its body that arrive later.
+        let requestBytes: Int
         var reader: HandlerLine.Waiter<[UInt8]?>?
         /// The result of a read whose task was cancelled. The next read gets it, or the body would lack a part.
         var unclaimed: Result<[UInt8]?, ConnectionError>?
@@ -49,6 +51,8 @@ actor HTTPConnection: StreamOwner {
     private var stream: TCPStream?
     private var open: OpenConnection?
     private var isEncrypted = false
+    /// The input that `OpenConnections` counts for this connection.
+    private var countedInput = 0
     private var handler: Handler?
     /// The number of handlers so far.
     private var handlers: UInt64 = 0
@@ -104,6 +108,10 @@ actor HTTPConnection: StreamOwner {
         while let effect = state.nextEffect() {
             if let answer = perform(effect) { state.apply(answer, at: state.now) }
         }
+        let input = max(0, state.inputBytes + (handler?.requestBytes ?? 0) - GatewayLimits.uncountedBytes)
+        guard input != countedInput, let open else { return }
+        countedInput = input
+        port.listener.connections.noteInput(input, open)
     }
 
     private var wrote: HTTPConnectionState.Input {
@@ -157,7 +165,8 @@ actor HTTPConnection: StreamOwner {
             among: connections)
         let noted = id.flatMap { connections.arrivals.add($0, at: state.now) ? $0 : nil }
         let task = port.startHandler(head, body: body, on: connection, executor: executor)
-        handler = Handler(number: handlers, task: task, requestID: noted)
+        handler = Handler(
+            number: handlers, task: task, requestID: noted, requestBytes: head.memoryBytes + (body?.count ?? 0))
     }
 
     /// Performs a call of a handler. A handler may leave tasks behind, whose calls must not reach the next request.
@@ -185,5 +194,13 @@ actor HTTPConnection: StreamOwner {
         ended.messages?.finish()
         if let id = ended.requestID { port.listener.connections.arrivals.noteAnswer(to: id, at: .now) }
         if stream == nil { port.remove(self) } else { feed(input) }
+    }
+}
+
+extension HTTPRequest {
+    /// An estimate, with the copies of the target and the values of its query.
+    fileprivate var memoryBytes: Int {
+        let target = 3 * path.utf8.count + RequestMemory.bytesOfValues(in: path.utf8) + 3 * (authority?.utf8.count ?? 0)
+        return headerFields.reduce(target) { $0 + 64 + 2 * $1.name.rawName.utf8.count + $1.value.utf8.count }
     }
 }

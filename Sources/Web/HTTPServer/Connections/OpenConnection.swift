@@ -11,6 +11,18 @@ final class OpenConnection: Sendable {
         case awaited(since: ConnectionTime)
     }
 
+    /// The bytes that a connection keeps in memory.
+    struct Buffers {
+        /// Responses that the socket has not taken.
+        var unsent = 0
+        /// Events that wait behind them.
+        var backlog = 0
+        /// The current request's head, and input that no handler has read.
+        var input = 0
+
+        var bytes: Int { unsent + backlog + input }
+    }
+
     /// Ends the connection, from any thread.
     let close: @Sendable () -> Void
     /// Whether the peer is a trusted proxy.
@@ -18,7 +30,7 @@ final class OpenConnection: Sendable {
     private struct State {
         var phase = Phase.idle(since: .now)
         var address: String?
-        var unread = 0
+        var buffers = Buffers()
         var isExtra = false
     }
 
@@ -42,10 +54,10 @@ final class OpenConnection: Sendable {
         set { state.withLock { $0.address = newValue } }
     }
 
-    /// Bytes of responses that stay in memory until the client reads them. `OpenConnections` sets it.
-    var unread: Int {
-        get { state.withLock { $0.unread } }
-        set { state.withLock { $0.unread = newValue } }
+    /// `OpenConnections` sets these.
+    var buffers: Buffers {
+        get { state.withLock { $0.buffers } }
+        set { state.withLock { $0.buffers = newValue } }
     }
 
     /// Whether the client's address has its full share of connections without this one. Then this one serves a single request, which may not wait.

@@ -13,38 +13,37 @@ package final class OpenConnections: Sendable {
     let arrivals = ArrivedRequests()
     /// Proxies may open any number of connections. Each one counts for the client whose request it carries.
     private let proxies: TrustedProxies
-    /// The maximum bytes of responses that the clients of one address have not read.
+    /// The maximum bytes in the buffers of one address's connections, and in those of all.
     private let unreadBytes: Int
+    private let bufferBytes: Int
     private let now: @Sendable () -> ConnectionTime
 
-    /// The connections of one address.
+    /// The connections of one address, or all.
     private struct Holding {
         var all = Crowd()
-        /// The connections that have unread bytes, and the sum of these bytes.
+        /// The connections that have bytes in their buffers, and the sum of these bytes.
         private(set) var behind = Crowd()
         private(set) var unread = 0
 
         mutating func add(_ connection: OpenConnection) {
+            guard all[connection.id] == nil else { return }
+            let bytes = connection.buffers.bytes
             all.add(connection)
-            unread += connection.unread
-            if connection.unread > 0 { behind.add(connection) }
+            unread += bytes
+            if bytes > 0 { behind.add(connection) }
         }
 
         mutating func remove(_ connection: OpenConnection) {
+            guard all[connection.id] != nil else { return }
             all.remove(connection)
-            unread -= connection.unread
+            unread -= connection.buffers.bytes
             behind.remove(connection)
-        }
-
-        mutating func set(unread bytes: Int, of connection: OpenConnection) {
-            remove(connection)
-            connection.unread = bytes
-            add(connection)
         }
     }
 
     private struct State {
-        var all = Crowd()
+        var everybody = Holding()
+        var all: Crowd { everybody.all }
         var byAddress: [String: Holding] = [:]
 
         mutating func move(_ connection: OpenConnection, to address: String?) {
@@ -58,7 +57,7 @@ package final class OpenConnections: Sendable {
 
         mutating func remove(_ connection: OpenConnection) {
             move(connection, to: nil)
-            all.remove(connection)
+            everybody.remove(connection)
         }
     }
 
@@ -67,12 +66,14 @@ package final class OpenConnections: Sendable {
     /// - Parameter share: nil for half of the limit.
     package init(
         limit: Int, share: Int? = nil, proxies: TrustedProxies = TrustedProxies(),
-        unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> ConnectionTime = { .now }
+        unreadBytes: Int = GatewayLimits.unreadBytes, bufferBytes: Int = GatewayMemory().bufferBytes,
+        now: @escaping @Sendable () -> ConnectionTime = { .now }
     ) {
         self.limit = limit
         self.share = share ?? GatewayLimits.addressConnections(of: limit)
         self.proxies = proxies
         self.unreadBytes = unreadBytes
+        self.bufferBytes = bufferBytes
         self.now = now
     }
 
@@ -108,7 +109,7 @@ package final class OpenConnections: Sendable {
         let least: OpenConnection? = state.withLock { state in
             // A connection may end during its request. It must not come back when the request is over, because nothing would remove it again.
             guard isNew || state.all[connection.id] != nil else { return nil }
-            state.all.add(connection)
+            state.everybody.add(connection)
             state.move(connection, to: address)
             // No variable may hold the crowd during the removal, which would then copy all of its members.
             let isCrowded = crowd(around: address, in: state) != nil
@@ -126,25 +127,53 @@ package final class OpenConnections: Sendable {
         return state.all.count > limit - reserve ? state.all : nil
     }
 
-    // MARK: - Responses that nobody reads
+    // MARK: - Buffers
 
-    /// Notes that the client reads too slowly. While its address has too much in memory, the connections that have waited longest end.
+    /// Notes the bytes of responses that the client has yet to read.
     func noteUnread(_ bytes: Int, _ connection: OpenConnection) {
+        change(connection) { buffers in
+            // One long download, such as that of somebody's data, must fit beside the other connections of a small server.
+            buffers.unsent = min(bytes, bufferBytes / 2)
+            if bytes == 0 { buffers.backlog = 0 }
+        }
+    }
+
+    /// Notes the bytes of events that wait for a client. They count only while it is behind, because all other clients share and soon release them.
+    func noteBacklog(_ bytes: Int, _ connection: OpenConnection) {
+        guard connection.buffers.unsent > 0 else { return }
+        change(connection) { if $0.unsent > 0 { $0.backlog = bytes } }
+    }
+
+    func noteInput(_ bytes: Int, _ connection: OpenConnection) { change(connection) { $0.input = bytes } }
+
+    /// Changes a connection's count, and ends connections until the rest fits.
+    private func change(_ connection: OpenConnection, _ body: (inout OpenConnection.Buffers) -> Void) {
         let ending: [OpenConnection] = state.withLock { state in
-            guard let address = connection.address else {
-                connection.unread = bytes
-                return []
-            }
-            state.byAddress[address]?.set(unread: bytes, of: connection)
+            guard state.all[connection.id] != nil else { return [] }
+            let address = connection.address
+            state.remove(connection)
+            body(&connection.buffers)
+            state.everybody.add(connection)
+            state.move(connection, to: address)
             var ending: [OpenConnection] = []
-            while state.byAddress[address]?.unread ?? 0 > unreadBytes,
-                let oldest = state.byAddress[address]?.behind.leastMissed(at: now())
-            {
-                state.remove(oldest)
-                ending.append(oldest)
+            while let next = excess(at: address, in: state) {
+                state.remove(next)
+                ending.append(next)
             }
             return ending
         }
         for connection in ending { connection.close() }
+    }
+
+    /// The connection that has waited longest, of an address that holds too much or the most; nil if all fit.
+    private func excess(at address: String?, in state: State) -> OpenConnection? {
+        func holding(_ address: String?) -> Holding? { address.flatMap { state.byAddress[$0] } }
+        func weight(_ one: OpenConnection) -> Int { holding(one.address)?.unread ?? one.buffers.bytes }
+        if let own = holding(address), own.unread > unreadBytes {
+            return own.behind.leastMissed(at: now()) ?? own.behind.candidates.first
+        }
+        guard state.everybody.unread > bufferBytes else { return nil }
+        let heaviest = state.everybody.behind.candidates.max { weight($0) < weight($1) }
+        return holding(heaviest?.address)?.behind.leastMissed(at: now()) ?? heaviest
     }
 }

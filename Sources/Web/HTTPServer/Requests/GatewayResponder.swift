@@ -23,13 +23,14 @@ package struct GatewayResponder: Sendable {
     package let readThreads: ReadThreads?
     /// Makes the page that shows an error to a person.
     package let errorPage: @Sendable (APIError, RequestContext) async -> Response
+    private let memory: RequestMemory
     private let proxyWarning = ProxyWarning()
 
     package init(
         routes: Routes, metrics: HTTPMetrics = HTTPMetrics(), positions: LatestPosition = LatestPosition(),
         logger: Logger, originResolver: OriginResolver = OriginResolver(),
         admission: (@Sendable (RequestContext) async throws -> Caller)? = nil, limits: RequestLimits? = nil,
-        readThreads: ReadThreads? = nil,
+        readThreads: ReadThreads? = nil, memory: RequestMemory = RequestMemory(),
         entrance: @escaping @Sendable (HTTPRequest) async throws -> Void,
         errorPage: @escaping @Sendable (APIError, RequestContext) async -> Response
     ) {
@@ -39,6 +40,7 @@ package struct GatewayResponder: Sendable {
         self.logger = logger
         self.originResolver = originResolver
         self.readThreads = readThreads
+        self.memory = memory
         self.admission = admission
         self.limits = limits
         self.entrance = entrance
@@ -137,6 +139,8 @@ package struct GatewayResponder: Sendable {
             context.parameters = parameters
             context.query = query
             if let admission { context.caller = try await admission(context) }
+            context.memory = memory.reservation(for: context.payer)
+            defer { context.memory = nil }
             return try await route.handler(context)
         case .methodNotAllowed(let allowed, _):
             let names = allowed.map(\.rawValue).joined(separator: ", ")
@@ -154,7 +158,12 @@ package struct GatewayResponder: Sendable {
         var response = response
         Compression.addCacheHeaders(to: &response)
         guard context.takesPacked, Compression.isDue(response) else { return response }
-        return try await context.amongReaders { [response] _ in try await Compression.packed(response) }
+        // The short response to a write must not wait for readers.
+        let isUrgent = context.request.method != .get && response.body.contentLength ?? 0 <= 16 << 10
+        guard let readThreads, !isUrgent else { return try await Compression.packed(response) }
+        return try await readThreads.runAdmitted(for: context.payer) { [response] in
+            try await Compression.packed(response)
+        }
     }
 
     private func page(of error: APIError, _ context: RequestContext) async -> Response {

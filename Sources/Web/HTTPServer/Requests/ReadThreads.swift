@@ -115,6 +115,18 @@ package final class ReadThreads: Sendable {
         }
     }
 
+    /// Runs work of a request that another limit has admitted, and that must not be refused any more.
+    func runAdmitted<Answer>(for address: String, _ body: () async throws -> Answer) async rethrows -> Answer {
+        let line = callers.withLock { callers in
+            var caller = callers.byAddress[address] ?? Caller(line: Line(queue))
+            caller.requests += 1
+            callers.byAddress[address] = caller
+            return caller.line
+        }
+        defer { leave(address) }
+        return try await withTaskExecutorPreference(line) { try await body() }
+    }
+
     private func enter(_ address: String) throws(APIError) -> Line {
         let line: Line? = callers.withLock { callers in
             var caller = callers.byAddress[address] ?? Caller(line: Line(queue))

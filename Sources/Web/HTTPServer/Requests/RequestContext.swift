@@ -16,6 +16,8 @@ package struct RequestContext: Sendable {
     package var query: [(name: String, value: String)] = []
     package var caller = Caller()
     package let refusal = Refusal()
+    /// Counts the request's memory until the handler returns, or as long as a response's body keeps it. Nil before the caller is known.
+    package var memory: RequestMemory.Reservation?
     /// Nil if all responses are made on the same threads, or if this response is already being made on the readers'
     /// threads.
     var readThreads: ReadThreads?
@@ -30,13 +32,27 @@ package struct RequestContext: Sendable {
         path = Routes.withSingleSlashes(request.uri.path)
     }
 
+    /// The name under which the caller takes turns and has a share of the memory: the user if known, or else the address.
+    package var payer: String { caller.identity?.userName ?? origin.network }
+
     /// Makes a response, or a part of it, on the readers' threads, so that no write waits for it.
-    /// - Throws: 429 if too many requests of this address wait there; otherwise the closure's error.
+    /// - Throws: 429 if too many requests of this caller wait there; otherwise the closure's error.
     package func amongReaders<Answer>(_ body: (RequestContext) async throws -> Answer) async throws -> Answer {
         guard let readThreads else { return try await body(self) }
         var context = self
         context.readThreads = nil
-        return try await readThreads.run(for: origin.network) { [context] in try await body(context) }
+        return try await readThreads.run(for: payer) { [context] in try await body(context) }
+    }
+
+    /// Does the work of an open stream on the readers' threads. All streams of a caller share one turn there, apart from the caller's pages.
+    package func amongStreams<Answer>(_ body: () async throws -> Answer) async rethrows -> Answer {
+        guard let readThreads else { return try await body() }
+        return try await readThreads.runAdmitted(for: "streams of \(payer)", body)
+    }
+
+    /// A body that is written `amongStreams`.
+    package func streamBody(_ produce: @escaping ResponseBody.Producer) -> ResponseBody {
+        ResponseBody { writer in try await amongStreams { try await produce(writer) } }
     }
 
     /// - Throws: 400 if a query parameter is given twice, or if a program sends an unknown one, so that nothing is silently ignored. Pages ignore
@@ -61,10 +77,11 @@ package struct RequestContext: Sendable {
     package func parameter(_ name: String) -> String { parameters[name] ?? "" }
 
     /// Reads the whole body.
-    /// - Throws: 413 if it is longer than `limit` bytes.
+    /// - Throws: 413 if it is longer than `limit` bytes; `busy` if the caller's requests hold too much memory.
     package func body(upTo limit: Int) async throws -> [UInt8] {
         try checkBodyLength(upTo: limit)
-        guard let body = try await request.body.collect(upTo: limit) else { throw APIError.tooLarge(limit) }
+        let body = try await request.body.collect(upTo: limit) { try memory?.add(body: $0) }
+        guard let body else { throw APIError.tooLarge(limit) }
         return body
     }
 

@@ -78,13 +78,14 @@ package final class RequestLimits: Sendable {
 
     /// Counts of one kind. If there are too many, the half that was updated the longest ago is dropped.
     private struct Windows {
-        private var recent: [String: Window] = [:]
-        private var former: [String: Window] = [:]
+        /// The keys are hashes, because a caller may enter a name of any length. Their seed is random, so nobody can choose a collision.
+        private var recent: [Int: Window] = [:]
+        private var former: [Int: Window] = [:]
 
-        subscript(_ who: String) -> Window? { recent[who] ?? former[who] }
+        subscript(_ who: String) -> Window? { recent[who.hashValue] ?? former[who.hashValue] }
 
         mutating func set(_ who: String, _ window: Window, remembered: Int) {
-            recent[who] = window
+            recent[who.hashValue] = window
             if recent.count > remembered / 2 {
                 former = recent
                 recent = [:]

@@ -21,9 +21,6 @@ package struct WebSocket: Sendable {
     package func close(isStopping: Bool = false) {
         line.send(.input(.closeWebSocket(isStopping ? .goingAway : .normal)))
     }
-
-    /// Ends the connection without telling the client, because it does not read.
-    package func hangUp() { line.send(.input(.abort)) }
 }
 
 extension RequestContext {

@@ -40,6 +40,8 @@ struct WebSocketFrameReader {
 
     init() {}
 
+    var bufferBytes: Int { bytes.capacity }
+
     mutating func append(_ more: [UInt8]) {
         bytes.removeFirst(start)
         start = 0

@@ -41,6 +41,9 @@ struct WebSocketSession {
 
     init() {}
 
+    /// The memory for incomplete frames and messages.
+    var bufferBytes: Int { (reader?.bufferBytes ?? 0) + (begun?.count ?? 0) }
+
     mutating func receive(_ bytes: [UInt8]) { reader?.append(bytes) }
 
     /// Nil if more bytes must arrive.

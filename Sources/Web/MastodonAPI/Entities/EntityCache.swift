@@ -1,6 +1,7 @@
 import RichText
 import HTTPServer
 import Microblog
+import StarlingCollections
 import Synchronization
 import TupleSpace
 
@@ -79,10 +80,8 @@ final class AccountTexts: Sendable {
 
     private struct Texts {
         var revision: UInt64 = 0
-        var texts: [CacheKey: (account: Account, text: [UInt8])] = [:]
+        var texts = ByteCache<CacheKey, (account: Account, text: [UInt8])>(limit: GatewayLimits.cachedTextBytes / 2)
     }
-
-    private static let limit = 2_000
 
     private let texts = Mutex(Texts())
 
@@ -91,14 +90,13 @@ final class AccountTexts: Sendable {
     ///   - revision: the index's revision before anything that `make` needs is read.
     func text(of account: Account, at origin: String, revision: UInt64, _ make: () -> [UInt8]) -> [UInt8] {
         let key = CacheKey(account: account.id, origin: origin)
-        let known = texts.withLock { $0.revision == revision ? $0.texts[key] : nil }
+        let known = texts.withLock { $0.revision == revision ? $0.texts.value(for: key) : nil }
         if let known, known.account == account { return known.text }
         let text = make()
         texts.withLock { texts in
             if revision > texts.revision { texts = Texts(revision: revision) }
             guard revision == texts.revision else { return }
-            if texts.texts.count >= Self.limit { texts.texts.removeAll() }
-            texts.texts[key] = (account, text)
+            texts.texts.set((account, text), for: key, bytes: text.count + origin.utf8.count)
         }
         return text
     }

@@ -1,4 +1,5 @@
 import HTTPServer
+import StarlingCollections
 import Synchronization
 
 /// Caches texts, each with the source from which it was made. A text is used again only for an equal source. So nothing has to be removed after a
@@ -18,32 +19,10 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
         }
     }
 
-    /// If the texts need too much memory, the half that nobody used for the longest time is dropped.
-    private struct Entries {
-        var recent: [Int: Entry] = [:]
-        var former: [Int: Entry] = [:]
-        var bytes = 0
-
-        /// - Returns: the dropped entries. There may be thousands, so the caller must free them after it has released the lock.
-        mutating func keep(_ entry: Entry, at slot: Int, limit: Int) -> [Int: Entry] {
-            recent[slot] = entry
-            // The source takes about as much memory as the text.
-            bytes += 2 * entry.text.count + 500
-            guard bytes > limit / 2 else { return [:] }
-            defer {
-                former = recent
-                recent = [:]
-                bytes = 0
-            }
-            return former
-        }
-    }
-
-    private let entries = Mutex(Entries())
-    private let limit: Int
+    private let entries: Mutex<ByteCache<Int, Entry>>
 
     /// - Parameter limit: the approximate memory limit.
-    init(bytes limit: Int = GatewayLimits.cachedTextBytes) { self.limit = limit }
+    init(bytes limit: Int = GatewayLimits.cachedTextBytes) { entries = Mutex(ByteCache(limit: limit)) }
 
     /// - Parameters:
     ///   - id: the id of the subject, such as a post. The cache holds one text for each subject, origin and variant.
@@ -57,14 +36,10 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
         hasher.combine(origin)
         hasher.combine(variant)
         let slot = hasher.finalize()
-        let known = entries.withLock { entries -> (text: [UInt8], gone: [Int: Entry])? in
-            if let entry = entries.recent[slot], entry.source == source { return (entry.text, [:]) }
-            guard let entry = entries.former[slot], entry.source == source else { return nil }
-            return (entry.text, entries.keep(entry, at: slot, limit: limit))
-        }
-        if let known { return known.text }
+        if let known = entries.withLock({ $0.value(for: slot) }), known.source == source { return known.text }
         let text = make()
-        _ = entries.withLock { $0.keep(Entry(source: source, text: text), at: slot, limit: limit) }
+        // The source takes about as much memory as the text.
+        _ = entries.withLock { $0.set(Entry(source: source, text: text), for: slot, bytes: 2 * text.count + 500) }
         return text
     }
 }

@@ -2,6 +2,7 @@ import HTTPServer
 import ServerLogging
 import Microblog
 import OutgoingHTTP
+import StarlingCollections
 import Synchronization
 import TupleSpace
 

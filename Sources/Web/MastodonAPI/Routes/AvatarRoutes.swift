@@ -1,6 +1,7 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
+import StarlingCollections
 import Synchronization
 
 /// Drawn avatars and headers for people who have chosen none.
@@ -39,16 +40,12 @@ extension MastodonAPI {
 /// Caches the pictures that were asked for recently, because drawing one takes some milliseconds.
 final class AvatarCache: Sendable {
     /// Each picture has about 3 kB.
-    private static let limit = 1_000
-    private let files = Mutex<[String: [UInt8]]>([:])
+    private let files = Mutex(ByteCache<String, [UInt8]>(limit: 4 << 20))
 
     func file(_ name: String, draw: () -> [UInt8]) -> [UInt8] {
-        if let known = files.withLock({ $0[name] }) { return known }
+        if let known = files.withLock({ $0.value(for: name) }) { return known }
         let file = draw()
-        files.withLock { files in
-            if files.count >= Self.limit { files.removeAll() }
-            files[name] = file
-        }
+        _ = files.withLock { $0.set(file, for: name, bytes: name.utf8.count + file.count) }
         return file
     }
 }

@@ -2,6 +2,7 @@ import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Microblog
+import StarlingCollections
 
 /// Sends news as it happens, by server-sent events or by WebSocket.
 extension MastodonAPI {
@@ -35,7 +36,7 @@ extension MastodonAPI {
         guard call.context.request.method != .head else { return response }
         response.body = ResponseBody { [microblog, streams, openRequests, heartbeat] writer in
             let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-            let outlet = StreamOutlet { call.context.connection.close() }
+            let outlet = StreamOutlet(connection: call.context.connection)
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
             let thump = Array(":thump\n".utf8)
             outlet.send(thump)

@@ -1,3 +1,4 @@
+import StarlingCollections
 import TupleJSON
 import Microblog
 import Synchronization
@@ -251,6 +252,8 @@ package final class MastodonStreams: Sendable {
             for listener in listeners.values {
                 var view = View(listener, reader: reader)
                 view.mayQuote = mayQuote
+                // Thousands of listeners may each have their own view of a large post.
+                if events.count >= 16, events[view] == nil { events.removeAll() }
                 listener.hear(&events[view, default: StreamEvent(name, entities(view).status(quotable))])
             }
         }

@@ -46,7 +46,8 @@ struct StreamEvent {
         var bytes = Array("{\"stream\":".utf8)
         JSON.array(stream.map { .string($0) }).write(into: &bytes)
         let message = bytes + rest
-        messages[stream] = message
+        // Clients choose these names, and can spell one hashtag in many ways.
+        if messages.count < 16 { messages[stream] = message }
         return message
     }
 }

@@ -1,22 +1,16 @@
+import HTTPServer
+import StarlingCollections
+
 /// The events that wait to be written to one connection.
 struct StreamOutlet: Sendable {
-    /// A client that has so many unread events is disconnected, and can connect again.
-    private static let unread = 256
-
-    let texts: AsyncStream<[UInt8]>
-    private let source: AsyncStream<[UInt8]>.Continuation
-    private let hangUp: @Sendable () -> Void
-
-    init(hangUp: @escaping @Sendable () -> Void) {
-        (texts, source) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(Self.unread))
-        self.hangUp = hangUp
-    }
+    /// A client that has more unread events is disconnected, and can connect again.
+    let texts = BoundedStream<[UInt8]>(count: 256, bytes: GatewayLimits.unreadEventBytes)
+    let connection: Connection
 
     func send(_ text: [UInt8]) {
-        guard case .dropped = source.yield(text) else { return }
-        source.finish()
-        hangUp()
+        guard texts.source.send(text, bytes: text.count) else { return connection.close() }
+        connection.note(backlog: texts.source.unreadBytes)
     }
 
-    func finish() { source.finish() }
+    func finish() { texts.source.finish() }
 }

@@ -1,6 +1,7 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
+import StarlingCollections
 import TupleJSON
 
 /// The streams that a WebSocket's client follows. It sends `{"type":"subscribe","stream":"hashtag","tag":"tea"}` and `unsubscribe` as often as it
@@ -23,7 +24,7 @@ struct StreamSession: Sendable {
         self.streams = streams
         self.openRequests = openRequests
         self.socket = socket
-        outlet = StreamOutlet { socket.hangUp() }
+        outlet = StreamOutlet(connection: call.context.connection)
     }
 
     /// Writes events until the client disconnects, or stops reading.

@@ -47,7 +47,9 @@ extension Parameters {
         for try await buffer in context.request.body {
             count += buffer.count
             guard count <= limit else { throw tooLarge }
+            let before = form.memoryBytes
             try form.add(buffer)
+            try context.memory?.add(form.memoryBytes - before)
         }
         return try Parameters(context.query + form.values(), uploads: form.files)
     }
@@ -62,6 +64,10 @@ private struct FormWithFiles {
     /// The name of the file that is arriving; nil while a text is.
     private var file: String?
     private var textBytes = 0
+    private var nameBytes = 0
+
+    /// The texts are copied once.
+    var memoryBytes: Int { 2 * textBytes + nameBytes }
 
     init(boundary: String, _ request: UploadSpace.Request?) {
         reader = MultipartReader(boundary: boundary)
@@ -74,6 +80,7 @@ private struct FormWithFiles {
         for event in events {
             switch event {
             case .part(let part):
+                nameBytes += part.name.utf8.count + (part.fileName?.utf8.count ?? 0)
                 file = part.fileName == nil ? nil : part.name
                 if let name = part.fileName {
                     files[part.name] = UploadedFile(fileName: name, request: request)

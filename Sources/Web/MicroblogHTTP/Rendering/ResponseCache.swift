@@ -1,6 +1,7 @@
 import HTTPServer
 import HTTPMessages
 import Microblog
+import StarlingCollections
 import Synchronization
 import TupleSpace
 
@@ -20,6 +21,8 @@ package struct AnswerAddress: Hashable, Sendable {
         self.language = language
         self.session = session
     }
+
+    fileprivate var byteCount: Int { url.utf8.count }
 }
 
 /// Keeps responses for the next time that the same is asked: those to people who are not signed in for everybody, and
@@ -29,33 +32,38 @@ package struct AnswerAddress: Hashable, Sendable {
 package final class ResponseCache<Answer: Sendable>: Sendable {
     private struct Entries {
         var revision: UInt64 = 0
-        var answers: [AnswerAddress: (answer: Answer, end: ContinuousClock.Instant)] = [:]
+        var answers: ByteCache<AnswerAddress, (answer: Answer, end: ContinuousClock.Instant)>
     }
 
     /// Responses contain the time and the list of servers, so they are kept only briefly.
     private let lifetime = Duration.seconds(5)
-    private let limit = 100
+    private let entries: Mutex<Entries>
 
-    private let entries = Mutex(Entries())
-
-    package init() {}
+    package init(byteLimit: Int = GatewayLimits.cachedResponseBytes) {
+        entries = Mutex(Entries(answers: ByteCache(limit: byteLimit)))
+    }
 
     /// - Parameter revision: the index's current revision.
     package func answer(at address: AnswerAddress, revision: UInt64) -> Answer? {
         let found = entries.withLock { entries in
-            entries.revision == revision ? entries.answers[address] : nil
+            entries.revision == revision ? entries.answers.value(for: address) : nil
         }
         guard let found, found.end > .now else { return nil }
         return found.answer
     }
 
     /// - Parameter revision: the index's revision before any data of the response was read.
-    package func keep(_ answer: Answer, at address: AnswerAddress, revision: UInt64) {
+    /// - Parameter bytes: the memory of the response's body.
+    package func keep(_ answer: Answer, bytes: Int, at address: AnswerAddress, revision: UInt64) {
+        // The headers take some memory, too, and their links to other pages repeat the address twice.
+        let bytes = bytes + 2_000 + 3 * address.byteCount
         entries.withLock { entries in
-            if revision > entries.revision { entries = Entries(revision: revision) }
+            if revision > entries.revision {
+                entries.revision = revision
+                entries.answers.removeAll()
+            }
             guard revision == entries.revision else { return }
-            if entries.answers.count >= limit { entries.answers.removeAll() }
-            entries.answers[address] = (answer, .now + lifetime)
+            entries.answers.set((answer, .now + lifetime), for: address, bytes: bytes)
         }
     }
 }

@@ -71,6 +71,7 @@ struct IncomingAccountFile {
         var problem: BlogError?
         var count = 0
         for try await part in context.request.body {
+            if !data.isPacked { try context.memory?.add(2 * part.count) }
             count += part.count
             let limit = data.isPacked ? GatewayLimits.ownArchiveBytes : GatewayLimits.ownDataBytes
             guard count <= limit else { throw APIError.tooLarge(limit) }

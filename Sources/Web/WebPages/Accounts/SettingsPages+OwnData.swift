@@ -35,7 +35,8 @@ extension SettingsPages {
             if context.user == nil,
                 let account = try await microblog.sessions.account(byDataTicket: context.applicationToken)
             {
-                return archive(try await microblog.archive(of: account, Self.links(context)), of: account.name.text)
+                return try archive(
+                    await microblog.archive(of: account, Self.links(context)), of: account.name.text, context)
             }
             return try await ownData(of: try owner(context, "read"), pictures: pictures, context)
         }
@@ -60,7 +61,7 @@ extension SettingsPages {
             throw APIError.malformed("'pictures' is true or false")
         }
         if pictures == "true" {
-            return archive(try await microblog.archive(of: user, Self.links(context)), of: user.name.text)
+            return try archive(await microblog.archive(of: user, Self.links(context)), of: user.name.text, context)
         }
         var response = Response.json(try await microblog.export(of: user).json(of: user.name, now: microblog.clock.now))
         response.headers[.contentDisposition] = "attachment; filename=\"starling-\(user.name).json\""
@@ -78,12 +79,14 @@ extension SettingsPages {
     }
 
     /// Sends the archive piece by piece, as fast as the client reads it.
-    func archive(_ archive: OutgoingArchive, of name: String) -> Response {
+    func archive(_ archive: OutgoingArchive, of name: String, _ context: RequestContext) throws -> Response {
+        try context.memory?.add(archive.memoryBytes)
         let headers: HTTPFields = [
             .contentType: "application/zip", .contentDisposition: "attachment; filename=\"starling-\(name).zip\"",
             .cacheControl: "no-store", .proxyBuffering: "no",
         ]
-        let body = ResponseBody { writer in
+        let body = ResponseBody { [memory = context.memory] writer in
+            defer { withExtendedLifetime(memory) {} }
             var archive = archive
             while let piece = try await archive.next() { try await writer.write(piece) }
         }

@@ -22,7 +22,8 @@ extension SettingsPages {
                 let account = try await pages.passwords.check(.stranger(name: name, browser: browser), context) {
                     try await microblog.sessions.suspendedAccount(named: name, password: password, code: code)
                 }
-                return archive(try await microblog.archive(of: account, Self.links(context)), of: account.name.text)
+                return try archive(
+                    await microblog.archive(of: account, Self.links(context)), of: account.name.text, context)
             } catch {
                 let form = await suspendedDataForm(try await pages.viewer(context, sending: entered))
                 let isCodeMissing = error as? BlogError == .codeNeeded

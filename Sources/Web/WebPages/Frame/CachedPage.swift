@@ -23,6 +23,9 @@ struct CachedPage: Sendable {
         whole = pieces.count == 1 && status == .ok ? SharedBody(pieces[0]) : nil
     }
 
+    /// With room for the compressed copy.
+    var byteCount: Int { pieces.reduce(0) { $0 + $1.count } * 3 / 2 }
+
     func response(to context: RequestContext) -> Response {
         if let whole { return whole.response(to: context, headers: headers) }
         var body = pieces[0]

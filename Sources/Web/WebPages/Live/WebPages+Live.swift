@@ -2,6 +2,7 @@ import HTTPServer
 import HTTPMessages
 import Localization
 import Microblog
+import StarlingCollections
 import TupleAPI
 import TupleJSON
 
@@ -28,18 +29,20 @@ extension WebPages {
         guard context.request.method != .head else { return response }
 
         let ticket = try tuples.openRequests.enter(.stream, for: user?.name.text ?? context.caller.name)
-        response.body = ResponseBody { [self] writer in
+        response.body = context.streamBody { [self] writer in
             // Changes that arrive during a write lead to one further event, however many they are.
             let (signals, source) = AsyncStream.makeStream(of: Signal.self, bufferingPolicy: .bufferingNewest(1))
             let changes = microblog.changes()
             source.yield(.change)
             let listening = Task {
                 _ = try? await ticket.run(on: context.connection) {
-                    try await listen(to: changes, as: user) { signal in
-                        // A signal takes the place of the one that waits, so it must include it.
-                        var signal = signal
-                        while case .dropped(let older) = source.yield(signal), !signal.isSuperset(of: older) {
-                            signal.formUnion(older)
+                    try await context.amongStreams {
+                        try await listen(to: changes, as: user) { signal in
+                            // A signal takes the place of the one that waits, so it must include it.
+                            var signal = signal
+                            while case .dropped(let older) = source.yield(signal), !signal.isSuperset(of: older) {
+                                signal.formUnion(older)
+                            }
                         }
                     }
                 }
@@ -77,7 +80,7 @@ extension WebPages {
 
     /// Listens until the user is signed out, or the task is cancelled.
     private func listen(
-        to changes: AsyncStream<[BlogChange]>, as user: SignedInUser?, _ signal: @escaping @Sendable (Signal) -> Void
+        to changes: BoundedStream<[BlogChange]>, as user: SignedInUser?, _ signal: @escaping @Sendable (Signal) -> Void
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {

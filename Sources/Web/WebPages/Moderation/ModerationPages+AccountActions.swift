@@ -36,8 +36,9 @@ extension ModerationPages {
                         "export data", about: account.name.text, by: user, password: form["password"] ?? "")
                 }
             } catch { return try pages.again(await dataPage(of: account, viewer), error) }
-            return pages.settingsPages.archive(
-                try await microblog.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text)
+            return try pages.settingsPages.archive(
+                try await microblog.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text,
+                context)
         }
     }
 

@@ -200,7 +200,7 @@ struct PostView: Sendable {
         let (id, account, post) = status.original
         let (words, say) = (post.ownText, reader.say)
         let whole = post.details.body(of: words)
-        let body = whole.shortened(toBytes: place.folds ? GatewayLimits.listedBytes : GatewayLimits.shownBytes)
+        let body = place.folds ? whole.shortened(toBytes: GatewayLimits.listedBytes) : whole
         let shown = body.text
         self.id = id.description
         self.place = place
@@ -225,7 +225,7 @@ struct PostView: Sendable {
         emoji = shownEmoji
         mayReply = post.mayReply
         isVerbatim = !body.hasBlocks && MessageHTML.isVerbatim(shown)
-        isShortened = words.utf8.count > GatewayLimits.shownBytes
+        isShortened = post.isShortened
         if post.remote != nil {
             let named = Set((whole.hashtags + [post.topic]).map(Spelling.key))
             hashtags = post.hashtags(in: whole).filter { !named.contains(Spelling.key($0)) }

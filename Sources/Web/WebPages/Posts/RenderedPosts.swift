@@ -1,4 +1,5 @@
 import Microblog
+import StarlingCollections
 import Synchronization
 import TupleSpace
 
@@ -31,27 +32,16 @@ final class RenderedPosts: Sendable {
             self.source = source
             // Lists show only the beginning of a long post.
             let posts = [source.status.original.post, source.quoted?.status.original.post, source.surroundings.parent]
-            bytes = html.byteCount + posts.reduce(0) { $0 + ($1?.estimatedBytes ?? 0) }
+            bytes = html.byteCount + posts.reduce(0) { $0 + ($1?.renderedBytes ?? 0) }
         }
     }
 
-    /// When the recent entries fill half of the limit, they replace the earlier ones.
-    private struct Entries {
-        var recent: [Key: Entry] = [:]
-        var earlier: [Key: Entry] = [:]
-        var recentBytes = 0
-    }
+    private let entries: Mutex<ByteCache<Key, Entry>>
 
-    private let entries = Mutex(Entries())
-    private let halfLimit: Int
-
-    init(byteLimit: Int = RenderedPosts.byteLimit) { halfLimit = byteLimit / 2 }
+    init(byteLimit: Int = RenderedPosts.byteLimit) { entries = Mutex(ByteCache(limit: byteLimit)) }
 
     /// The number of entries, and their estimated size.
-    var size: (count: Int, bytes: Int) {
-        let all = entries.withLock { Array($0.recent.values) + $0.earlier.values }
-        return (all.count, all.reduce(0) { $0 + $1.bytes })
-    }
+    var size: (count: Int, bytes: Int) { entries.withLock { $0.size } }
 
     /// The same as `PostView(source, fields).html`.
     func html(of source: PostSource, _ fields: PostFormFields) -> String {
@@ -66,26 +56,9 @@ final class RenderedPosts: Sendable {
         let key = Key(
             id: source.status.id, reader: source.reader, filters: source.filters,
             flags: [hasNext, post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote])
-        let (recent, earlier) = entries.withLock { ($0.recent[key], $0.earlier[key]) }
-        if let recent, recent.source == source { return recent }
-        let entry = earlier.flatMap { $0.source == source ? $0 : nil } ?? Entry(source, hasNext: hasNext)
-        guard entry.bytes <= halfLimit else { return entry }
-        // The dropped entries are returned, so that they are freed after the lock is released.
-        _ = entries.withLock { entries -> [Key: Entry] in
-            entries.recentBytes -= entries.recent.removeValue(forKey: key)?.bytes ?? 0
-            let dropped = entries.earlier
-            if entries.recentBytes + entry.bytes > halfLimit { entries = Entries(earlier: entries.recent) }
-            entries.recent[key] = entry
-            entries.recentBytes += entry.bytes
-            return dropped
-        }
+        if let known = entries.withLock({ $0.value(for: key) }), known.source == source { return known }
+        let entry = Entry(source, hasNext: hasNext)
+        _ = entries.withLock { $0.set(entry, for: key, bytes: entry.bytes) }
         return entry
-    }
-}
-
-extension PostContent {
-    /// The memory of a post's own copy: its text, the spans of a remote one, and the accounts and files that it names.
-    fileprivate var estimatedBytes: Int {
-        2_000 + 4 * message.utf8.count + 500 * (mentioned.count + pictures.count + emoji.count)
     }
 }

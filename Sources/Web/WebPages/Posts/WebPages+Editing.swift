@@ -137,19 +137,20 @@ extension WebPages {
         var frame = await frame(say("Earlier versions"), at: "/posts/\(id)/history", viewer)
         frame.isUnlisted = true
         let view = HistoryView(
-            frame: frame, postURL: path,
+            frame: frame, postURL: path, isCut: versions.first?.number ?? 1 > 1,
             versions: versions.enumerated().reversed().map { index, version in
                 let (details, words) = (version.details, version.details.ownText(of: version.message))
                 let since = clock.time(of: version.since)
                 return HistoryView.Version(
                     label: index == versions.count - 1
-                        ? say("Current version") : index == 0 ? say("First version") : say("Version \(index + 1)"),
+                        ? say("Current version")
+                        : version.number == 1 ? say("First version") : say("Version \(version.number)"),
                     iso: Timestamp.iso8601(milliseconds: since),
                     readable: Timestamp.readable(milliseconds: since),
                     relative: say.time(since, now: clock.now),
                     warning: Self.warning(of: details, say), language: details.language,
                     html: TextHTML(people: microblog.accounts.people(mentionedIn: words)).html(
-                        of: details.body(of: words).shortened(toBytes: GatewayLimits.shownBytes)),
+                        of: details.body(of: words)),
                     pictures: details.images.map {
                         PostView.Picture(
                             microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
@@ -183,6 +184,8 @@ struct HistoryView: FramedView {
 
     var frame: Frame
     var postURL: String
+    /// Whether the oldest versions are left out.
+    var isCut: Bool
     /// The newest version comes first.
     var versions: [Version]
 }

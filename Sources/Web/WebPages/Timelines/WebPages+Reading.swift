@@ -57,7 +57,9 @@ extension WebPages {
         let made = CachedHome(
             Templates.shared.render(view, "timeline", in: viewer.say),
             of: Self.page([], in: viewer.say, colours: view.frame.colours))
-        if made.html.byteCount <= CachedHome.byteLimit { homeCache.keep(made, at: address, revision: viewer.revision) }
+        if made.html.byteCount <= CachedHome.byteLimit {
+            homeCache.keep(made, bytes: made.html.byteCount, at: address, revision: viewer.revision)
+        }
         return made.response(token: viewer.formToken)
     }
 

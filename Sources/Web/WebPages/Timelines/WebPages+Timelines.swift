@@ -62,7 +62,7 @@ extension WebPages {
             let made = CachedPage(
                 piece(shared, template: "timeline", in: say),
                 of: Self.page([], in: say, status: status, colours: shared.frame.colours))
-            pageCache.keep(made, at: address, revision: revision)
+            pageCache.keep(made, bytes: made.byteCount, at: address, revision: revision)
             return made.response(to: context)
         }
     }

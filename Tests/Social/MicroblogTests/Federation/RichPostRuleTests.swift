@@ -1,6 +1,7 @@
 import Federation
 @testable import Microblog
 import RichText
+import StarlingCollections
 import Testing
 import TupleJSON
 import TupleSpace

@@ -1,3 +1,4 @@
+import StarlingCollections
 import Synchronization
 import Testing
 import TupleSpace
@@ -75,6 +76,6 @@ struct IndexWorkTests {
         let stream = changes.listen()
         for _ in 0..<20 { changes.publish([.reported], tupleBytes: BlogChanges.unheardBytes / 4) }
         changes.interrupt()
-        #expect(await stream.reduce(0) { $0 + $1.count } == 5)
+        #expect(await stream.reduce(0) { $0 + $1.count } == 3)
     }
 }

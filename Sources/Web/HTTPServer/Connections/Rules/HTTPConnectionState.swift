@@ -195,6 +195,9 @@ struct HTTPConnectionState {
 
     var isAwaitingAnswer: Bool { unanswered > 0 }
 
+    /// The memory of the input that no handler has read.
+    var inputBytes: Int { parser.bufferBytes + (exchange?.body.count ?? 0) + (webSocket?.bufferBytes ?? 0) }
+
     // MARK: - After each input
 
     private mutating func advance() {
@@ -250,7 +253,7 @@ struct HTTPConnectionState {
         self.unsent = unsent
         // The server's count may be too high until the queue is empty, but never too low.
         guard unsent > before || unsent == 0 && before > 0, stage != .closed else { return }
-        // The phase comes first, because a connection that is being served is never ended for its unread bytes.
+        // The phase comes first, because a connection that is being served is the last to be ended for its unread bytes.
         if unsent > 0 { updatePhase() }
         emit(.noteUnread(unsent))
         guard before == 0 || unsent == 0 else { return }
