@@ -42,6 +42,7 @@ package final class Microblog: Sendable {
 
     /// Account archives during their upload, at most one per person.
     package let archives: UploadSpace
+    let exports: ExportMemory
     /// Processes imported pictures one at a time. Somebody may import thousands, and other people's uploads must not wait for them.
     let importTurns = FairSemaphore.forPictures(permits: 1, waiting: 10_000)
 
@@ -59,6 +60,8 @@ package final class Microblog: Sendable {
         package var directory: String?
         /// The number of requests that make large responses at the same time.
         package var largeResponses = 1
+        /// The largest estimated size of an export.
+        package var exportBytes = 1 << 30
         /// Keeps the index in a file; nil for commands, and in most tests.
         package var indexKeeper: IndexKeeper?
         /// Learns whose changes take the index's time; nil for commands, and in most tests.
@@ -120,6 +123,7 @@ package final class Microblog: Sendable {
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
         let words = SearchIndex(directory: settings.directory, restored: settings.restored?.time, log: log)
+        exports = ExportMemory(limit: settings.exportBytes)
         let timelines = TimelineService(
             database: database, words: words, turns: ReadingTurns(large: settings.largeResponses))
         let federation = FederationService(database: database, endpoint: settings.endpoint)

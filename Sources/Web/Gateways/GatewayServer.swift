@@ -104,6 +104,7 @@ package struct GatewayServer: Sendable {
         }
         settings.memberKeys = { await cluster.snapshot().memberKeys }
         settings.largeResponses = configuration.memory.largeResponses
+        settings.exportBytes = configuration.memory.exportBytes
         microblog = Microblog(store: store, settings: settings)
         streams = MastodonStreams(microblog: microblog)
         push = PushDelivery(

@@ -7,6 +7,8 @@ package struct GatewayMemory: Sendable {
     package var connections: Int
     /// Large responses that are made at the same time. Each can take about 100 MiB.
     package var largeResponses: Int
+    /// The largest estimated size of an account's export.
+    package var exportBytes: Int
 
     /// - Parameter bytes: the server's memory.
     package init(bytes: Int = 4 << 30) {
@@ -14,5 +16,6 @@ package struct GatewayMemory: Sendable {
         bufferBytes = max(32 << 20, bytes / 16)
         connections = min(GatewayLimits.connections, max(2_048, bytes / (64 << 10)))
         largeResponses = max(1, bytes >> 30)
+        exportBytes = max(64 << 20, bytes / 6)
     }
 }

@@ -58,7 +58,10 @@ struct ResponseLimitTests {
                 list.map(\.id) == ids && list.first?.original.post.message == Self.long
                     && list.last?.original.post.message == ordinary)
             #expect(list.map(\.renderedBytes).reduce(0, +) < ResponseLimits.longPostsBytes + 1_000_000)
-            #expect(try await timelines.statuses(ids, for: nil, upTo: 2_500_000).count == 3)
+            #expect(
+                try await timelines.statuses(ids, for: nil, upTo: 2_500_000).map(\.account.name) == [
+                    "bob", "bob", "carol",
+                ])
         }
     }
 
@@ -72,6 +75,17 @@ struct ResponseLimitTests {
             let versions = try await test.microblog.timelines.history(of: id, for: nil)
             #expect(versions.map(\.number) == [5, 6, 7] && versions.last?.message == "now")
             #expect(test.microblog.log.leftOut.all.map(\.owner) == ["bob"])
+        }
+    }
+
+    @Test("an export beyond the server's memory is refused")
+    func export() async throws {
+        try await TestMicroblog.use({ $0.exportBytes = 1_500_000 }) { test in
+            let bob = try await test.signIn("bob")
+            _ = try await post(Self.long, test)
+            #expect(try await test.microblog.export(of: bob).posts.map(\.message) == [Self.long])
+            _ = try await post(Self.long, test)
+            await expectProblem(.invalid) { _ = try await test.microblog.export(of: bob) }
         }
     }
 

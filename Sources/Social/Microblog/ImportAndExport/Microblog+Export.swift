@@ -10,14 +10,15 @@ extension Microblog {
 
     /// The same for an admin or operator. The caller has to check the rights, and log this.
     package func export(of user: Account) async throws -> AccountExport {
-        try await timelines.turns.awaitLargeTurn()
+        try await RequestScope.awaitTurn(at: exports.turns)
         var export = AccountExport()
         export.profile = user.profile
         let descriptions = pictures.descriptions(ofProfile: user)
         (export.avatarDescription, export.headerDescription) = (descriptions.avatar, descriptions.header)
         // The index must be up to date, because only it knows which posts the user's posts reply to.
         try await database.catchUp(.linearizable)
-        export.posts = try await ownPosts(of: user.name)
+        var bytes = 0
+        export.posts = try await ownPosts(of: user.name, counting: &bytes)
         export.personal = personalExport(of: user.name)
         export.email = try await mail.addresses.confirmed(of: user.name)?.address
         export.personal.decisions = try await database.decisions(about: user.name)
@@ -66,32 +67,42 @@ extension Microblog {
             export.site = state.federation.site?.accountDomain
             export.mapNames(state.federation.handle)
         }
+        for text in export.personal.notes.map(\.text) + export.scheduled.map(\.message) {
+            bytes += ResponseLimits.renderedBytes(of: text)
+            try exports.check(bytes: bytes)
+        }
         return export
     }
 
     /// The user's posts as the user sees them, the oldest first.
-    private func ownPosts(of name: AccountName) async throws -> [AccountExport.Post] {
+    private func ownPosts(of name: AccountName, counting bytes: inout Int) async throws -> [AccountExport.Post] {
         let own = database.store.acting(as: .user(name.text))
-        var posts: [Post] = []
+        var posts: [(id: TupleID, exported: AccountExport.Post)] = []
         for (space, fields) in [(BlogSpaces.posts, 3), (BlogSpaces.limited, 5)] {
             let template = Template([.literal(.name(name))] + Array(repeating: .any, count: fields - 1))
-            posts += try await own.readAllPages(template, from: space).compactMap { Post($0, in: space) }
-        }
-        posts.sort { $0.id < $1.id }
-        return index.read { state in
-            posts.map { post in
-                var exported = AccountExport.Post(
-                    post, state.status(post, for: .member(name)).original.post, at: clock.time(of: post.id))
-                for (place, picture) in exported.pictures.enumerated() {
-                    exported.pictures[place].focus = picture.id.flatMap {
-                        state.media.records[$0.rawValue]?.files?.focus
-                    }
+            var pages = PageReader(template, from: space, of: own)
+            while let page = try await pages.next() {
+                for post in page.compactMap({ Post($0, in: space) }) {
+                    // Writes need the index's lock, too, so it is taken for one post at a time.
+                    let (exported, size) = index.read { self.exported(post, $0) }
+                    bytes += size
+                    try exports.check(bytes: bytes)
+                    posts.append((post.id, exported))
                 }
-                // Another instance may show the topic to everybody.
-                if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
-                return exported
             }
         }
+        return posts.sorted { $0.id < $1.id }.map(\.exported)
+    }
+
+    private func exported(_ post: Post, _ state: BlogIndex.State) -> (AccountExport.Post, bytes: Int) {
+        let content = state.status(post, for: .member(post.user)).original.post
+        var exported = AccountExport.Post(post, content, at: clock.time(of: post.id))
+        for (place, picture) in exported.pictures.enumerated() {
+            exported.pictures[place].focus = picture.id.flatMap { state.media.records[$0.rawValue]?.files?.focus }
+        }
+        // Another instance may show the topic to everybody.
+        if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
+        return (exported, content.details.renderedBytes(with: post.message) + post.topic.utf8.count)
     }
 }
 

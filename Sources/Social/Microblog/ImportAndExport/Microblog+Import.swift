@@ -30,6 +30,8 @@ extension Microblog {
         _ export: AccountExport, from archive: (any ImportedPictures)?, as user: SignedInUser,
         progress: @Sendable (Int, Int) -> Void
     ) async throws -> AccountImport {
+        try exports.beginImport(by: user.name)
+        defer { exports.endImport(by: user.name) }
         var (export, known) = (export, try await self.export(of: user))
         if let site = export.site, federation.ownAddress?.owns(site) != true {
             // A local user with the same name is somebody else.

@@ -99,9 +99,13 @@ struct FactTable {
     /// The earlier versions of all posts by a person.
     func edits(by person: Int32) -> [(post: UInt64, message: String)] {
         var found: [(post: UInt64, message: String)] = []
+        var bytes = 0
         edits[UInt64(person)]?.forEach(newestFirst: false) { id in
-            if case .edit(_, let post, let message, _)? = rare[id] { found.append((post, message)) }
-            return true
+            guard case .edit(_, let post, let message, let details)? = rare[id] else { return true }
+            found.append((post, message))
+            // Only the disk limits a person's edits.
+            bytes += 100 + message.utf8.count + details.textBytes
+            return bytes <= 16 << 20
         }
         return found
     }

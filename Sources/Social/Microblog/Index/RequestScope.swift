@@ -35,8 +35,10 @@ package final class RequestScope: Sendable {
 
     static func noteRead(bytes: Int) { scope?.facts.withLock { $0?.readBytes += bytes } }
 
-    /// Keeps a turn until the request ends.
-    static func keep(_ turn: FairSemaphore.Permit) {
+    /// Waits for a turn, and keeps it until the request ends. Does nothing in background work, or if the request has a turn.
+    static func awaitTurn(at semaphore: FairSemaphore) async throws {
+        guard let request = current, request.turn == nil else { return }
+        let turn = try await semaphore.permit(for: request.caller)
         let isKept = scope?.facts.withLock { facts in
             guard facts != nil, facts?.turn == nil else { return false }
             facts?.turn = turn

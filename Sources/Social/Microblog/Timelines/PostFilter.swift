@@ -121,6 +121,8 @@ extension PostFilter: ChangeableRecord {
         func list(_ name: String) -> [Value] { if case .list(let list)? = entries[name] { list } else { [] } }
         self.id = id
         self.title = title
+        // Apps get the title with each post that the filter matches.
+        self.title.shorten(toBytes: ResponseLimits.titleBytes)
         places = Place.allCases.filter { list("places").contains(.string($0.rawValue)) }
         action = entries["action"]?.text.flatMap(Action.init) ?? .warn
         end = entries["end"]?.id

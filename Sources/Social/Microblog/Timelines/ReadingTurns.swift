@@ -25,13 +25,7 @@ struct ReadingTurns: Sendable {
             return request.readBytes + bytes <= ResponseLimits.smallBytes ? part : nil
         }
         if let small { return small }
-        try await awaitLargeTurn()
+        try await RequestScope.awaitTurn(at: large)
         return try await body().0
-    }
-
-    /// Waits until the current request may make a large response.
-    func awaitLargeTurn() async throws {
-        guard let request = RequestScope.current, request.turn == nil else { return }
-        RequestScope.keep(try await large.permit(for: request.caller))
     }
 }

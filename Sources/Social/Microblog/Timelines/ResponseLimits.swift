@@ -19,6 +19,7 @@ package enum ResponseLimits {
     // No page, app or remote instance can store longer texts than these.
     package static let messageBytes = 64 << 10
     static let nameBytes = 1_000
+    static let titleBytes = 8_000
     static let languageBytes = 64
     static let descriptionBytes = 40_000
     /// The part of each text that a shortened post keeps.
@@ -66,7 +67,10 @@ extension PostContent {
     /// An estimate of the size in a response, without the author and a quoted post.
     package var renderedBytes: Int {
         let preview = card.map { $0.page.utf8.count + $0.title.utf8.count + $0.description.utf8.count } ?? 0
-        return details.renderedBytes(with: message) + 3 * topic.utf8.count + preview + 300
+        let matches = filters.reduce(0) {
+            $1.words.reduce($0 + 200 + $1.filter.title.utf8.count) { $0 + $1.utf8.count }
+        }
+        return details.renderedBytes(with: message) + matches + 3 * topic.utf8.count + preview + 300
             * (mentioned.count + emoji.count)
     }
 }
@@ -132,7 +136,29 @@ extension PostContent {
             isShortened = true
             details.remote?.spans = []
         }
+        for place in filters.indices {
+            filters[place].filter.title.shorten(toBytes: ResponseLimits.excerptBytes)
+            filters[place].words = Array(filters[place].words.prefix(1))
+        }
         let quoted = quote?.status?.changed { $0.shorten() }
         quote?.status = quoted
+    }
+}
+
+extension [ScheduledPost] {
+    /// The list as it is shown: long posts beyond the limit, and oversized fields, are shortened.
+    package var withinResponseLimits: [ScheduledPost] {
+        var bytes = 0
+        return map { post in
+            var post = post
+            if post.draft.details.hasOversizedField { post.draft.details.shorten() }
+            if bytes <= ResponseLimits.longPostsBytes {
+                bytes += post.draft.details.renderedBytes(with: post.draft.message)
+            }
+            guard bytes > ResponseLimits.longPostsBytes else { return post }
+            post.draft.message.shorten(toBytes: ResponseLimits.excerptBytes)
+            post.draft.details.shorten()
+            return post
+        }
     }
 }

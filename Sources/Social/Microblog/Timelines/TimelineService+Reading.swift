@@ -24,29 +24,24 @@ extension TimelineService {
     /// The posts and boosts with these ids, in the same order. Those that are gone or that the reader may not see are left out.
     ///
     /// Every list of posts comes from here, so `ResponseLimits` hold for all pages, feeds and apps.
-    /// - Parameter limit: the list ends once its estimated size exceeds this many bytes.
+    /// - Parameter limit: the list ends once its estimated size exceeds this many bytes. One author gets three quarters of them, so that
+    ///   others keep their place.
     package func statuses(_ ids: [TupleID], for reader: Reader?, upTo limit: Int = .max) async throws -> [Status] {
         // Writes read single posts, and must not wait for lists.
         guard ids.count > 1 else { return try await batch(ids, isList: false, for: reader) }
-        var (list, bytes, longBytes) = ([Status](), 0, 0)
-        for start in stride(from: 0, to: ids.count, by: ResponseLimits.batch) where bytes <= limit {
+        var list = BoundedPosts(limit: limit)
+        for start in stride(from: 0, to: ids.count, by: ResponseLimits.batch) {
+            var wanted = Array(ids[start...].prefix(ResponseLimits.batch))
+            if !list.leftOutAuthors.isEmpty { wanted.removeAll { !(author(of: $0).map(list.hasRoom) ?? true) } }
             let part = try await turns.read {
-                let found = try await batch(
-                    Array(ids[start...].prefix(ResponseLimits.batch)), isList: true, for: reader)
+                let found = try await batch(wanted, isList: true, for: reader)
                 let sizes = found.map(\.renderedBytes)
                 return (zip(found, sizes), sizes.reduce(0, +))
             }
-            for var (status, size) in part where bytes <= limit {
-                if size > ResponseLimits.shortPostBytes { longBytes += size }
-                if size > ResponseLimits.shortPostBytes, longBytes > ResponseLimits.longPostsBytes {
-                    status = status.changed { $0.shorten() }
-                    size = status.renderedBytes
-                }
-                list.append(status)
-                bytes += size
-            }
+            for (status, size) in part { list.add(status, bytes: size) }
         }
-        return list
+        for author in list.leftOutAuthors { log.leftOut.report("post of a long thread", of: author, from: .page) }
+        return list.statuses
     }
 
     private func batch(_ ids: [TupleID], isList: Bool, for reader: Reader?) async throws -> [Status] {

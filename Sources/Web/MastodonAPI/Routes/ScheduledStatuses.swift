@@ -9,7 +9,7 @@ extension MastodonAPI {
     func addScheduledStatuses(to routes: inout Routes) {
         let path = "/api/v1/scheduled_statuses"
         on(&routes, .get, path, needs: "read:statuses") { call, user in
-            let found = microblog.posts.scheduledPosts(try call.parameters.page(), of: user)
+            let found = microblog.posts.scheduledPosts(try call.parameters.page(), of: user).withinResponseLimits
             let oldest = found.last?.id.rawValue
             let older = oldest.map { microblog.posts.scheduledPosts(StatusPage(limit: 1, maxID: $0), of: user) }
             return call.respond(

@@ -31,6 +31,7 @@ extension WebPages {
     ) async -> Response {
         let (say, now) = (viewer.say, microblog.clock.now)
         let all = microblog.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
+            .withinResponseLimits
         var records: [TupleID: PictureRecord] = [:]
         for later in all {
             // A video or sound is its post's only attachment. The list is shown even if its state cannot be read.
