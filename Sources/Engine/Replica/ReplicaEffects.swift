@@ -45,12 +45,12 @@ public struct ReplicaEffects: Sendable {
         /// The position at which a query was answered. Events after it follow without a gap. Nil stands for the present position.
         public var position: Position?
         /// The reader who pays for the answer to a query.
-        package var reader: Reader?
+        package var reader: Requester?
     }
 
     public struct EventDelivery: Sendable {
         public var token: RequestToken
-        package var reader: Reader
+        package var reader: Requester
         /// Encoded events, one after another.
         public var events: [UInt8]
         /// Everything up to and including this position has been seen.
@@ -155,7 +155,7 @@ public struct ReplicaEffects: Sendable {
     /// - Parameter position: the position of the state that the reply was read from; nil for the present one.
     mutating func reply(
         encoded reply: UnsafeRawBufferPointer, to token: RequestToken, at position: Position? = nil,
-        for reader: Reader? = nil
+        for reader: Requester? = nil
     ) {
         let start = replyBytes.count
         replyBytes.write(raw: reply)

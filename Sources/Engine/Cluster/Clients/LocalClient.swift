@@ -350,7 +350,8 @@ final class LocalClient: Sendable {
 
     // MARK: - From the replica thread
 
-    func deliver(_ token: UInt64, encoded reply: UnsafeRawBufferPointer, at position: Position, for reader: Reader?) {
+    func deliver(_ token: UInt64, encoded reply: UnsafeRawBufferPointer, at position: Position, for reader: Requester?)
+    {
         let query = state.withLock { state -> QueryContinuation? in
             guard case .query(let continuation)? = state.waiting[token] else { return nil }
             state.waiting[token] = nil

@@ -14,7 +14,7 @@ extension LocalClient {
     private static let largeAnswerBytes = 16 << 10
 
     /// - Parameter reader: nil for the reply to a command, which must never be replaced by a refusal.
-    func answer(with reply: UnsafeRawBufferPointer, at position: Position, for reader: Reader?) -> QueryAnswer {
+    func answer(with reply: UnsafeRawBufferPointer, at position: Position, for reader: Requester?) -> QueryAnswer {
         guard reply.count >= Self.largeAnswerBytes, let reader, reader.hasShare else {
             return .encoded([UInt8](reply), at: position, nil)
         }

@@ -6,11 +6,11 @@ import TupleSpace
 final class UnreadBytes: Sendable {
     /// Counts against the limit for as long as it exists.
     final class Ticket: Sendable {
-        let reader: Reader
+        let reader: Requester
         private let bytes: Int
         private let owner: UnreadBytes
 
-        fileprivate init(_ bytes: Int, _ reader: Reader, _ owner: UnreadBytes) {
+        fileprivate init(_ bytes: Int, _ reader: Requester, _ owner: UnreadBytes) {
             (self.bytes, self.reader, self.owner) = (bytes, reader, owner)
         }
 
@@ -27,7 +27,7 @@ final class UnreadBytes: Sendable {
     init(limit: Int = 3 * Limits.eventRingBytes) { self.limit = limit }
 
     /// - Throws: `busy` if the reader has too many unread bytes.
-    func hold(_ bytes: Int, for reader: Reader) throws(Failure) -> Ticket {
+    func hold(_ bytes: Int, for reader: Requester) throws(Failure) -> Ticket {
         let bytes = bytes + Self.overhead
         let refusal = held.withLock { held in
             let refusal = held.refusal(ofBytes: bytes, for: reader, limit: (.max, limit), "unread events and replies")

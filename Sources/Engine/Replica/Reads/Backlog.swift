@@ -32,7 +32,7 @@ extension Replica {
             }
         }
         var pass = ReadBudget(settings.readWorkPerPass)
-        var unfinished: [(RequestToken, Reader)] = []
+        var unfinished: [(RequestToken, Requester)] = []
         while pass.left > 0, let token = reads.backlog.waiting.next() {
             guard let (scan, reader, bytes) = nextScan(token) else { continue }
             var budget = ReadBudget(settings.workPerAnswer)
@@ -70,7 +70,7 @@ extension Replica {
     }
 
     /// - Returns: nil if the listener has gone. It is ended here if it may no longer read the space.
-    private mutating func nextScan(_ token: RequestToken) -> (EventScan, Reader, templateBytes: Int)? {
+    private mutating func nextScan(_ token: RequestToken) -> (EventScan, Requester, templateBytes: Int)? {
         if let watch = reads.watches[token], let start = watch.behindAt {
             let credential = watch.read.credential
             if let failure = machine.refusal(toRead: watch.filter.spaceName, as: credential) {
@@ -99,7 +99,7 @@ extension Replica {
         return !page.isLast
     }
 
-    private mutating func deliver(_ page: EventScan.Page?, toWatch token: RequestToken, of reader: Reader) -> Bool {
+    private mutating func deliver(_ page: EventScan.Page?, toWatch token: RequestToken, of reader: Requester) -> Bool {
         if let page, page.bytes.bytes.isEmpty {
             reads.watches.setBehind(token, at: page.isLast ? nil : page.position)
             return !page.isLast

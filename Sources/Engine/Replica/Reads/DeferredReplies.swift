@@ -5,7 +5,7 @@ import TupleSpace
 struct DeferredReplies: Sendable {
     struct Answer: Sendable {
         var token: RequestToken
-        var reader: Reader
+        var reader: Requester
         /// An encoded `Reply`.
         var reply: [UInt8]
         /// The position of the state that it was read from; nil for the present one.
@@ -19,7 +19,7 @@ struct DeferredReplies: Sendable {
         case read(ReadRounds.Read)
         case answer(Answer)
 
-        fileprivate var request: (token: RequestToken, reader: Reader, bytes: Int) {
+        fileprivate var request: (token: RequestToken, reader: Requester, bytes: Int) {
             switch self {
             case .read(let read): (read.token, read.reader, read.query.count)
             case .answer(let answer): (answer.token, answer.reader, answer.isCopy ? 0 : answer.reply.count)

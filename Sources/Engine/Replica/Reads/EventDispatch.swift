@@ -19,10 +19,10 @@ struct EventDispatch {
     var position: Position
     /// The work that each reader may cause in a pass.
     let work: Int
-    var budgets: [Reader: ReadBudget]
+    var budgets: [Requester: ReadBudget]
     private(set) var batches: [RequestToken: Batch] = [:]
     private(set) var replies: [DeferredReplies.Answer] = []
-    private(set) var fallenBehind: [(token: RequestToken, reader: Reader)] = []
+    private(set) var fallenBehind: [(token: RequestToken, reader: Requester)] = []
 
     /// - Returns: false if the ring no longer has the events after `position`.
     mutating func run(
@@ -105,7 +105,7 @@ struct EventDispatch {
         return isVisible != nil
     }
 
-    private func budget(of reader: Reader) -> ReadBudget {
+    private func budget(of reader: Requester) -> ReadBudget {
         budgets[reader] ?? ReadBudget(reader.hasShare ? work : work * Self.sharedBudgets)
     }
 }

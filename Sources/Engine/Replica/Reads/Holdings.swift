@@ -17,12 +17,12 @@ package struct Holdings: Sendable {
 
     package init() {}
 
-    subscript(reader: Reader) -> Amount { reader.hasShare ? shares[reader.name] ?? Amount() : Amount() }
+    subscript(reader: Requester) -> Amount { reader.hasShare ? shares[reader.name] ?? Amount() : Amount() }
 
-    package mutating func add(bytes: Int, for reader: Reader) { change(Amount(count: 1, bytes: bytes), reader) }
-    package mutating func remove(bytes: Int, for reader: Reader) { change(Amount(count: -1, bytes: -bytes), reader) }
+    package mutating func add(bytes: Int, for reader: Requester) { change(Amount(count: 1, bytes: bytes), reader) }
+    package mutating func remove(bytes: Int, for reader: Requester) { change(Amount(count: -1, bytes: -bytes), reader) }
 
-    private mutating func change(_ amount: Amount, _ reader: Reader) {
+    private mutating func change(_ amount: Amount, _ reader: Requester) {
         total = total + amount
         guard reader.hasShare else { return }
         let own = self[reader] + amount
@@ -34,7 +34,7 @@ package struct Holdings: Sendable {
     ///   - things: the name of the requests, for the message.
     ///   - others: the requests in another table that count toward the same limit.
     package func refusal(
-        ofBytes bytes: Int, for reader: Reader, limit: (count: Int, bytes: Int), _ things: StaticString,
+        ofBytes bytes: Int, for reader: Requester, limit: (count: Int, bytes: Int), _ things: StaticString,
         with others: Holdings? = nil
     ) -> Failure? {
         let all = total + (others?.total ?? Amount())

@@ -8,7 +8,7 @@ struct LongReads: Sendable {
         /// An encoded `Query`.
         var query: [UInt8]
         var credential: Credential
-        var reader: Reader
+        var reader: Requester
     }
 
     private struct Group {

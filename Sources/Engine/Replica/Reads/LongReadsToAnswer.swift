@@ -65,7 +65,7 @@ public final class LongReadsToAnswer: Sendable {
     }
 
     private func replies(to questions: [LongReads.Question]) -> [[UInt8]?] {
-        var budgets: [Reader: ReadBudget] = [:]
+        var budgets: [Requester: ReadBudget] = [:]
         return questions.map { question in
             let fresh = ReadBudget(lane == .file || question.reader.hasShare ? work : .max)
             var reply = ByteWriter()

@@ -16,9 +16,9 @@ struct ReadQueue: Sendable {
     var backlog = Backlog()
     /// The work of this pass: for queries, and for each reader's listeners.
     var work = 0
-    var listenerBudgets: [Reader: ReadBudget] = [:]
+    var listenerBudgets: [Requester: ReadBudget] = [:]
     /// The readers whom the log has named since a time.
-    var named: (since: MonotonicTime, readers: Set<Reader>) = (.zero, [])
+    var named: (since: MonotonicTime, readers: Set<Requester>) = (.zero, [])
 
     var canBeginLane: Bool { lanes.indices.contains { lanes[$0].canBegin } }
 

@@ -10,7 +10,7 @@ struct ReadRounds: Sendable {
         var query: [UInt8]
         /// The credential of the client.
         var credential: Credential
-        var reader = Reader()
+        var reader = Requester()
         /// How long a read that finds nothing waits for a tuple.
         var timeout: Timeout
         /// The time by which the read must be confirmed. Otherwise it fails.

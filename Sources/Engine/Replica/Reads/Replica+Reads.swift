@@ -39,7 +39,7 @@ extension Replica {
         }
     }
 
-    private mutating func refusal(toHold bytes: Int, for reader: Reader) -> Failure? {
+    private mutating func refusal(toHold bytes: Int, for reader: Requester) -> Failure? {
         reads.rounds.held.refusal(
             ofBytes: bytes, for: reader, limit: (settings.maximumPendingReads, settings.maximumPendingReadBytes),
             "unanswered reads", with: reads.deferred.held)
@@ -52,7 +52,7 @@ extension Replica {
     }
 
     /// Names a reader in the log, at most once a minute.
-    mutating func noteCostly(_ reader: Reader) {
+    mutating func noteCostly(_ reader: Requester) {
         guard reader.hasShare else { return }
         if now.since(reads.named.since) >= 60_000_000_000 { reads.named = (now, []) }
         if reads.named.readers.insert(reader).inserted { effects.notices.append(.costlyReader(reader.name)) }

@@ -8,7 +8,7 @@ struct Subscriptions: Sendable {
         var space: String
         /// The credential of the subscriber, who gets only events that they may read.
         var credential: Credential
-        var reader = Reader()
+        var reader = Requester()
         /// The position up to which the subscriber has seen everything. If it is not catching up, it may have seen more: see `seen`.
         var position: Position
         /// Whether the subscriber still reads older events from the ring. New events follow later.
@@ -79,7 +79,7 @@ struct Subscriptions: Sendable {
     /// Handles that the state was replaced by another one at this position. All subscribers continue by reading the ring.
     /// - Returns: those that did not do so before.
     @discardableResult
-    mutating func restart(at position: Position) -> [(token: RequestToken, reader: Reader)] {
+    mutating func restart(at position: Position) -> [(token: RequestToken, reader: Requester)] {
         defer { dispatched = position }
         return tokens.compactMap { token in
             guard let subscription = subscriptions[token], !subscription.isCatchingUp else { return nil }

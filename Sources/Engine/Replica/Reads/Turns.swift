@@ -4,13 +4,13 @@ import TupleSpace
 /// A queue in which readers take turns, so that a reader with many items delays only their own.
 struct Turns<Item: Sendable>: Sendable {
     /// No queue is empty.
-    private var queues: [Reader: Deque<Item>] = [:]
-    private var order: Deque<Reader> = []
+    private var queues: [Requester: Deque<Item>] = [:]
+    private var order: Deque<Requester> = []
     private(set) var count = 0
 
     var isEmpty: Bool { order.isEmpty }
 
-    mutating func append(_ item: Item, of reader: Reader) {
+    mutating func append(_ item: Item, of reader: Requester) {
         if queues.index(forKey: reader) == nil { order.append(reader) }
         queues[reader, default: []].append(item)
         count += 1

@@ -1,5 +1,5 @@
 /// The user who pays for a query or a subscription, whichever of their tokens it has. All callers without a valid token are one reader.
-package struct Reader: Hashable, Sendable {
+package struct Requester: Hashable, Sendable {
     package var name = ""
     /// False for operators and servers, and for everybody if no policy tells callers apart.
     package var hasShare = false
@@ -8,8 +8,8 @@ package struct Reader: Hashable, Sendable {
 }
 
 extension StateMachine {
-    package func reader(_ credential: Credential) -> Reader {
-        var reader = Reader()
+    package func reader(_ credential: Credential) -> Requester {
+        var reader = Requester()
         switch credential {
         case .operator: return reader
         case .anonymous: break
