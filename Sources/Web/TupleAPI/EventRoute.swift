@@ -34,7 +34,9 @@ extension TupleRoutes {
             let pump = Task {
                 do {
                     try await ticket.run(on: context.connection) {
-                        try await queue.pump(stream, heartbeat: pause, while: isWelcome)
+                        try await context.amongStreams {
+                            try await queue.pump(stream, heartbeat: pause, while: isWelcome)
+                        }
                     }
                 } catch { queue.fail(error) }
             }

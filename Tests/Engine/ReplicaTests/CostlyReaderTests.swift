@@ -190,6 +190,26 @@ struct CostlyReaderTests {
         #expect(world.servers[0].batches[token]?.map(\.events.count) == [6, 6])
     }
 
+    @Test("A server that has sent a command twice does not promise with busy that it will not be done")
+    func busyForOneCopy() {
+        var world = World(3)
+        let leader = world.elect()
+        let follower = world.followers[0]
+        world.open(leader)
+        world.command(leader, .setPolicy(space: "s", Policy()), 1, caller: "!")
+        world.command(leader, .write(space: "s", tuple: Tuple([.int(1), .string(Self.large)])), 2)
+        let take = Operation.take(space: "s", template: Self.slow, timeout: .none, holds: false)
+        world.command(leader, take, 3)
+        world.run(milliseconds: 100)
+        let (once, twice) = (world.command(follower, take, 4), world.command(follower, take, 5))
+        let key = CommandKey(session: SessionID(1), sequence: 5)
+        world.pass(follower) { replica in
+            if let pending = replica.commands.pending[key] { replica.sendAgain(key, pending) }
+        }
+        world.run(milliseconds: 100)
+        #expect(world.failure(follower, once) == .busy && world.failure(follower, twice) == .outcomeUnknown)
+    }
+
     @Test("A command that got busy for its work is done once when it is repeated under the same number")
     func repeatedAfterBusy() {
         var world = world()
