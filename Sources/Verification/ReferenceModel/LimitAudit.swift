@@ -4,8 +4,8 @@ import TupleSpace
 /// hardly counts.
 package struct LimitAudit {
     /// Its price is high, but it fails at the first byte of every text of the simulator.
-    package static let costlyField = TemplateField.regex("^x(abcd){1,200}")
-    /// The expression has 800 characters with its repetitions expanded, and each costs 10 for each byte of text.
+    package static let costlyField = TemplateField.regex("^x(abcd){1,160}")
+    /// With its repetitions expanded, the expression has a size of 800, and costs ten times that for each byte of text.
     private static let pricePerByte = 8_000
     /// No command of the simulator adds more bytes to the memory.
     private static let largestGrowth = 4_096
