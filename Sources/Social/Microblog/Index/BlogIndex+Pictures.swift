@@ -14,7 +14,8 @@ extension BlogIndex.State {
     func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         let readerContext = readerContext(of: reader)
-        return picturedPosts.hasPost(showing: image, by: owner) {
+        // Readers of further posts get a signature.
+        return picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
             author(ofPost: $0) == owner && canRead($0, readerContext)
         }
     }

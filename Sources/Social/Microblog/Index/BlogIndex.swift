@@ -156,7 +156,7 @@ package final class BlogIndex: Sendable {
         onAbsentRead: (@Sendable (String) -> Void)? = nil
     ) {
         progress = IndexProgress(patience: patience)
-        shares?.watch(progress)
+        shares?.watch(progress, log: log)
         self.shares = shares
         self.keeper = keeper
         self.log = log

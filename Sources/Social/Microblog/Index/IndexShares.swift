@@ -27,12 +27,12 @@ package final class IndexShares: Sendable {
     }
 
     private let uses = Mutex<[String: Use]>([:])
-    private let progress = Mutex<IndexProgress?>(nil)
+    private let index = Mutex<(progress: IndexProgress, log: FailureLog)?>(nil)
     private let now: @Sendable () -> ContinuousClock.Instant
 
     package init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
 
-    func watch(_ progress: IndexProgress) { self.progress.withLock { $0 = progress } }
+    func watch(_ progress: IndexProgress, log: FailureLog) { index.withLock { $0 = (progress, log) } }
 
     /// Screens a program's command. Operators and callers without a name have no limit.
     /// - Parameter further: the other checks. A command that they refuse does not count.
@@ -41,13 +41,17 @@ package final class IndexShares: Sendable {
         further: () -> Failure?
     ) -> Failure? {
         guard !header.caller.isEmpty, !Credential.isServer(header.caller), header.caller != Credential.operator.text,
-            Self.namesIndexedSpace(operation), let progress = progress.withLock({ $0 })
+            Self.namesIndexedSpace(operation), let (progress, log) = index.withLock({ $0 })
         else { return further() }
         var writer = ByteWriter()
         header.encode(into: &writer)
         writer.write(raw: UnsafeRawBufferPointer(rebasing: operation.prefix(1)))
         let user = String(decoding: writer.bytes.withUnsafeBytes(machine.sender(ofCommand:)), as: UTF8.self)
-        let failure = refusal(for: user) { progress.lag(behind: machine.lastPosition, at: now()) } ?? further()
+        if let failure = refusal(for: user, lag: { progress.lag(behind: machine.lastPosition, at: now()) }) {
+            log.record(failure, failingTo: "accept a program's write")
+            return failure
+        }
+        let failure = further()
         if failure == nil { admit(operation.count, for: user) }
         return failure
     }
@@ -58,7 +62,7 @@ package final class IndexShares: Sendable {
         else { return nil }
         return Failure(
             .busy,
-            "this server's index of posts is behind your earlier writes by more than 1 MiB or 200 ms, which is the limit; try again"
+            "this server's index of posts is behind the writes of \(user) by more than 1 MiB or 200 ms, which is the limit; try again"
         )
     }
 

@@ -76,7 +76,7 @@ extension BlogIndex.State {
         for position in person.notifications.indices.reversed() {
             let item = person.notifications[position]
             if retention.hasRoom(for: item, isUnwanted: isUnwanted) { continue }
-            guard item.kind == .mention, let post = item.post, person.directs.contains(post), !isUnwanted(item.from)
+            guard item.kind == .mention, let post = item.post, person.directs.contains(post)
             else {
                 positions.append(position)
                 continue

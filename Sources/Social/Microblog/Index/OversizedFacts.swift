@@ -30,14 +30,14 @@ extension Fact {
 extension PersonalRecord.Kind {
     fileprivate var restricts: Bool {
         switch self {
-        case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .list, .listMember, .filter, .push,
+        case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .list, .listMember, .push,
             .alias, .successor, .note, .marker, .acceptedNotifications, .notificationNumbers, .formerFollower,
             .approvedFollower, .acceptingFollowers, .severed, .undelivered, .notice, .overQuota, .scheduled,
             .announcementRead, .announcementReaction:
             false
         case .preferences, .furtherPreferences, .notificationPolicy, .refusedNotifications, .approvesFollowers,
             .heldFollower, .closedBoost, .approval, .blockedHost, .followOptions, .mutedThread, .autoDeletion,
-            .conversation:
+            .conversation, .filter:
             true
         }
     }

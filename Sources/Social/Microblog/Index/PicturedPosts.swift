@@ -34,11 +34,14 @@ struct PicturedPosts {
     }
 
     /// Stops at the first such post, because thousands may show the same image.
-    func hasPost(showing image: UInt64, by name: AccountName, where isWanted: (UInt64) -> Bool) -> Bool {
-        var isFound = false
+    func hasPost(
+        showing image: UInt64, by name: AccountName, amongOldest limit: Int = .max, where isWanted: (UInt64) -> Bool
+    ) -> Bool {
+        var (isFound, rest) = (false, limit)
         forEach(showing: image...image, by: name) { post in
             isFound = isWanted(post)
-            return !isFound
+            rest -= 1
+            return !isFound && rest > 0
         }
         return isFound
     }
