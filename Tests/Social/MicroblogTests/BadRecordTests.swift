@@ -157,6 +157,20 @@ struct BadRecordTests {
         }
     }
 
+    @Test("Beyond a member's share, the state carries only blocks of accounts that exist")
+    func shares() async throws {
+        try await TestMicroblog.use { test in
+            let names = (0..<1_200).map { AccountName("\($0)" + String(repeating: "x", count: 1_900)) } + ["carol"]
+            let blocks = names.map { Fact.block(by: "bob", $0) } + [.block(by: "carol", "nobody")]
+            for steps in blocks.map({ [Transaction.Step.write($0.fields, to: $0.space)] }).joined(upTo: 200) {
+                try await test.microblog.database.commit(BlogTransaction(steps))
+            }
+            let carried = try await test.microblog.restoring.latestState().blocks.all.map(\.fields)
+            let (bytes, last) = (carried.reduce(0) { $0 + $1.encodedBytes }, Array(carried.suffix(2)))
+            #expect(bytes <= CarriedShares.limits.bytes && last == blocks.suffix(2).map(\.fields))
+        }
+    }
+
     @Test("No amount of work makes the pause between two states long")
     func pause() {
         let work: [Duration] = [.zero, .milliseconds(50), .seconds(9)]

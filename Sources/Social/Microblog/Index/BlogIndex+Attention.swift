@@ -28,7 +28,7 @@ extension BlogIndex.Attention {
     }
 
     mutating func change(accepted record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard let other = record[.user].name else { return }
+        guard record.isWellFormed, let other = record[.user].name else { return }
         accepted[other] = isPresent ? id : nil
     }
 

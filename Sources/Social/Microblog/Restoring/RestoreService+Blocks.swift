@@ -5,6 +5,7 @@ import TupleSpace
 /// follow and read again, and nobody would know.
 extension RestoreService {
     func addBlocks(to latest: inout LatestState) async throws {
+        var shares = CarriedShares(index)
         for template in [
             FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
         ] {
@@ -15,7 +16,8 @@ extension RestoreService {
                 {
                     return
                 }
-                latest.blocks.add(.init(space: BlogSpaces.own, fields: stored.tuple.fields))
+                let record = CarriedRights.Record(space: BlogSpaces.own, fields: stored.tuple.fields)
+                if shares.admits(record) { latest.blocks.add(record) }
             }
         }
         guard index.read({ $0.federation.setting != nil }) else { return }

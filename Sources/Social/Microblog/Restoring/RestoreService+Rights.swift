@@ -40,7 +40,10 @@ extension RestoreService {
         rights.grants = Set(rights.grants).sorted()
         let whole = kinds(.addedFromLatestState) + kinds(.replacedFromLatestState) + programs.restrictions
         let quotePolicies = ProgramRights.Kind(space: BlogSpaces.relations, template: FactKind.quotePolicy.template())
-        try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in rights.records.add(record) }
+        var shares = CarriedShares(index)
+        try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in
+            if shares.admits(record) { rights.records.add(record) }
+        }
         var late = saved.quotePolicies.withLock { $0 }
         try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
         saved.quotePolicies.withLock { $0 = late }

@@ -38,14 +38,17 @@ final class RestoreWriter: BlogService {
 
     /// Writes many records in few transactions. Other instances have learned of them from the original site, so nothing is sent.
     func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step]) async throws {
-        for batch in records.batches(ofSteps: BlogDatabase.tuplesAtOnce, steps) {
+        // If the memory runs out, that should hit the member with the most records.
+        let byOwner = Dictionary(grouping: records) { LeftOutRecords.describe($0.fields, in: $0.space).owner }
+        let ordered = byOwner.values.sorted { $0.count < $1.count }.flatMap { $0 }
+        for batch in ordered.batches(ofSteps: BlogDatabase.tuplesAtOnce, steps) {
             do {
                 try await database.commit(BlogTransaction(batch.flatMap(steps), federating: .nothing))
             } catch let failure as Failure where failure.isRefusal {
-                for record in batch {
+                try await batch.map { ($0, steps($0)) }.forEachConcurrently { [self] record, steps in
                     let (kind, owner) = LeftOutRecords.describe(record.fields, in: record.space)
                     try await write(kind, of: owner) {
-                        try await database.commit(BlogTransaction(steps(record), federating: .nothing))
+                        try await database.commit(BlogTransaction(steps, federating: .nothing))
                     }
                 }
             }
