@@ -39,6 +39,8 @@ package enum GatewayLimits {
     /// them waits for a second or two.
     package static let waitingReads = 256
     package static let totalWaitingReads = 4_096
+    /// Longer requests are answered on threads of their own, where the addresses take turns.
+    static let shortRequestBytes = (target: 2 << 10, body: 16 << 10)
 
     // MARK: Requests of one caller, where there are accounts
 

@@ -95,6 +95,40 @@ struct ReadThreadTests {
         #expect(response.status == .ok && response.headers[.contentEncoding] == "gzip")
     }
 
+    @Test("long requests take no thread from short writes or from readers", arguments: [false, true])
+    func longRequests(isInQuery: Bool) async throws {
+        let gate = Gate()
+        var routes = Routes(.program)
+        routes.on(.post, "/long") { _ in
+            gate.pass()
+            return .text("parsed")
+        }
+        for method in [HTTPRequest.Method.get, .post] { routes.on(method, "/short") { _ in .text("ok") } }
+        let responder = GatewayResponder(
+            routes: routes, logger: Logger.silent, readThreads: ReadThreads(threads: 1), entrance: { _ in },
+            errorPage: { error, _ in error.response })
+        var long = HTTPRequest(method: .post, authority: "here", path: "/long?")
+        if isInQuery {
+            long.path += String(repeating: "a", count: 3_000)
+        } else {
+            long.headerFields[.contentLength] = "100000"
+        }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            defer { gate.open() }
+            for _ in 0..<4 * ProcessInfo.processInfo.activeProcessorCount {
+                group.addTask { [long] in _ = try await responder.respond(to: Request(head: long), on: Connection()) }
+            }
+            await wait { gate.count > 0 }
+            for method in [HTTPRequest.Method.get, .post] {
+                let short = Request(head: HTTPRequest(method: method, authority: "here", path: "/short"))
+                #expect(try await responder.respond(to: short, on: Connection()).status == .ok)
+            }
+            #expect(gate.count == 1)
+            gate.open()
+            try await group.waitForAll()
+        }
+    }
+
     @Test("while readers hold all their threads a write and a health check are answered")
     func othersGoOn() async throws {
         let gate = Gate()

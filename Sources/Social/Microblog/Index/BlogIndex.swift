@@ -1,4 +1,5 @@
 import Blobs
+import Glibc
 import Synchronization
 import TupleSpace
 
@@ -185,20 +186,25 @@ package final class BlogIndex: Sendable {
 
     /// Reads something about each item. If an item needs the disk, waiting changes are applied before the next one. So results for different
     /// items may be from different positions.
+    /// - Parameter isCostly: whether an item takes so long that other threads get the lock after it.
     func read<Items: Collection, Result: Sendable>(
-        each items: Items, _ body: (State, Items.Element) -> Result
+        each items: Items, isCostly: (Items.Element) -> Bool = { _ in false }, _ body: (State, Items.Element) -> Result
     ) -> [Result] {
         var (results, next) = ([Result](), items.startIndex)
         results.reserveCapacity(items.count)
         while next < items.endIndex {
+            var wasCostly = false
             read { state in
                 let cache = state.store?.cache
                 let reads = cache?.reads
                 repeat {
                     results.append(body(state, items[next]))
+                    wasCostly = isCostly(items[next])
                     items.formIndex(after: &next)
-                } while next < items.endIndex && cache?.reads == reads
+                } while next < items.endIndex && cache?.reads == reads && !wasCostly
             }
+            // The lock is not fair. Without a pause, this thread would have it again before a waiting one wakes.
+            if wasCostly, next < items.endIndex { usleep(50) }
         }
         return results
     }

@@ -28,17 +28,16 @@ package enum ResponseLimits {
     /// Estimates a text with its markup. Apps get it twice, and links three times.
     static func renderedBytes(of text: String) -> Int {
         var text = text
-        return text.withUTF8 { bytes in
-            bytes.reduce(0) { sum, byte in
-                switch byte {
-                case UInt8(ascii: "#"), UInt8(ascii: "@"): sum + 200
-                case UInt8(ascii: ":"): sum + 100
-                case ..<32, UInt8(ascii: "\""), UInt8(ascii: "'"), UInt8(ascii: "&"), UInt8(ascii: "<"),
-                    UInt8(ascii: ">"):
-                    sum + 14
-                default: sum + 3
-                }
-            }
+        let weights = weights
+        return text.withUTF8 { $0.reduce(0) { $0 + weights[Int($1)] } }
+    }
+
+    private static let weights: [Int] = (0...UInt8.max).map { byte in
+        switch Unicode.Scalar(byte) {
+        case "#", "@": 200
+        case ":": 100
+        case ..<" ", "\"", "'", "&", "<", ">": 14
+        default: 3
         }
     }
 }

@@ -48,7 +48,8 @@ extension TimelineService {
         let boosts = index.read(each: ids) { $0.boosts[$1.rawValue] }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
-        let found = index.read(each: ids.indices) { state, place -> Status? in
+        let isCostly = { (place: Int) in Self.isCostly(posts[place]) }
+        let found = index.read(each: ids.indices, isCostly: isCostly) { state, place -> Status? in
             guard let post = posts[place], let status = shown(post, isInList: isList, for: reader, state) else {
                 return nil
             }
@@ -64,6 +65,9 @@ extension TimelineService {
         }.compactMap { $0 }
         return filtered(try await withQuotes(found, for: reader), for: reader.name)
     }
+
+    /// The mentions and emoji of a post are found under the index's lock, which every new post needs many times.
+    private static func isCostly(_ post: Post?) -> Bool { post?.message.utf8.count ?? 0 > 4_000 }
 
     /// A post without the oversized fields that a program may have stored. The reader's right was checked by the whole post.
     /// - Returns: nil if its author's name is oversized.
@@ -94,10 +98,13 @@ extension TimelineService {
         guard !quotes.isEmpty else { return statuses }
         let readable = Set(quotes.filter(\.isReadable).map(\.post))
         let found = readable.isEmpty ? [] : try await posts(Array(readable), for: reader)
+        let shown = index.read(each: found, isCostly: Self.isCostly) { state, post in
+            post.flatMap { self.shown($0, isInList: true, for: reader, state) }
+        }
+        var quoted: [TupleID: Status] = [:]
+        for case let status? in shown { quoted[status.id] = status }
         return index.read { state in
-            var quoted: [TupleID: Status] = [:]
-            for post in found { if let post { quoted[post.id] = shown(post, isInList: true, for: reader, state) } }
-            return statuses.map { status in
+            statuses.map { status in
                 status.changed { post in
                     guard var quote = post.quote else { return }
                     quote.status = quoted[quote.post]

@@ -200,7 +200,8 @@ actor HTTPConnection: StreamOwner {
 extension HTTPRequest {
     /// An estimate, with the copies of the target and the values of its query.
     fileprivate var memoryBytes: Int {
-        let target = 3 * path.utf8.count + RequestMemory.bytesOfValues(in: path.utf8) + 3 * (authority?.utf8.count ?? 0)
+        var path = path
+        let target = 3 * path.utf8.count + path.withUTF8(RequestMemory.bytesOfValues) + 3 * (authority?.utf8.count ?? 0)
         return headerFields.reduce(target) { $0 + 64 + 2 * $1.name.rawName.utf8.count + $1.value.utf8.count }
     }
 }

@@ -23,6 +23,8 @@ package struct GatewayResponder: Sendable {
     package let readThreads: ReadThreads?
     /// Makes the page that shows an error to a person.
     package let errorPage: @Sendable (APIError, RequestContext) async -> Response
+    /// Parsing a long body or query takes milliseconds, and other writes and health checks must not wait behind thousands of them.
+    private let longRequests: ReadThreads?
     private let memory: RequestMemory
     private let proxyWarning = ProxyWarning()
 
@@ -41,6 +43,12 @@ package struct GatewayResponder: Sendable {
         self.originResolver = originResolver
         self.readThreads = readThreads
         self.memory = memory
+        longRequests = readThreads.map {
+            ReadThreads(
+                threads: $0.threads,
+                refusal: .busy(
+                    "\(GatewayLimits.waitingReads) long requests from one address may be pending at this server"))
+        }
         self.admission = admission
         self.limits = limits
         self.entrance = entrance
@@ -65,6 +73,10 @@ package struct GatewayResponder: Sendable {
             try await entrance(request.head)
             if request.method == .options, sharing != nil {
                 response = Self.permission(for: request)
+            } else if let longRequests, Self.isLong(request.head) {
+                response = try await longRequests.run(for: origin.network) {
+                    try await answer(&context, match, route: &route)
+                }
             } else {
                 response = try await answer(&context, match, route: &route)
             }
@@ -96,6 +108,15 @@ package struct GatewayResponder: Sendable {
             method: request.method.rawValue, route: route, status: response.status.code, seconds: duration / .seconds(1)
         )
         return response
+    }
+
+    private static func isLong(_ head: HTTPRequest) -> Bool {
+        let limit = GatewayLimits.shortRequestBytes
+        if head.path.utf8.count > limit.target { return true }
+        guard let length = head.headerFields[.contentLength] else {
+            return head.headerFields.contains(.transferEncoding)
+        }
+        return Int(length) ?? .max > limit.body
     }
 
     /// Logs every request at level debug, and unexpected errors at level error. A server that has no leader or is busy logs this itself.

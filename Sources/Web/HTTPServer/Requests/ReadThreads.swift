@@ -77,18 +77,26 @@ package final class ReadThreads: Sendable {
     }
 
     private let queue = Queue()
-    private let threads: Int
+    let threads: Int
     private let callers = Mutex(Callers())
     private let limits: (ofAddress: Int, inAll: Int)
+    private let refusal: APIError
 
     /// - Parameter threads: one for each core by default.
     /// - Parameter waiting: the maximum number of requests of one address that wait for their first step.
+    /// - Parameter refusal: the error for further requests; 429 by default.
     package init(
         threads: Int = ProcessInfo.processInfo.activeProcessorCount, waiting: Int = GatewayLimits.waitingReads,
-        totalWaiting: Int = GatewayLimits.totalWaitingReads
+        totalWaiting: Int = GatewayLimits.totalWaitingReads, refusal: APIError? = nil
     ) {
         self.threads = threads
         limits = (waiting, totalWaiting)
+        self.refusal =
+            refusal
+            ?? APIError(
+                .tooManyRequests, "too-many",
+                "\(waiting) requests from one address may be pending at this server. Try again in a moment.",
+                headers: [.retryAfter: "1"])
         for number in 1...threads {
             let thread = Thread { [queue] in
                 // Keep the usual priority. These threads resume tasks, and then the runtime may start its own threads here, which inherit the priority.
@@ -137,12 +145,7 @@ package final class ReadThreads: Sendable {
             callers.byAddress[address] = caller
             return caller.line
         }
-        guard let line else {
-            throw APIError(
-                .tooManyRequests, "too-many",
-                "\(limits.ofAddress) requests from one address may be pending at this server. Try again in a moment.",
-                headers: [.retryAfter: "1"])
-        }
+        guard let line else { throw refusal }
         return line
     }
 

@@ -1,3 +1,4 @@
+import Glibc
 import Synchronization
 
 /// The memory that requests hold while they arrive, wait and are answered. A caller may hold as much as is left for everybody else.
@@ -35,7 +36,7 @@ package final class RequestMemory: Sendable {
 
         /// Counts a part of a body, with its copies and the values that are parsed from it.
         func add(body part: [UInt8]) throws(APIError) {
-            try add(4 * part.count + RequestMemory.bytesOfValues(in: part))
+            try add(4 * part.count + part.withUnsafeBufferPointer(RequestMemory.bytesOfValues))
         }
     }
 
@@ -49,8 +50,17 @@ package final class RequestMemory: Sendable {
     func reservation(for caller: String) -> Reservation { Reservation(self, for: caller) }
 
     /// Estimates the memory of the values in JSON or a form. Each takes far more than the two bytes in which it may be written.
-    static func bytesOfValues(in text: some Sequence<UInt8>) -> Int {
-        64 * text.count { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "&") }
+    static func bytesOfValues(in text: UnsafeBufferPointer<UInt8>) -> Int {
+        guard let start = text.baseAddress else { return 0 }
+        var values = 0
+        for mark in ",[&".utf8 {
+            var rest = 0
+            while let found = memchr(start + rest, Int32(mark), text.count - rest) {
+                rest = UnsafeRawPointer(start).distance(to: UnsafeRawPointer(found)) + 1
+                values += 1
+            }
+        }
+        return 64 * values
     }
 
     private func take(_ bytes: Int, for caller: String) -> Bool {
