@@ -15,6 +15,8 @@ Round = Callable[[Caller, int], object]
 STATEMENTS = "/v1/statements"
 NO_TEXT = {"prefix": "z"}
 WITHIN, BEYOND = [None, LARGE_TOPIC, NO_TEXT], [None, None, NO_TEXT]
+# The topic of the posts that are measured.
+NEW_TOPIC = "general"
 DISJOINT = [BUSY_AUTHOR, LARGE_TOPIC, None]
 # Its automaton needs a state for each arrangement of vowels and digits.
 SLOW_PATTERN = "[aeiou0-4].{0,200}[a-m5-9].{200}#"
@@ -61,9 +63,10 @@ def woken(steps: list[Step], waiters: int = 1) -> Round:
 
 
 def waiting_patterns(caller: Caller, number: int) -> None:
-    """Each new post must be compared with all of these templates."""
-    templates = ([None, None, {"regex": f"{SLOW_PATTERN}{number}-{waiter}"}] for waiter in range(50))
-    caller.finish(*(caller.begin("/v1/spaces/blog/read", {"template": template, "timeout": 5}) for template in templates))
+    """Each new post must be compared with all of these templates. Its topic has few posts to search before they wait."""
+    templates = ([None, NEW_TOPIC, {"regex": f"{SLOW_PATTERN}{number}-{waiter}"}] for waiter in range(50))
+    path = f"/v1/spaces/blog/{'take' if number % 2 else 'read'}"
+    caller.finish(*(caller.begin(path, {"template": template, "timeout": 5}) for template in templates))
 
 
 def reads(caller: Caller, number: int) -> None:
@@ -101,6 +104,7 @@ def pages(caller: Caller, number: int) -> None:
 # Loads that leave data behind come last.
 LOADS = {
     "none": Load("no costly requests", lambda _caller, _number: None),
+    "patterns": Load("50 reads or takes that wait with slow regular expressions", waiting_patterns),
     "within": Load("transactions that examine 199,000 posts", searches(WITHIN)),
     "visitor": Load("the same by a visitor, without a write", transaction([absent(WITHIN)]), is_visitor=True),
     "beyond": Load("transactions that examine over 200,000 posts", searches(BEYOND)),
@@ -110,7 +114,6 @@ LOADS = {
     "regex": Load("a slow regular expression on 199,000 posts", searches([None, LARGE_TOPIC, {"regex": SLOW_PATTERN}])),
     "woken": Load("waiting transactions that examine 199,000 posts", woken([absent(WITHIN)])),
     "waiters": Load("50 of those that one write wakes", woken([absent(WITHIN)], 50)),
-    "patterns": Load("50 reads that wait with slow regular expressions", waiting_patterns),
     "reads": Load("a visitor's counts and reads of all posts", reads, is_visitor=True),
     "pages": Load("a visitor's pages of huge posts, at ever new addresses", pages, is_visitor=True, prepare=inflate_posts),
     "edits": Load("transactions with 500 edits of a post with a mention", edits),
