@@ -88,6 +88,8 @@ def edits(caller: Caller, number: int) -> None:
 def inflate_posts(caller: Caller) -> None:
     """Writes 40 posts of 30 KB, each with the longest language that the server accepts."""
     for number in range(40):
+        # A server checks only 256 KiB of long posts in a second, and refuses the rest.
+        time.sleep(0.05)
         text = f"{number} " + ("e" + "\u0301" * 30) * 490
         if post := caller.send("/v1/spaces/blog/tuples", {"tuple": [caller.name, "large", text]}):
             for size in (1_000_000, 10_000, 100):
