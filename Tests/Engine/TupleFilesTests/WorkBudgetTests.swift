@@ -157,12 +157,14 @@ struct WorkBudgetTests {
     }
 
     @Test(
-        "Each class, dot, optional part and group of alternatives is a choice",
+        "Alternatives, optional parts, and classes that overlap with other parts are choices",
         arguments: [
             ("cat|dog|bird", 1), (#"^\d{4}-[a-f]{32}$"#, 0), (#"\w+@\w+\.org"#, 2), ("a(a|b){20}", 20), ("x?.{3}", 4),
+            ("[0-9a-f]{32}", 0), ("^[a-z0-9_-]{1,32}$", 1), (#"\d{4}-\d\d"#, 0), ("a[ab]{20}", 20),
+            ("[ab][b-é]{9}", 10), ("", 0),
         ])
     func choices(regex: String, count: Int) {
-        #expect(Array(regex.utf8).withUnsafeBytes { RegexDialect.shape(of: $0).choices } == count)
+        #expect(Array(regex.utf8).withUnsafeBytes { RegexShape(of: $0).choices } == count)
     }
 
     @Test("Taking and releasing a large tuple over and over uses up the share")

@@ -32,30 +32,6 @@ public enum RegexDialect {
     }
 
     static func isValid(_ pattern: UnsafeRawBufferPointer) -> Bool { problem(in: pattern) == nil }
-
-    /// The properties of an expression on which its speed depends.
-    struct Shape {
-        /// Its characters, with all repetitions expanded.
-        let size: Int
-        /// Its classes, dots, groups of alternatives, and optional parts, also expanded. Each can double the number of its states.
-        let choices: Int
-        /// The bytes of its classes that reach beyond ASCII, also expanded. These compile to many instructions.
-        var classBytes = 0
-        /// Whether its states may not fit into RE2's table.
-        var isSlow = false
-    }
-
-    /// - Parameter pattern: a valid expression.
-    static func shape(of pattern: UnsafeRawBufferPointer) -> Shape {
-        var parser = RegexParser(Array(String(decoding: pattern, as: UTF8.self).unicodeScalars))
-        let size = (try? parser.alternatives(depth: 0)) ?? Limits.regexSize
-        // An anchored expression of a fixed length has one state for each character.
-        let isRigid = pattern.first == UInt8(ascii: "^") && !pattern.contains(where: "*+?|,".utf8.contains)
-        let choices = isRigid ? 0 : parser.choices
-        // Each state has an entry for each byte that the expression tells apart.
-        let isSlow = choices > 10 || pattern.count << choices > 16_384
-        return Shape(size: size, choices: choices, classBytes: parser.classBytes, isSlow: isSlow)
-    }
 }
 
 /// A recursive descent parser over Unicode scalars. Sizes are in characters, with all repetitions expanded.
@@ -66,8 +42,6 @@ private struct RegexParser {
 
     private let scalars: [Unicode.Scalar]
     private var at = 0
-    private(set) var choices = 0
-    private(set) var classBytes = 0
 
     init(_ scalars: [Unicode.Scalar]) { self.scalars = scalars }
 
@@ -88,7 +62,6 @@ private struct RegexParser {
     mutating func alternatives(depth: Int) throws(Problem) -> Int {
         guard depth <= Limits.regexDepth else { throw problem("groups are nested deeper than \(Limits.regexDepth)") }
         var size = try sequence(depth)
-        if next == "|" { choices += 1 }
         while accept("|") { size += 1 + (try sequence(depth)) }
         return size
     }
@@ -96,9 +69,8 @@ private struct RegexParser {
     private mutating func sequence(_ depth: Int) throws(Problem) -> Int {
         var size = 0
         while let scalar = next, scalar != "|", scalar != ")" {
-            let before = (choices, classBytes)
             let (piece, repeats) = try atom(depth)
-            size = min(size + (try quantified(piece, repeats, after: before)), Int(Int32.max))
+            size = min(size + (try quantified(piece, repeats)), Int(Int32.max))
         }
         return size
     }
@@ -121,29 +93,20 @@ private struct RegexParser {
             return (size + 1, true)
         case "[":
             at += 1
-            let start = at
             try characterClass()
-            classBytes += scalars[start..<at].reduce(0) { $0 + ($1.isASCII && $1 != "^" ? 0 : 4) }
-            choices += 1
             return (1, true)
         case "\\": return (1, try escape())
         default:
             at += 1
-            if scalar == "." { (choices, classBytes) = (choices + 1, classBytes + 1) }
             return (1, true)
         }
     }
 
-    /// - Parameter before: the counts before the repeated atom.
-    private mutating func quantified(_ size: Int, _ repeats: Bool, after before: (choices: Int, classBytes: Int))
-        throws(Problem) -> Int
-    {
+    private mutating func quantified(_ size: Int, _ repeats: Bool) throws(Problem) -> Int {
         guard let scalar = next, ["*", "+", "?", "{"].contains(scalar) else { return size }
         guard repeats else { throw problem("what stands before \(scalar) cannot be repeated") }
         at += 1
         let times = scalar == "{" ? try bounds() : 1
-        choices = min(before.choices + max(1, choices - before.choices) * times, Int(Int32.max))
-        classBytes = min(before.classBytes + (classBytes - before.classBytes) * times, Int(Int32.max))
         // A reluctant repetition matches the same strings.
         _ = accept("?")
         if let more = next, ["*", "+", "?", "{"].contains(more) {
@@ -187,7 +150,6 @@ private struct RegexParser {
         guard let scalar = next else { throw problem("a \\ at the end") }
         at += 1
         if scalar == "b" || scalar == "B" { return false }
-        if Self.classes.contains(scalar) { choices += 1 }
         if Self.classes.contains(scalar) || Self.isEscapable(scalar) { return true }
         at -= 1
         throw problem("\\\(scalar) is not known here")

@@ -35,7 +35,7 @@ struct SearchPrice {
         var (text, compiling) = (field, 0)
         if regexByte == 0 {
             EncodedTemplate.forEachRegex(template) { expression in
-                let price = WorkPrices.regex(RegexDialect.shape(of: expression))
+                let price = WorkPrices.regex(RegexShape(of: expression))
                 compiling += price.compiling
                 regexByte = max(regexByte, price.byte)
             }

@@ -34,7 +34,7 @@ struct SearchingWaiters: Sendable {
 
     mutating func insert(_ id: UInt64, template: UnsafeRawBufferPointer) {
         EncodedTemplate.forEachRegex(template) {
-            if RegexDialect.shape(of: $0).isSlow { add(Searches(all: 1, slow: 1), to: id) }
+            if RegexShape(of: $0).isSlow { add(Searches(all: 1, slow: 1), to: id) }
         }
     }
 

@@ -24,7 +24,7 @@ enum WorkPrices {
     static func waking(transactionBytes bytes: Int) -> Int { 1_000 + 20 * bytes }
 
     /// Compiling includes the table of states. Without such a table, RE2 follows all parts of the expression through each byte.
-    static func regex(_ shape: RegexDialect.Shape) -> (compiling: Int, byte: Int) {
+    static func regex(_ shape: RegexShape) -> (compiling: Int, byte: Int) {
         let compiling = 4_000 + 500 * shape.size + 3_000 * shape.classBytes + 2_000 << min(shape.choices, 10)
         return (compiling, shape.isSlow ? 10 * shape.size : 2)
     }
