@@ -119,7 +119,8 @@ extension ReplicaSettings {
         snapshotBytes = min(snapshotBytes, part)
         trailingBytes = min(trailingBytes, part / 2)
         maximumPendingBytes = min(maximumPendingBytes, part)
-        maximumPendingReadBytes = min(maximumPendingReadBytes, part / 2)
-        maximumListenerBytes = min(maximumListenerBytes, part / 4)
+        // One large request must not fill these tables for everybody.
+        maximumPendingReadBytes = min(maximumPendingReadBytes, max(16 << 20, part / 2))
+        maximumListenerBytes = min(maximumListenerBytes, max(8 << 20, part / 4))
     }
 }
