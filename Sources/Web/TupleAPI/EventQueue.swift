@@ -52,13 +52,15 @@ final class EventQueue: Sendable {
         }
         defer { beat.cancel() }
         var acknowledgements = written.makeAsyncIterator()
-        for try await batch in stream {
+        for try await var batch in stream {
             if batch.events.isEmpty {
                 // The next heartbeat sends this position.
                 state.withLock { $0.position = batch.position }
                 continue
             }
             offer(batch)
+            // Decoded tuples can be many times as large as their text, and the client may never read it.
+            batch.events = []
             guard await acknowledgements.next() != nil else { break }
         }
         try Task.checkCancellation()

@@ -21,6 +21,8 @@ final class LocalClient: Sendable {
     static let requestWindow = Limits.sessionWindow - settlingWindow
     /// Batches that a slow reader may leave unread before its stream ends with `position-gone`.
     static let unreadBatches = 256
+    /// A reply to a command of this size can take milliseconds to decode, so the replica thread leaves it to a task.
+    private static let largeReplyBytes = 64 << 10
 
     /// The cluster's time, for gateways.
     let clock = ClusterClock()
@@ -358,7 +360,11 @@ final class LocalClient: Sendable {
             return continuation
         }
         if let query { return query.resume(returning: answer(with: reply, at: position, for: reader)) }
-        deliver(token, Answer(decoding: reply, at: position))
+        guard reply.count >= Self.largeReplyBytes else { return deliver(token, Answer(decoding: reply, at: position)) }
+        // The session keeps such a reply or its tuple until it is delivered, which limits these tasks.
+        Task { [bytes = [UInt8](reply)] in
+            try await decoding.run { deliver(token, bytes.withUnsafeBytes { Answer(decoding: $0, at: position) }) }
+        }
     }
 
     func deliver(_ token: UInt64, _ answer: Answer) {
