@@ -57,6 +57,8 @@ public enum Limits {
     /// Bytes of the tuples that one take-all takes, and of the unacknowledged replies that a session may have before it must acknowledge some.
     public static let takeAllBytes = 1 << 20
     public static let keptReplyBytes = 16 << 20
+    /// A session that users share always has room for a reply of this size. A window full of them doubles `keptReplyBytes`.
+    static let smallReplyBytes = keptReplyBytes / sessionWindow
     /// The number of reserved and delayed tuples below feature level 9.
     public static let reservations = 100_000
     /// The longest time for which a tuple can be reserved, or a reservation extended.

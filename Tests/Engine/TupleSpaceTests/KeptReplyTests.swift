@@ -84,6 +84,22 @@ struct KeptReplyTests {
         #expect(test.send(.endSession) == .done)
     }
 
+    @Test("leave room for other users' small replies in a server's session", arguments: [true, false])
+    func shared(hasLevel: Bool) {
+        var test = TestMachine(level: FeatureLevels.workBudget - (hasLevel ? 0 : 1))
+        test.setPolicy(Policy(), of: "s")
+        test.write(Self.share)
+        let large = TupleSpace.Operation.statement(Transaction([.init(.read(space: "s", anything))]))
+        for operation in [.keyed(key: "k", digest: [], large), large] {
+            let refusals = (0..<20).compactMap { _ in test.send(operation, as: "eve")?.failure }
+            #expect(refusals.last == (hasLevel ? .sharedSessionIsFull : .keepsTooMuch))
+        }
+        let post = Transaction([.init(.always, [.write(space: "s", .init([.value(1)]), lease: .forever)])])
+        for operation in [TupleSpace.Operation.write(1), .keyed(key: "k", digest: [], .statement(post))] {
+            #expect(test.send(operation, as: "ann")?.failure == (hasLevel ? nil : .keepsTooMuch))
+        }
+    }
+
     @Test("are the same after a restart from a snapshot")
     func restored() throws {
         var test = full().test

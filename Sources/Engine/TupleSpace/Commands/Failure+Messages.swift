@@ -66,6 +66,11 @@ extension Failure {
 
     static let notAdmin = Failure(.notAllowed, "Only users with the role \(TokenRecord.adminRole) may do this.")
 
+    static let sharedSessionIsFull = Failure(
+        .busy,
+        "Large replies that are on their way fill the limit of \(Limits.keptReplyBytes) bytes, so nothing was done; try again."
+    )
+
     static let keepsTooMuch = Failure(
         .sessionWindowFull,
         "The session's replies that are not acknowledged have more than \(Limits.keptReplyBytes) bytes, which is the limit."

@@ -144,7 +144,7 @@ extension StateMachine {
             return reply(.failed(.windowFull), to: command, into: &applied)
         }
         let letsGo = [OperationCode.cancel, OperationCode.release, OperationCode.releaseLater].contains(code)
-        if !letsGo, keepsTooMuch(slot) {
+        if !letsGo, keepsTooMuch(slot), !passesFullSession(command, slot: slot) {
             return reply(.failed(.keepsTooMuch), to: command, into: &applied)
         }
         execute(command, slot: slot, into: &applied)

@@ -20,6 +20,9 @@ extension StateMachine {
         if hasPayer, standing == nil { standing = keys.find(caller: holder, key: keyed.key, waiters: waiters) }
         switch standing {
         case .replied(let id):
+            if keepsTooMuch(slot), keys.record(id, { $0.reply.count > Limits.smallReplyBytes }) == true {
+                return .failed(.sharedSessionIsFull)
+            }
             return keys.record(id) { record in
                 record.digest.isSame(as: keyed.digest)
                     ? .encoded([UInt8](record.reply)) : .failed(.idempotencyMismatch)

@@ -146,4 +146,20 @@ extension StateMachine {
         guard featureLevel >= FeatureLevels.released else { return false }
         return table[slot].keptReplyBytes > Limits.keptReplyBytes || keepsMoreThanOthers(table[slot])
     }
+
+    /// Whether different users send commands in a session, as in a server's own. One user's large replies must not keep the others from writing.
+    func isShared(_ slot: Int) -> Bool {
+        featureLevel >= FeatureLevels.workBudget && rights.hasPolicies && table[slot].caller.isEmpty
+    }
+
+    /// Whether a command may run although its session keeps too much. It then still needs a small reply.
+    func passesFullSession(_ command: CommandView, slot: Int) -> Bool {
+        guard isShared(slot) else { return false }
+        var operation = OperationView(command.operation)
+        if case .keyed(let keyed)? = operation { operation = OperationView(keyed.operation) }
+        switch operation {
+        case .write?, .statement?, .renew?, .replace?, .reservation?: return true
+        default: return false
+        }
+    }
 }

@@ -146,7 +146,7 @@ extension StateMachine {
     }
 
     /// The length of a `found` reply before its tuple: the code, the tuple's id and a position.
-    private static let foundHeadBytes = 1 + 8 + 12
+    static let foundHeadBytes = 1 + 8 + 12
 
     // MARK: - Held tuples
 

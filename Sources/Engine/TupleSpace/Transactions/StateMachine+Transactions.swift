@@ -9,7 +9,8 @@ extension StateMachine {
             return .failed(.malformed(command.operation))
         }
         if let failure = transaction.refusal { return .failed(failure) }
-        guard table[slot].keptReplyBytes <= Limits.keptReplyBytes else { return .failed(.keepsTooMuch) }
+        let isFull = table[slot].keptReplyBytes > Limits.keptReplyBytes
+        guard !isFull || isShared(slot) else { return .failed(.keepsTooMuch) }
         var allowance = work.allowance(for: .init(command.who))
         let verdict = plan(transaction, for: command.who, &allowance)
         work.charge(allowance, to: .init(command.who))
@@ -17,6 +18,7 @@ extension StateMachine {
         case .noMatch: break
         case .failed(let failure): return .failed(failure)
         case .planned(let plan):
+            guard !isFull || plan.replyBytes <= Limits.smallReplyBytes else { return .failed(.sharedSessionIsFull) }
             if let failure = refusalToKeep(growth(plan, keepsReply: key != nil), for: command.who) {
                 return .failed(failure)
             }

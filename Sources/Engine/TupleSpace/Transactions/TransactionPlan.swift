@@ -21,6 +21,10 @@ struct TransactionPlan {
     var payer: UInt64
     /// The guard's step comes first.
     var steps: [Step] = []
+    var foundBytes = 0
+
+    /// The most bytes that the steps add to the reply.
+    var replyBytes: Int { foundBytes + steps.count * StateMachine.foundHeadBytes }
 }
 
 enum TransactionVerdict {
@@ -96,7 +100,6 @@ private struct TransactionPlanner {
     private var lastID: UInt64
     /// The number of tuples that the transaction writes hidden.
     private var hidden = 0
-    private var foundBytes = 0
     private var writtenBytes = 0
 
     init(machine: StateMachine, caller: Caller, alternative: Int, _ allowance: WorkAllowance) {
@@ -258,7 +261,7 @@ private struct TransactionPlanner {
         let template = expression.template { knows ? value($0) : nil }
         var writer = ByteWriter()
         // Each field may repeat a large variable, so the allowance is checked field by field.
-        if foundBytes > Self.few.bytes {
+        if plan.foundBytes > Self.few.bytes {
             for case .literal(let value) in template.fields {
                 value.encode(into: &writer)
                 try spend(writer.count * WorkPrices.templateByte)
@@ -298,8 +301,8 @@ private struct TransactionPlanner {
     private mutating func use(_ id: UInt64, _ expression: Transaction.TemplateExpression) throws(Stop) {
         used.insert(id)
         let bytes = machine.tuples.with(id) { _, tuple in [UInt8](tuple) } ?? []
-        foundBytes += bytes.count
-        guard foundBytes <= Limits.statementBytes else {
+        plan.foundBytes += bytes.count
+        guard plan.foundBytes <= Limits.statementBytes else {
             throw failure("what the statement finds exceeds the limit of \(Limits.statementBytes) bytes")
         }
         try spend(WorkPrices.step(bytes: bytes.count))
