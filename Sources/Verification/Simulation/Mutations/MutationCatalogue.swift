@@ -259,7 +259,7 @@ package struct KnownMutation: Sendable {
         .init("exhaustionIsAbsence", .exhaustionIsAbsence, .costly),
         .init("wokenWorkIsFree", .wokenWorkIsFree, .costly),
         .init("pricesDependOnPlace", .pricesDependOnPlace, .costlyTupleFiles),
-        .init("snapshotsForgetDebts", .snapshotsForgetDebts, .costlyTupleFiles),
+        .init("snapshotsForgetDebts", .snapshotsForgetDebts, .costlyTupleFiles.from(13)),
     ]
 
     static let storage: [KnownMutation] = [

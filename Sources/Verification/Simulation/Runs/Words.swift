@@ -122,7 +122,7 @@ extension Tuple {
 extension Value {
     fileprivate var words: String {
         switch self {
-        case .string(let text): text
+        case .string(let text): text.utf8.count > 200 ? "<a text of \(text.utf8.count) bytes>" : text
         case .int(let number): "\(number)"
         case .bytes(let bytes): "<\(bytes.count) bytes>"
         default: "\(self)"
