@@ -73,10 +73,17 @@ struct IrreversibleJobTests {
                     #expect(await other.restoring.saveLatestState(nil))
                     #expect(LatestStateStamp(saved()).time == 7 && LatestStateStamp(saved()) > first)
                     #expect(LatestState(saved(), other.database.knownSecret ?? [])?.sessions.count == 1)
+                    _ = try await test.signIn("mallory")
+                    try await other.database.catchUp(.local)
                 }
                 _ = try await test.signIn("carol")
                 #expect(await IrreversibleJobs(other).runner.permit() == nil)
                 #expect(await !other.restoring.saveLatestState(nil))
+                await other.saveBeforeStop()
+                try await eventually("a stop saves what the index knows, with the earlier time") {
+                    let state = LatestState(saved(), other.database.knownSecret ?? [])
+                    return state?.time == 7 && state?.sessions.values.contains { $0.name == "mallory" } == true
+                }
             }
         }
     }

@@ -34,8 +34,12 @@ extension RestoreService {
             pause = Self.pause(afterWork: min(taken, lastTaken))
             lastTaken = taken
         }
-        // A server that stops may not answer any more. Then only the index has newer data, and the time must stay that of
-        // the passwords and tokens.
+        await saveFromIndex()
+    }
+
+    /// A server that stops may not answer any more, or not in time. Then only the index has newer data, and the time must stay that of the
+    /// passwords and tokens.
+    private func saveFromIndex() async {
         guard let last = saved.last.withLock({ $0 }) else { return }
         var latest = last.state
         index.read { latest.update(from: $0) }
@@ -52,7 +56,9 @@ extension RestoreService {
         await Task {
             // The other servers may have stopped already.
             let permit = await Task { await runner.permit() }.value(within: .milliseconds(100)) ?? nil
-            _ = await Task { await saveLatestState(permit) }.value(within: .seconds(1))
+            let isSaved = await Task { await saveLatestState(permit) }.value(within: .seconds(1))
+            // One member's records can make that too slow, and the process does not wait for `keepLatestState`.
+            if isSaved != true { _ = await Task { await saveFromIndex() }.value(within: .seconds(2)) }
         }.value
     }
 
