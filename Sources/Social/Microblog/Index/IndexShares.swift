@@ -11,7 +11,9 @@ package final class IndexShares: Sendable {
     /// The bytes of a user's commands that may be on their way to the index, and one command more.
     static let pendingBytes = 1 << 20
     /// A command that fails never reaches the index, so this many pending bytes are forgotten in a second.
-    private static let forgottenBytes = 4.0 * Double(pendingBytes)
+    private static let forgottenBytes = 2.0 * Double(pendingBytes)
+    /// The index charges a command only when it is done with it. So the admission already costs this many seconds for each byte.
+    private static let advance = 1e-7
     /// A user who takes more than this part of the index's time runs into debt.
     private static let share = 0.1
     /// In seconds: the debt from which a user counts as the cause of a backlog, and the highest debt.
@@ -23,6 +25,7 @@ package final class IndexShares: Sendable {
     private struct Use {
         var bytes = 0.0
         var debt = 0.0
+        var lastCommand: (session: SessionID, sequence: UInt64)?
         var time: ContinuousClock.Instant
     }
 
@@ -47,18 +50,32 @@ package final class IndexShares: Sendable {
         header.encode(into: &writer)
         writer.write(raw: UnsafeRawBufferPointer(rebasing: operation.prefix(1)))
         let user = String(decoding: writer.bytes.withUnsafeBytes(machine.sender(ofCommand:)), as: UTF8.self)
-        if let failure = refusal(for: user, lag: { progress.lag(behind: machine.lastPosition, at: now()) }) {
+        func isApplied(_ session: SessionID, _ sequence: UInt64) -> Bool {
+            if session == header.session, sequence < header.acknowledgedBelow || header.acknowledged.contains(sequence)
+            {
+                return true
+            }
+            var earlier = header
+            (earlier.session, earlier.sequence) = (session, sequence)
+            return machine.isRepetition(operation, under: earlier)
+        }
+        func lag() -> Duration { progress.lag(behind: machine.lastPosition, at: now()) }
+        if let failure = refusal(for: user, isApplied: isApplied, lag: lag) {
             log.record(failure, failingTo: "accept a program's write")
             return failure
         }
         let failure = further()
-        if failure == nil { admit(operation.count, for: user) }
+        if failure == nil { admit((header.session, header.sequence), bytes: operation.count, for: user) }
         return failure
     }
 
-    func refusal(for user: String, lag: () -> Duration) -> Failure? {
+    func refusal(for user: String, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure? {
         let use = change(user) { _ in }
-        guard use.bytes > Double(Self.pendingBytes) || use.debt > Self.debts.lowerBound && lag() > Self.toleratedLag
+        // The bytes may be those of failed commands. So a user who waits for each response goes on while the index is close behind.
+        let isAhead =
+            use.bytes > Double(Self.pendingBytes)
+            && (use.lastCommand.map(isApplied) == false || lag() > Self.toleratedLag / 4)
+        guard isAhead || use.debt > Self.debts.lowerBound && lag() > Self.toleratedLag
         else { return nil }
         return Failure(
             .busy,
@@ -66,7 +83,13 @@ package final class IndexShares: Sendable {
         )
     }
 
-    func admit(_ bytes: Int, for user: String) { change(user) { $0.bytes += Double(bytes) } }
+    func admit(_ command: (SessionID, UInt64), bytes: Int, for user: String) {
+        change(user) { use in
+            use.bytes = min(Self.forgottenBytes, use.bytes + Double(bytes))
+            use.debt = min(Self.debts.upperBound, use.debt + Double(bytes) * Self.advance)
+            use.lastCommand = command
+        }
+    }
 
     /// Notes that the index has applied changes of a user.
     func charge(_ user: String, bytes: Int, time: Duration) {
@@ -82,9 +105,9 @@ package final class IndexShares: Sendable {
             let now = now()
             var use = uses[user] ?? Use(time: now)
             let seconds = (now - use.time) / .seconds(1)
-            use = Use(
-                bytes: max(0, use.bytes - seconds * Self.forgottenBytes), debt: max(0, use.debt - seconds * Self.share),
-                time: now)
+            use.bytes = max(0, use.bytes - seconds * Self.forgottenBytes)
+            use.debt = max(0, use.debt - seconds * Self.share)
+            use.time = now
             body(&use)
             if uses.count >= Self.userLimit { uses.removeAll() }
             uses[user] = use

@@ -58,14 +58,17 @@ struct IndexWorkTests {
     func shares() {
         let time = Mutex(ContinuousClock.now)
         let shares = IndexShares { time.withLock { $0 } }
-        func isBusy(_ user: String, lag: Duration) -> Bool { shares.refusal(for: user) { lag }?.code == .busy }
-        shares.admit(IndexShares.pendingBytes + 1, for: "bob")
+        func isBusy(_ user: String, lag: Duration, isApplied: Bool = false) -> Bool {
+            shares.refusal(for: user, isApplied: { _, _ in isApplied }, lag: { lag })?.code == .busy
+        }
+        shares.admit((SessionID(1), 1), bytes: IndexShares.pendingBytes + 1, for: "bob")
         #expect(isBusy("bob", lag: .zero) && !isBusy("ann", lag: .zero))
         shares.charge("bob", bytes: IndexShares.pendingBytes, time: .milliseconds(300))
         shares.charge("ann", bytes: 100, time: .milliseconds(1))
         #expect(!isBusy("bob", lag: .zero) && isBusy("bob", lag: .seconds(1)) && !isBusy("ann", lag: .seconds(1)))
         // These commands fail, and never reach the index.
-        shares.admit(2 * IndexShares.pendingBytes, for: "bob")
+        shares.admit((SessionID(1), 2), bytes: 2 * IndexShares.pendingBytes, for: "bob")
+        #expect(!isBusy("bob", lag: .zero, isApplied: true) && isBusy("bob", lag: .milliseconds(99), isApplied: true))
         time.withLock { $0 += .seconds(5) }
         #expect(!isBusy("bob", lag: .seconds(1)))
     }
