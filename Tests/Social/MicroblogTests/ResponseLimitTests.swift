@@ -7,18 +7,21 @@ import Waiting
 
 @Suite("The size of responses")
 struct ResponseLimitTests {
-    /// Stores a tuple without the checks for members, as earlier releases did.
+    /// Stores a tuple without the screen for posts, as earlier releases did.
     @discardableResult
-    private func plant(_ fields: [Value], in space: String = BlogSpaces.relations, _ test: TestMicroblog) async throws
+    private func plant(
+        _ fields: [Value], as name: String = "bob", in space: String = BlogSpaces.relations, _ test: TestMicroblog
+    ) async throws
         -> TupleID
     {
-        let written = try await test.raw(BlogSpaces.server).write(Tuple(fields), to: space, key: nil)
+        let written = try await test.raw(name).write(Tuple(fields), to: space, key: nil)
         try await test.microblog.database.catchUp(.linearizable)
         return written.id
     }
 
     private func post(_ message: String, by name: String = "bob", _ test: TestMicroblog) async throws -> TupleID {
-        try await plant(Post.tuple(user: name, topic: "tea", message: message).fields, in: BlogSpaces.posts, test)
+        try await plant(
+            Post.tuple(user: name, topic: "tea", message: message).fields, as: name, in: BlogSpaces.posts, test)
     }
 
     /// Its estimated size is a megabyte.
