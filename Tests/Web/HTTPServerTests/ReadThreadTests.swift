@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import HTTPServer
+@testable import TestGateway
 
 @Suite("Threads of the readers")
 struct ReadThreadTests {
@@ -126,6 +127,28 @@ struct ReadThreadTests {
             #expect(gate.count == 1)
             gate.open()
             try await group.waitForAll()
+        }
+    }
+
+    @Test("only the check of liveness runs on its connection's thread, and without the checks that read the site")
+    func liveness() async throws {
+        var routes = Routes(.information)
+        for path in ["/livez", "/livezone"] {
+            routes.on(.get, path, by: .shared) { _ in
+                .text(withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil } ? "shared" : "own")
+            }
+        }
+        let checks = Served()
+        let responder = GatewayResponder(
+            routes: routes, logger: Logger.silent,
+            admission: { context in
+                checks.add(context.path)
+                return Caller()
+            }, entrance: { checks.add($0.path) }, errorPage: { error, _ in error.response })
+        try await withListener(responder: responder.respond) { client in
+            var threads: [String] = []
+            for path in ["/livez", "/livez?verbose", "/livezone"] { threads.append(try await client.get(path).body) }
+            #expect(threads == ["own", "own", "shared"] && checks.names == ["/livezone", "/livezone"])
         }
     }
 

@@ -43,8 +43,7 @@ actor HTTPConnection: StreamOwner {
 
     nonisolated let loop: EventLoop
     private let port: ServedPort
-    /// Nil if handlers run on the global executor.
-    private let executor: LoopTasks?
+    private let tasks: LoopTasks
     private let peer: IPAddress?
     private var state: HTTPConnectionState
     /// These two are nil before `open` and after the socket has closed.
@@ -61,7 +60,7 @@ actor HTTPConnection: StreamOwner {
         self.loop = loop.events
         self.port = port
         self.peer = peer
-        executor = port.listener.runsHandlersOnLoops ? loop.tasks : nil
+        tasks = loop.tasks
         state = HTTPConnectionState(
             hasCertificate: port.listener.certificate != nil, isProxy: port.listener.connections.isProxy(peer), at: .now
         ) { DateField.now }
@@ -164,6 +163,9 @@ actor HTTPConnection: StreamOwner {
             line: HandlerLine(connection: self, number: handlers), peer: peer, isEncrypted: isEncrypted, open: open,
             among: connections)
         let noted = id.flatMap { connections.arrivals.add($0, at: state.now) ? $0 : nil }
+        // A request without TLS at a port with TLS has another responder.
+        let isCheck = head.asksForLiveness && isEncrypted == (port.listener.certificate != nil)
+        let executor = port.listener.runsHandlersOnLoops || isCheck ? tasks : nil
         let task = port.startHandler(head, body: body, on: connection, executor: executor)
         handler = Handler(
             number: handlers, task: task, requestID: noted, requestBytes: head.memoryBytes + (body?.count ?? 0))

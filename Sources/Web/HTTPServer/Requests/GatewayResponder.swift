@@ -59,6 +59,9 @@ package struct GatewayResponder: Sendable {
         let started = ContinuousClock.now
         let id = RequestID.of(request)
         let peer = connection.peer
+        let readsSite = !request.head.asksForLiveness
+        var originResolver = originResolver
+        if !readsSite { originResolver.knownAddresses = { [] } }
         let origin = originResolver.origin(request.head, from: peer)
         proxyWarning.check(request.headers, from: peer, originResolver.proxies, at: started, logger)
         connection.note(client: origin.client)
@@ -70,7 +73,7 @@ package struct GatewayResponder: Sendable {
         var route = "none"
         var response: Response
         do {
-            try await entrance(request.head)
+            if readsSite { try await entrance(request.head) }
             if request.method == .options, sharing != nil {
                 response = Self.permission(for: request)
             } else if let longRequests, Self.isLong(request.head) {
@@ -159,7 +162,7 @@ package struct GatewayResponder: Sendable {
             context.pattern = route.pattern
             context.parameters = parameters
             context.query = query
-            if let admission { context.caller = try await admission(context) }
+            if let admission, !context.request.head.asksForLiveness { context.caller = try await admission(context) }
             context.memory = memory.reservation(for: context.payer)
             defer { context.memory = nil }
             return try await route.handler(context)

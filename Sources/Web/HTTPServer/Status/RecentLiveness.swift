@@ -1,3 +1,4 @@
+import HTTPMessages
 import Synchronization
 
 /// Lets one answer of the replica thread serve all checks of the next moment. Anybody may ask `/livez`, and a flood of checks must not keep that
@@ -16,5 +17,14 @@ package final class RecentLiveness: Sendable {
         let check = await ask()
         if check.isOK { latest.withLock { $0 = (check, now + Self.lifetime) } }
         return check
+    }
+}
+
+extension HTTPRequest {
+    /// Whether this asks `/livez`. A busy server must not be restarted, so the check runs on its connection's thread, where it waits for no
+    /// other handler. It must therefore read nothing of the site, whose index has a lock.
+    var asksForLiveness: Bool {
+        guard path.utf8.starts(with: "/livez".utf8), path.utf8.count <= 100 else { return false }
+        return path.prefix { $0 != "?" } == "/livez"
     }
 }
