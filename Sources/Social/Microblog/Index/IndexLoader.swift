@@ -148,9 +148,20 @@ struct IndexLoader {
         _ kind: MarkTable.Kind, _ id: UInt64, by name: UnsafeRawBufferPointer, on post: UInt64, _ rest: EncodedFields
     ) -> Bool {
         var rest = rest
-        guard let author = rest.nextString().flatMap({ knownPerson($0) }) else { return false }
+        guard let claimed = rest.nextString(), claimed.count <= RecordLimits.Size.tiny.rawValue / 2 else {
+            return false
+        }
         let person = person(name)
-        state.facts.add(kind, id, on: post, by: person, author: author)
+        if let author = knownPerson(claimed) {
+            state.facts.add(kind, id, on: post, by: person, author: author)
+        } else {
+            // This mark must be gathered, too, because it may replace an equal one that is.
+            let (by, author) = (state.facts.names[person], AccountName(String(decoding: claimed, as: UTF8.self)))
+            let fact: Fact =
+                kind == .boost
+                ? .boost(by: by, post: post, author: author) : .favourite(by: by, post: post, author: author)
+            state.facts.add(fact, id, by: person) { _ in nil }
+        }
         let change = state.marks.set(kind, id, by: person, on: post, isPresent: true)
         var notified = state.posts[post]?.author
         if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }

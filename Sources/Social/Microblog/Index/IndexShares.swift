@@ -9,11 +9,11 @@ import TupleSpace
 /// the commands of the user who causes a backlog with `busy`, before they enter the log. As long as the index keeps up, nobody is refused.
 package final class IndexShares: Sendable {
     /// The bytes of a user's commands that may be on their way to the index, and one command more.
-    static let pendingBytes = 1 << 20
+    static let pendingBytes = 256 << 10
     /// A command that fails never reaches the index, so this many pending bytes are forgotten in a second.
-    private static let forgottenBytes = 2.0 * Double(pendingBytes)
+    private static let forgottenBytes = 4.0 * Double(pendingBytes)
     /// The index charges a command only when it is done with it. So the admission already costs this many seconds for each byte.
-    private static let advance = 1e-7
+    private static let advance = 2e-7
     /// A user who takes more than this part of the index's time runs into debt.
     private static let share = 0.1
     /// In seconds: the debt from which a user counts as the cause of a backlog, and the highest debt.
@@ -79,7 +79,7 @@ package final class IndexShares: Sendable {
         else { return nil }
         return Failure(
             .busy,
-            "this server's index of posts is behind the writes of \(user) by more than 1 MiB or 200 ms, which is the limit; try again"
+            "this server's index of posts is behind the writes of \(user) by more than 256 KiB or 200 ms, which is the limit; try again"
         )
     }
 
