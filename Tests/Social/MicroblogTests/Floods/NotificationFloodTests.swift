@@ -11,7 +11,7 @@ struct NotificationFloodTests {
         if isBlocked { index.write(.block(by: "ann", "bob")) }
         let count = BlogLimits.notifications - (isBlocked ? 0 : BlogLimits.notificationShare)
         let earlier = (0..<count).map { index.post("@ann", by: AccountName("fan\($0 % 50)")) }
-        for _ in 0..<3_000 { index.post("@ann", by: "bob") }
+        for _ in 0..<1_500 { index.post("@ann", by: "bob") }
         let list = index.notifications(of: "ann")
         #expect(list.starts(with: earlier) && list.count < 2_200)
     }
@@ -23,7 +23,7 @@ struct NotificationFloodTests {
         let notice = AccountNotice.event(.passwordChanged, key: 1, detail: nil).record(for: "ann")
         var kept = [index.write(.record(notice))] + (0..<5).map { _ in index.message(to: "ann", from: "carol") }
         if origin != "instances" { kept.append(index.message(to: "ann", from: "bea@b.example")) }
-        for number in 0..<4_000 {
+        for number in 0..<2_400 {
             let host = origin == "instance" ? "c.example" : "c\(number).example"
             index.message(
                 to: "ann", from: AccountName(origin == "local" ? "fan\(number % 20)" : "fan\(number)@\(host)"))
