@@ -11,7 +11,7 @@ extension FuzzTarget {
             decoders: [
                 "TupleSpace.StateBuild.readTupleFile(_:)", "TupleSpace.StateBuild.readDiskShare(_:)",
                 "TupleSpace.StateBuild.readChangedTuple(_:)", "TupleSpace.StateBuild.attach(_:)",
-                "TupleSpace.Restorer.finish(_:file:)",
+                "TupleSpace.Restorer.finish(_:file:)", "TupleSpace.WorkShares.restoreDebt(from:)",
             ],
             factor: 2_048, base: 512 << 20, seeds: thinSeeds
         ) { bytes, tamper in try checkRewriting(bytes, tamper, by: rewriteThinImage) },
@@ -69,7 +69,10 @@ extension FuzzTarget {
         apply(Samples.batch([.replace(space: "blog", id: TupleID(reference.lastID), tuple: post)], from: 10))
         machine.finish(MovedTuples(file: EmptyFile(), reference: reference, bytes: 0))
         machine.evict(atMost: 10)
-        return [thinImage(of: machine)]
+        var indebted = machine
+        indebted.featureLevel = FeatureLevels.workBudget
+        indebted.work.shares.charge(Limits.workPerCommand, to: 7, at: machine.leaseTime)
+        return [thinImage(of: machine), thinImage(of: indebted)]
     }
 
     // MARK: The head of the index file
