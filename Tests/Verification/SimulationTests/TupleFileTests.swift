@@ -12,7 +12,8 @@ struct TupleFileTests {
         options.allowedFaults = options.certainFaults
         options.servers = 3
         var total = RunStatistics()
-        for seed in 1...4 as ClosedRange<UInt64> {
+        // Few runs transfer a snapshot, and each change of the servers shifts which.
+        for seed in UInt64(1)...40 where seed <= 4 || total.snapshotsInstalled == 0 {
             let result = Simulator.run(seed: seed, options: options)
             #expect(
                 result.failure == nil,
