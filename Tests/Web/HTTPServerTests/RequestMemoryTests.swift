@@ -39,6 +39,7 @@ struct RequestMemoryTests {
         try await notes.wait(for: "read", times: 2)
         #expect(try await send(large) == 503)
         #expect(try await send("hello") == 200)
+        #expect(try await send("", "now?" + String(repeating: "a&", count: 500)) == 503)
         #expect(try await send(large, from: "192.0.2.2") == 200)
         notes.add("end")
         let waited = try await [first, second]

@@ -48,7 +48,13 @@ extension TimelineService {
         let boosts = index.read(each: ids) { $0.boosts[$1.rawValue] }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
-        let isCostly = { (place: Int) in Self.isCostly(posts[place]) }
+        // Large details take long, too, and their size is unknown before they are read.
+        var began = ContinuousClock.now
+        let isCostly = { (place: Int) -> Bool in
+            guard Self.isCostly(posts[place]) || place % 4 == 3 && .now - began > .milliseconds(1) else { return false }
+            began = .now
+            return true
+        }
         let found = index.read(each: ids.indices, isCostly: isCostly) { state, place -> Status? in
             guard let post = posts[place], let status = shown(post, isInList: isList, for: reader, state) else {
                 return nil

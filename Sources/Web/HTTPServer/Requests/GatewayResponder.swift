@@ -156,7 +156,12 @@ package struct GatewayResponder: Sendable {
         switch match {
         case .found(let route, let parameters):
             pattern = route.pattern
-            guard let query = PercentCoding.pairs(context.request.uri.query ?? "") else {
+            let text = context.request.uri.query ?? ""
+            // The connection counts the query, too, but a handler outlives a connection that is closed.
+            let queryMemory = text.utf8.count > 256 ? memory.reservation(for: context.origin.network) : nil
+            defer { withExtendedLifetime(queryMemory) {} }
+            try queryMemory?.add(body: Array(text.utf8))
+            guard let query = PercentCoding.pairs(text) else {
                 throw APIError.malformed("the query is not percent-encoded UTF-8")
             }
             context.pattern = route.pattern
