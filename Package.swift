@@ -1,471 +1,361 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-let settings: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-    .treatAllWarnings(as: .error),
-]
+// The layers, lowest first. A module imports only modules that come before it. Each target lists exactly the modules
+// that it imports, in alphabetical order; script/lint compares the lists with the code.
 
-/// A library target, its dependencies named in the order of ARCHITECTURE.md.
-func module(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
-    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings)
-}
-
-func program(_ name: String, _ dependencies: [Target.Dependency], path: String) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: settings)
-}
-
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(
-        name: name, dependencies: dependencies + ["Repository", "TestPlan", "Waiting"], exclude: exclude,
-        swiftSettings: settings)
-}
-
-/// The targets of one layer. Each is in a subfolder of its name.
-func folder(_ path: String, _ targets: [Target]) -> [Target] {
-    for target in targets { target.path = "\(path)/\(target.name)" }
-    return targets
-}
-
+/// C libraries, their wrappers, and basics that know nothing of tuples or posts.
 let base = folder(
     "Sources/Base",
     [
-        .systemLibrary(name: "CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
-        .systemLibrary(name: "CMemory"),
-        .systemLibrary(name: "CLibraryVersions"),
-        .systemLibrary(name: "CEditLine", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
-        .systemLibrary(name: "CMD4C", pkgConfig: "md4c", providers: [.apt(["libmd4c-dev"])]),
-        .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
-        .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-        .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .systemLibrary(name: "CStarlingOpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CStarlingYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
-        .systemLibrary(name: "CStarlingExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
-        .target(name: "CStarlingSockets", linkerSettings: ["uv", "ssl", "crypto"].map { .linkedLibrary($0) }),
-        .target(name: "CChecksum"),
-        .target(name: "CDescriptorGuard"),
-        .target(name: "CProcessID"),
-        .target(name: "CSandbox"),
-        .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
-        .target(name: "CCurl", linkerSettings: ["dl", "ssl", "crypto"].map { .linkedLibrary($0) }),
-        .target(name: "CVersion"),
-        .target(name: "CCommit"),
-        .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-        module("ByteCoding", ["CChecksum"]),
-        module("StarlingCollections", []),
-        module("ServerLogging", ["WebBasics"]),
-        module("CommandArguments", []),
-        module("HTMLTemplates", []),
-        module("YAMLNodes", ["CStarlingYAML"]),
-        module("StarlingCrypto", ["CStarlingOpenSSL"]),
-        module("StarlingSockets", ["CStarlingSockets"]),
-        module("HTTPMessages", []),
-        module("InputFiles", []),
-        module("Localization", []),
-        module("Timeouts", []),
-        module("Semaphores", []),
-        module("WebBasics", ["ByteCoding"]),
-        module("Sodium", ["CSodium"]),
-        module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
-        module("Zlib", ["CZlib"]),
-        module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
-        module("Certificates", ["InputFiles", "WebBasics", "Sodium", "ZeroMQ", "StarlingCrypto"]),
-        module("OutgoingHTTP", ["CCurl", "InputFiles", "WebBasics", "ZeroMQ", "StarlingSockets"]),
+        system("CZeroMQ", pkgConfig: "libzmq", apt: "libzmq3-dev"),
+        system("CMemory"),
+        system("CLibraryVersions"),
+        system("CEditLine", pkgConfig: "libedit", apt: "libedit-dev"),
+        system("CMD4C", pkgConfig: "md4c", apt: "libmd4c-dev"),
+        system("CQREncode", pkgConfig: "libqrencode", apt: "libqrencode-dev"),
+        system("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
+        system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
+        system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
+        system("CStarlingOpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
+        system("CStarlingYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+        system("CStarlingExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
+        cModule("CStarlingSockets", links: "uv", "ssl", "crypto"),
+        cModule("CChecksum"),
+        cModule("CDescriptorGuard"),
+        cModule("CProcessID"),
+        cModule("CSandbox"),
+        cModule("CVips", links: "dl"),
+        cModule("CCurl", links: "dl", "ssl", "crypto"),
+        cModule("CVersion"),
+        cModule("CCommit"),
+        cModule("CRE2", links: "re2"),
+        module("ByteCoding", imports: "CChecksum"),
+        module("StarlingCollections"),
+        module("WebBasics", imports: "ByteCoding"),
+        module("ServerLogging", imports: "WebBasics"),
+        module("CommandArguments"),
+        module("HTMLTemplates"),
+        module("YAMLNodes", imports: "CStarlingYAML"),
+        module("StarlingCrypto", imports: "CStarlingOpenSSL"),
+        module("StarlingSockets", imports: "CStarlingSockets"),
+        module("HTTPMessages"),
+        module("InputFiles"),
+        module("Localization"),
+        module("Timeouts"),
+        module("Semaphores"),
+        module("Sodium", imports: "CSodium"),
+        module("ZeroMQ", imports: "CZeroMQ", "WebBasics"),
+        module("Zlib", imports: "CZlib"),
+        module("SMTP", imports: "CCurl", "InputFiles", "WebBasics"),
+        module("Certificates", imports: "InputFiles", "Sodium", "StarlingCrypto", "WebBasics", "ZeroMQ"),
+        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "WebBasics", "ZeroMQ"),
     ])
 
+/// The replicated tuplespace: Raft, the log, the server and the Swift client.
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", ["ByteCoding", "StarlingCollections"]),
-        module("TupleSpace", ["ByteCoding", "CRE2", "StarlingCollections"]),
-        module("TupleJSON", ["ByteCoding", "TupleSpace"]),
-        module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
-        module("WriteAheadLog", ["ByteCoding", "Raft"]),
-        module("Storage", ["CSQLite", "ByteCoding", "WriteAheadLog"]),
-        module("TupleFiles", ["ByteCoding", "Raft", "TupleSpace", "WriteAheadLog", "Storage"]),
-        module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", "StarlingCollections"]),
-        module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", "StarlingCollections"]),
-        module("Queues", ["WebBasics", "TupleSpace"]),
+        module("Raft", imports: "ByteCoding", "StarlingCollections"),
+        module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections"),
+        module("TupleJSON", imports: "ByteCoding", "TupleSpace"),
+        module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
+        module("WriteAheadLog", imports: "ByteCoding", "Raft"),
+        module("Storage", imports: "ByteCoding", "CSQLite", "WriteAheadLog"),
+        module("TupleFiles", imports: "ByteCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
+        module("Replica", imports: "ByteCoding", "CVersion", "Raft", "StarlingCollections", "TupleSpace"),
+        module("Blobs", imports: "ByteCoding", "Raft", "Sodium", "StarlingCollections", "WriteAheadLog"),
+        module("Queues", imports: "TupleSpace", "WebBasics"),
         module(
-            "StarlingClient",
-            [
-                "ByteCoding", "InputFiles", "Timeouts", "ServerLogging", "ZeroMQ", "Raft", "TupleSpace",
-                "ClientProtocol", "Queues",
-            ]),
-        module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
+            "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
+            "Timeouts", "TupleSpace", "ZeroMQ"),
+        module("ClusterStatus", imports: "ByteCoding", "Raft", "TupleSpace", "ZeroMQ"),
         module(
-            "PeerTransport",
-            [
-                "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft", "StarlingCollections", "StarlingCrypto",
-                "StarlingSockets",
-            ]),
+            "PeerTransport", imports: "Certificates", "InputFiles", "Raft", "StarlingCollections", "StarlingCrypto",
+            "StarlingSockets", "WebBasics", "ZeroMQ"),
         module(
-            "Cluster",
-            [
-                "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
-                "Raft", "TupleSpace", "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport",
-                "Blobs", "Storage", "TupleFiles", "Semaphores",
-            ]),
-        module("ObjectStorage", ["InputFiles", "WebBasics", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
+            "Cluster", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "ClusterStatus", "InputFiles",
+            "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage", "Timeouts", "TupleFiles",
+            "TupleSpace", "WebBasics", "WriteAheadLog", "ZeroMQ", needs: "CProcessID"),
+        module("ObjectStorage", imports: "Blobs", "InputFiles", "OutgoingHTTP", "Sodium", "WebBasics", "WriteAheadLog"),
     ])
 
+/// The microblog: accounts, posts, pictures and federation.
 let social = folder(
     "Sources/Social",
     [
-        .target(
-            name: "WebResources",
-            exclude: [
-                "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt", "openapi.json",
-                "sample-people.json", "sample-posts.json",
-            ]),
-        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"]),
-        module("WebPush", ["Sodium", "OutgoingHTTP", "StarlingCrypto"]),
-        module("RichText", ["CMD4C", "WebBasics"]),
-        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", "StarlingCrypto"]),
+        cModule(
+            "WebResources", exclude: "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt",
+            "openapi.json", "sample-people.json", "sample-posts.json"),
+        module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"),
+        module("WebPush", imports: "OutgoingHTTP", "Sodium", "StarlingCrypto"),
+        module("RichText", imports: "CMD4C", "WebBasics"),
+        module("Federation", imports: "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebBasics"),
         module(
-            "Microblog",
-            [
-                "WebResources", "ByteCoding", "WriteAheadLog", "Storage", "InputFiles", "Localization", "Timeouts",
-                "Semaphores",
-                "WebBasics", "Sodium", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP",
-                "StarlingCollections", "StarlingCrypto",
-            ]),
+            "Microblog", imports: "Blobs", "ByteCoding", "Federation", "InputFiles", "Localization", "Pictures",
+            "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "Timeouts",
+            "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "WriteAheadLog"),
         module(
-            "AccountArchives",
-            [
-                "InputFiles", "Localization", "WebBasics", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON",
-                "RichText", "Federation", "Microblog",
-            ]),
+            "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
+            "RichText", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
     ])
 
+/// Everything that is served over HTTP: pages, APIs and ActivityPub.
 let web = folder(
     "Sources/Web",
     [
         module(
-            "HTTPServer",
-            [
-                "WebResources", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib",
-                "Certificates", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPMessages", "ServerLogging",
-                "StarlingSockets", "StarlingCollections", "StarlingCrypto",
-            ]),
+            "HTTPServer", imports: "ByteCoding", "Certificates", "ClusterStatus", "HTTPMessages", "InputFiles",
+            "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto", "StarlingSockets",
+            "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
         module(
-            "MicroblogHTTP",
-            [
-                "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "Semaphores", "Blobs", "RichText", "Pictures", "Microblog", "HTTPServer", "HTTPMessages",
-                "StarlingCollections",
-            ]),
+            "MicroblogHTTP", imports: "Blobs", "ClusterStatus", "Federation", "HTTPMessages", "HTTPServer",
+            "InputFiles", "Localization", "Microblog", "Pictures", "RichText", "Semaphores", "Sodium",
+            "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
-            "TupleAPI",
-            [
-                "Semaphores", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "HTTPServer", "HTTPMessages",
-            ]),
+            "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
+            "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
         module(
-            "WebPages",
-            [
-                "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
-                "TupleJSON", "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog",
-                "AccountArchives", "HTTPServer", "MicroblogHTTP", "TupleAPI", "SMTP", "HTTPMessages", "HTMLTemplates",
-                "StarlingCollections",
-            ]),
+            "WebPages", imports: "AccountArchives", "ClusterStatus", "CQREncode", "Federation", "HTMLTemplates",
+            "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP", "Pictures",
+            "Queues", "Raft", "RichText", "SMTP", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON",
+            "TupleSpace", "WebBasics"),
         module(
-            "MastodonAPI",
-            [
-                "CVersion", "Localization", "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures",
-                "OutgoingHTTP", "WebPush", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
-                "HTTPMessages", "ServerLogging", "StarlingCollections",
-            ]),
+            "MastodonAPI", imports: "CVersion", "Federation", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
+            "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium", "StarlingCollections",
+            "TupleJSON", "TupleSpace", "WebBasics", "WebPush"),
         module(
-            "FederationHTTP",
-            [
-                "CVersion", "InputFiles", "Localization", "Timeouts", "WebBasics", "Sodium", "TupleSpace", "TupleJSON",
-                "Pictures", "OutgoingHTTP", "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP",
-                "HTTPMessages", "ServerLogging", "StarlingCollections",
-            ]),
+            "FederationHTTP", imports: "CVersion", "Federation", "HTTPMessages", "HTTPServer", "Microblog",
+            "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium", "StarlingCollections",
+            "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         module(
-            "LegacyClients",
-            [
-                "Localization", "Timeouts", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", "HTTPMessages",
-                "ServerLogging", "StarlingSockets", "CStarlingExpat",
-            ]),
+            "LegacyClients", imports: "CStarlingExpat", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
+            "ServerLogging", "StarlingSockets", "Timeouts", "TupleJSON", "TupleSpace"),
         module(
-            "LinkPreviews",
-            [
-                "WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "RichText", "Federation", "Microblog",
-                "ServerLogging", "StarlingCollections",
-            ]),
+            "LinkPreviews", imports: "Federation", "Microblog", "OutgoingHTTP", "RichText", "ServerLogging",
+            "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
-            "Gateways",
-            [
-                "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "Queues", "ClusterStatus", "Microblog",
-                "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
-                "OutgoingHTTP", "FederationHTTP", "LinkPreviews", "LegacyClients", "HTTPMessages", "ServerLogging",
-                "StarlingSockets",
-            ]),
+            "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "HTTPMessages", "HTTPServer",
+            "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP", "OutgoingHTTP",
+            "Queues", "Raft", "ServerLogging", "StarlingSockets", "TupleAPI", "TupleJSON", "TupleSpace", "WebPages"),
     ])
 
+/// The simulator and the models that check the engine.
 let verification = folder(
     "Sources/Verification",
     [
-        module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
+        module("ReferenceModel", imports: "ByteCoding", "TupleSpace"),
         module(
-            "Simulation",
-            [
-                "ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Blobs", "TupleFiles",
-                "ReferenceModel", "StarlingCollections",
-            ]),
-        module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
+            "Simulation", imports: "Blobs", "ByteCoding", "ClientProtocol", "Raft", "ReferenceModel", "Replica",
+            "StarlingCollections", "TupleFiles", "TupleSpace", "WriteAheadLog"),
+        module("Lab", imports: "ByteCoding", "Raft", "Replica", "Simulation", "TupleSpace"),
     ])
 
+/// The program `starling`, tools for developers, and examples.
 let programs: [Target] = [
     program(
-        "starling",
-        [
-            "CCommit", "CDescriptorGuard",
-            "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
-            "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "Simulation", "Lab", "Queues",
-            "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster", "Certificates", "TupleJSON", "RichText",
-            "TupleFiles",
-            "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI", "LegacyClients", "Gateways",
-            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP", "CommandArguments", "ServerLogging",
-            "StarlingSockets", "YAMLNodes", "CLibraryVersions",
-        ], path: "Sources/Command"),
-    program("tuplespace-benchmark", ["TupleSpace", "ByteCoding"], path: "Sources/Verification/TupleSpaceBenchmark"),
+        "starling", imports: "AccountArchives", "Blobs", "ByteCoding", "CCommit", "CEditLine", "Certificates",
+        "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments", "CVersion",
+        "Federation", "Gateways", "HTTPServer", "InputFiles", "Lab", "LegacyClients", "Localization", "Microblog",
+        "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft", "Replica", "ServerLogging",
+        "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Timeouts", "TupleAPI", "TupleFiles",
+        "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard",
+        path: "Sources/Command"),
     program(
-        "chaos-clients", ["ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient", "CommandArguments"],
+        "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
+    program(
+        "chaos-clients", imports: "ByteCoding", "CommandArguments", "Simulation", "StarlingClient", "TupleSpace",
         path: "Chaos/Clients"),
-    program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
-    module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
+    program("first-steps", imports: "StarlingClient", path: "Examples/first-steps"),
+    module("Recipes", imports: "StarlingClient", "TupleSpace", path: "Examples/recipes/Recipes"),
     program(
-        "recipes", ["Recipes", "StarlingClient", "TupleSpace", "CommandArguments"], path: "Examples/recipes/Command"),
+        "recipes", imports: "CommandArguments", "Recipes", "StarlingClient", "TupleSpace",
+        path: "Examples/recipes/Command"),
 ]
+
+// MARK: Tests
+
+let testSupport = folder(
+    "Tests/Support",
+    [
+        module("Waiting"),
+        module("TupleStoreConformance", imports: "TupleSpace", "Waiting"),
+        module("Repository"),
+        module("TestKeys", imports: "Federation"),
+        module("TestPlan"),
+        cModule("CTestTLS", links: "ssl", "crypto"),
+        module("TestReceiver", imports: "CTestTLS", "Sodium", "StarlingCrypto"),
+        module(
+            "TestGateway", imports: "ByteCoding", "ClusterStatus", "Federation", "FederationHTTP", "Gateways",
+            "HTTPServer", "Microblog", "OutgoingHTTP", "Raft", "Repository", "ServerLogging", "StarlingSockets",
+            "TestKeys", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "ZeroMQ"),
+    ])
 
 let baseTests = folder(
     "Tests/Base",
     [
-        tests("ByteCodingTests", ["ByteCoding"]),
-        tests("StarlingCollectionsTests", ["StarlingCollections", "ByteCoding"]),
-        tests("ServerLoggingTests", ["ServerLogging"]),
-        tests("CommandArgumentsTests", ["CommandArguments"]),
-        tests("HTMLTemplatesTests", ["HTMLTemplates", "ByteCoding"]),
-        tests("YAMLNodesTests", ["YAMLNodes"]),
-        tests("StarlingCryptoTests", ["StarlingCrypto", "CStarlingOpenSSL", "ByteCoding"]),
-        tests("StarlingSocketsTests", ["StarlingSockets", "StarlingCrypto", "ByteCoding", "CDescriptorGuard"]),
-        tests("HTTPMessagesTests", ["HTTPMessages"]),
-        tests("InputFilesTests", ["InputFiles"]),
-        tests("LocalizationTests", ["Localization"]),
-        tests("TimeoutsTests", ["Timeouts"]),
-        tests("SemaphoresTests", ["Semaphores"]),
-        tests("WebBasicsTests", ["WebBasics"]),
-        tests("SodiumTests", ["Sodium"]),
-        tests("ZeroMQTests", ["ZeroMQ"]),
-        tests("ZlibTests", ["Zlib"]),
+        tests("ByteCodingTests", imports: "ByteCoding"),
+        tests("StarlingCollectionsTests", imports: "ByteCoding", "StarlingCollections"),
+        tests("ServerLoggingTests", imports: "ServerLogging"),
+        tests("CommandArgumentsTests", imports: "CommandArguments"),
+        tests("HTMLTemplatesTests", imports: "ByteCoding", "HTMLTemplates"),
+        tests("YAMLNodesTests", imports: "YAMLNodes"),
+        tests("StarlingCryptoTests", imports: "ByteCoding", "CStarlingOpenSSL", "Repository", "StarlingCrypto"),
         tests(
-            "CertificatesTests",
-            ["TestReceiver", "Certificates", "InputFiles", "ZeroMQ", "StarlingCrypto"]),
+            "StarlingSocketsTests", imports: "ByteCoding", "Repository", "StarlingCrypto", "StarlingSockets", "Waiting",
+            needs: "CDescriptorGuard"),
+        tests("HTTPMessagesTests", imports: "HTTPMessages"),
+        tests("InputFilesTests", imports: "InputFiles", "Repository"),
+        tests("LocalizationTests", imports: "Localization"),
+        tests("TimeoutsTests", imports: "Timeouts"),
+        tests("SemaphoresTests", imports: "Semaphores", "Waiting"),
+        tests("WebBasicsTests", imports: "WebBasics"),
+        tests("SodiumTests", imports: "Sodium"),
+        tests("ZeroMQTests", imports: "ZeroMQ"),
+        tests("ZlibTests", imports: "Zlib"),
         tests(
-            "OutgoingHTTPTests",
-            [
-                "TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics", "CCurl", "CMemory",
-                "CDescriptorGuard", "InputFiles", "SMTP", "StarlingSockets",
-            ]),
+            "CertificatesTests", imports: "Certificates", "InputFiles", "Repository", "StarlingCrypto", "TestReceiver",
+            "ZeroMQ"),
+        tests(
+            "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "InputFiles", "OutgoingHTTP",
+            "Repository", "SMTP", "StarlingSockets", "TestPlan", "TestReceiver", "Waiting", "WebBasics", "ZeroMQ",
+            needs: "CDescriptorGuard"),
     ])
 
 let engineTests = folder(
     "Tests/Engine",
     [
-        tests("RaftTests", ["Raft", "ByteCoding"], exclude: ["Scripts"]),
+        tests("RaftTests", imports: "ByteCoding", "Raft", exclude: "Scripts"),
         tests(
-            "TupleSpaceTests",
-            ["TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
-        tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
-        tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
-        tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
-        tests("StorageTests", ["Storage", "WriteAheadLog", "Simulation", "ByteCoding"]),
+            "TupleSpaceTests", imports: "ByteCoding", "CMemory", "CRE2", "ReferenceModel", "Repository", "TestPlan",
+            "TupleSpace", "TupleStoreConformance", "Waiting"),
+        tests("TupleJSONTests", imports: "ByteCoding", "TupleJSON", "TupleSpace"),
+        tests("ClientProtocolTests", imports: "ByteCoding", "ClientProtocol", "TupleSpace"),
+        tests("WriteAheadLogTests", imports: "ByteCoding", "Raft", "Repository", "Simulation", "WriteAheadLog"),
+        tests("StorageTests", imports: "ByteCoding", "Simulation", "Storage", "TestPlan", "WriteAheadLog"),
         tests(
-            "TupleFilesTests",
-            ["TupleFiles", "TupleSpace", "WriteAheadLog", "Storage", "Raft", "Simulation", "ByteCoding"]),
-        tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
+            "TupleFilesTests", imports: "ByteCoding", "Raft", "Simulation", "TupleFiles", "TupleSpace",
+            "WriteAheadLog"),
+        tests("ReplicaTests", imports: "ByteCoding", "Raft", "Replica", "TupleSpace"),
         tests(
-            "PeerTransportTests",
-            ["PeerTransport", "Certificates", "InputFiles", "Raft", "ZeroMQ", "ByteCoding", "StarlingSockets"]),
+            "PeerTransportTests", imports: "ByteCoding", "Certificates", "InputFiles", "PeerTransport", "Raft",
+            "StarlingSockets", "ZeroMQ"),
         tests(
-            "StarlingClientTests",
-            [
-                "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding",
-                "TupleStoreConformance",
-            ]),
+            "StarlingClientTests", imports: "ByteCoding", "ClientProtocol", "Queues", "Raft", "Repository",
+            "StarlingClient", "TupleSpace", "TupleStoreConformance", "ZeroMQ"),
         tests(
-            "ClusterTests",
-            [
-                "ClusterStatus", "PeerTransport", "Cluster", "StarlingClient", "ClientProtocol", "TupleSpace",
-                "TupleStoreConformance", "Recipes", "ZeroMQ", "Replica", "WriteAheadLog", "Raft", "ByteCoding",
-                "Sodium", "Blobs",
-            ]),
-        tests("BlobsTests", ["Blobs", "Raft", "WriteAheadLog", "Simulation", "ByteCoding", "Sodium"]),
-        tests("QueuesTests", ["Queues"]),
-        tests("ClusterStatusTests", ["ClusterStatus", "Raft"]),
+            "ClusterTests", imports: "Blobs", "ByteCoding", "ClientProtocol", "Cluster", "ClusterStatus", "InputFiles",
+            "PeerTransport", "Raft", "Recipes", "Replica", "Sodium", "StarlingClient", "TestPlan", "TupleSpace",
+            "TupleStoreConformance", "Waiting", "WriteAheadLog", "ZeroMQ"),
+        tests("BlobsTests", imports: "Blobs", "ByteCoding", "Raft", "Simulation", "WriteAheadLog"),
+        tests("QueuesTests", imports: "Queues", "Repository"),
+        tests("ClusterStatusTests", imports: "ClusterStatus", "Raft"),
         tests(
-            "ObjectStorageTests", ["TestReceiver", "ObjectStorage", "OutgoingHTTP", "Blobs"],
-            exclude: ["object_store.py"]),
+            "ObjectStorageTests", imports: "Blobs", "ObjectStorage", "OutgoingHTTP", "Repository", "TestReceiver",
+            exclude: "object_store.py"),
     ])
 
 let socialTests = folder(
     "Tests/Social",
     [
         tests(
-            "PicturesTests", ["picture-trial", "service-filter", "Pictures", "InputFiles", "ByteCoding", "Zlib"],
-            exclude: ["Samples"]),
-        tests("RichTextTests", ["RichText", "ByteCoding"]),
-        tests("WebPushTests", ["TestReceiver", "WebPush", "OutgoingHTTP", "StarlingCrypto"]),
+            "PicturesTests", imports: "ByteCoding", "InputFiles", "Pictures", "Repository", "Zlib",
+            needs: "picture-trial", "service-filter", exclude: "Samples"),
+        tests("RichTextTests", imports: "RichText"),
+        tests("WebPushTests", imports: "OutgoingHTTP", "StarlingCrypto", "TestReceiver", "WebPush"),
         tests(
-            "AccountArchivesTests",
-            ["AccountArchives", "Microblog", "RichText", "Federation", "Localization", "TupleJSON", "WebBasics"]),
+            "AccountArchivesTests", imports: "AccountArchives", "Federation", "Localization", "Microblog", "RichText",
+            "TupleJSON", "WebBasics"),
         tests(
-            "MicroblogTests",
-            [
-                "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
-                "Blobs", "ByteCoding", "Pictures", "TupleJSON", "TupleSpace", "Sodium", "StarlingCrypto",
-                "WriteAheadLog", "Storage", "Simulation", "TestKeys", "StarlingCollections", "Semaphores",
-            ]),
+            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "InputFiles",
+            "Localization", "Microblog", "Pictures", "Repository", "RichText", "Semaphores", "Simulation", "Sodium",
+            "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan", "Timeouts", "TupleJSON",
+            "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
         tests(
-            "FederationTests",
-            [
-                "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
-                "Sodium", "ByteCoding", "StarlingCrypto",
-            ]),
+            "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
+            "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),
     ])
 
 /// Most of these tests send their requests to a whole gateway, which `TestGateway` starts.
 let webTests = folder(
     "Tests/Web",
     [
-        tests("ConnectionRulesTests", ["HTTPServer", "HTTPMessages", "StarlingSockets", "ByteCoding"]),
         tests(
-            "HTTPConnectionTests",
-            ["HTTPServer", "HTTPMessages", "ServerLogging", "StarlingCrypto", "StarlingSockets"]),
+            "ConnectionRulesTests", imports: "ByteCoding", "HTTPMessages", "HTTPServer", "StarlingSockets", "TestPlan"),
         tests(
-            "HTTPServerTests",
-            [
-                "TestGateway", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog", "TupleSpace", "Zlib",
-                "HTTPMessages", "ServerLogging", "StarlingSockets", "WebBasics", "CMemory",
-            ]),
+            "HTTPConnectionTests", imports: "HTTPMessages", "HTTPServer", "ServerLogging", "StarlingCrypto",
+            "StarlingSockets", "Waiting"),
         tests(
-            "MicroblogHTTPTests",
-            [
-                "TestGateway", "MicroblogHTTP", "HTTPServer", "Gateways", "Microblog", "Pictures", "TupleSpace",
-                "Sodium", "Zlib", "HTTPMessages", "StarlingSockets",
-            ]),
+            "HTTPServerTests", imports: "CMemory", "Gateways", "HTTPMessages", "HTTPServer", "Microblog",
+            "MicroblogHTTP", "Repository", "ServerLogging", "StarlingSockets", "TestGateway", "TupleSpace", "Waiting",
+            "WebBasics", "Zlib"),
         tests(
-            "TupleAPITests",
-            [
-                "TestGateway", "TupleAPI", "HTTPServer", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "Sodium",
-                "HTTPMessages", "StarlingSockets",
-            ]),
+            "MicroblogHTTPTests", imports: "Gateways", "HTTPMessages", "HTTPServer", "MastodonAPI", "Microblog",
+            "MicroblogHTTP", "Pictures", "Sodium", "TestGateway", "TupleSpace", "Zlib"),
         tests(
-            "WebPagesTests",
-            [
-                "TestGateway", "TestReceiver", "WebPages", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog",
-                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", "SMTP",
-                "HTTPMessages", "WebBasics", "Sodium",
-            ]),
+            "TupleAPITests", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Sodium", "TestGateway",
+            "TupleAPI", "TupleJSON", "TupleSpace"),
         tests(
-            "MastodonAPITests",
-            [
-                "TestGateway", "TestReceiver", "MastodonAPI", "HTTPServer", "Gateways", "Microblog", "Federation",
-                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "HTTPMessages", "WebBasics", "WebPush",
-                "ZeroMQ",
-            ]),
+            "WebPagesTests", imports: "Blobs", "ClusterStatus", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
+            "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium", "TestGateway", "TestPlan",
+            "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
         tests(
-            "FederationHTTPTests",
-            [
-                "TestGateway", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
-                "Federation", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts", "Sodium",
-                "WebBasics", "Pictures", "InputFiles",
-            ]),
+            "MastodonAPITests", imports: "ByteCoding", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
+            "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace",
+            "Waiting", "WebBasics", "WebPush", "ZeroMQ"),
         tests(
-            "LegacyClientsTests",
-            [
-                "TestGateway", "LegacyClients", "HTTPServer", "Gateways", "Microblog", "TupleSpace", "TupleJSON",
-                "ServerLogging", "StarlingSockets",
-            ], exclude: ["calls.py"]),
+            "FederationHTTPTests", imports: "ByteCoding", "Federation", "FederationHTTP", "Gateways", "HTTPServer",
+            "InputFiles", "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium", "TestGateway", "TestPlan",
+            "TestReceiver", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         tests(
-            "LinkPreviewsTests",
-            [
-                "TestGateway", "TestReceiver", "LinkPreviews", "Gateways", "Microblog", "TupleSpace", "OutgoingHTTP",
-                "ByteCoding", "Zlib",
-            ]),
+            "LegacyClientsTests", imports: "Gateways", "HTTPServer", "LegacyClients", "Microblog", "ServerLogging",
+            "TestGateway", "TupleJSON", "TupleSpace", exclude: "calls.py"),
         tests(
-            "GatewaysTests",
-            [
-                "TestGateway", "TestReceiver", "Gateways", "HTTPServer", "Microblog", "Pictures", "ClusterStatus",
-                "Federation", "Raft", "TupleSpace", "Certificates", "ZeroMQ", "ServerLogging", "HTTPMessages",
-                "WebBasics",
-            ]),
+            "LinkPreviewsTests", imports: "ByteCoding", "Gateways", "LinkPreviews", "Microblog", "OutgoingHTTP",
+            "TestGateway", "TestReceiver", "TupleSpace", "Zlib"),
+        tests(
+            "GatewaysTests", imports: "Certificates", "ClusterStatus", "Federation", "Gateways", "HTTPMessages",
+            "HTTPServer", "Microblog", "MicroblogHTTP", "Pictures", "Raft", "Repository", "ServerLogging",
+            "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
     ])
-
-let fuzzedModules: [Target.Dependency] = [
-    "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
-    "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText", "Federation",
-    "Microblog", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews", "StarlingCrypto",
-    "StarlingSockets", "CStarlingSockets", "HTTPMessages", "HTTPServer", "YAMLNodes",
-]
 
 let verificationTests = folder(
     "Tests/Verification",
     [
-        tests("ReferenceModelTests", ["ReferenceModel", "TupleSpace", "ByteCoding"]),
+        tests("ReferenceModelTests", imports: "ByteCoding", "ReferenceModel", "TupleSpace"),
         tests(
-            "SimulationTests", ["Simulation", "Blobs", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
-        tests("LabTests", ["Lab", "Raft", "Simulation"]),
-        tests("ChaosTests", ["chaos-clients"]),
-        tests("SanitizerTests", ["CStarlingSockets"]),
-        tests("FuzzingTests", fuzzedModules),
+            "SimulationTests", imports: "ByteCoding", "Raft", "ReferenceModel", "Replica", "Repository", "Simulation",
+            "TupleSpace", "WriteAheadLog"),
+        tests("LabTests", imports: "Lab", "Raft", "Repository", "Simulation"),
+        tests("ChaosTests", imports: "chaos-clients"),
+        tests("SanitizerTests", imports: "CStarlingSockets"),
+        tests(
+            "FuzzingTests", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
+            "CStarlingSockets", "Federation", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews",
+            "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "Repository", "RichText",
+            "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics",
+            "WriteAheadLog", "YAMLNodes", "ZeroMQ"),
     ])
 
 let otherTests: [Target] = [
-    program("client-player", ["StarlingClient", "TupleSpace", "TupleJSON"], path: "Tests/Clients/swift"),
-    module("Waiting", [], path: "Tests/Support/Waiting"),
-    module("TupleStoreConformance", ["TupleSpace", "Waiting"], path: "Tests/Support/TupleStoreConformance"),
-    module("Repository", [], path: "Tests/Support/Repository"),
-    module("TestKeys", ["Federation"], path: "Tests/Support/TestKeys"),
-    module("TestPlan", [], path: "Tests/Support/TestPlan"),
-    .target(
-        name: "CTestTLS", path: "Tests/Support/CTestTLS", linkerSettings: ["ssl", "crypto"].map { .linkedLibrary($0) }),
-    module("TestReceiver", ["CTestTLS", "Sodium", "StarlingCrypto"], path: "Tests/Support/TestReceiver"),
-    module(
-        "TestGateway",
-        [
-            "Repository", "Waiting", "TestKeys", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP",
-            "Microblog",
-            "Federation", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ",
-            "ServerLogging", "StarlingSockets", "WebBasics",
-        ], path: "Tests/Support/TestGateway"),
-    program("picture-trial", ["Pictures"], path: "Tests/Support/PictureTrial"),
+    program("client-player", imports: "StarlingClient", "TupleJSON", "TupleSpace", path: "Tests/Clients/swift"),
+    program("picture-trial", imports: "Pictures", path: "Tests/Support/PictureTrial"),
     .executableTarget(name: "service-filter", path: "Tests/Support/ServiceFilter"),
     tests(
-        "CommandTests",
-        [
-            "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
-            "TupleJSON", "Blobs", "Microblog", "WriteAheadLog", "HTTPServer", "Gateways", "Raft", "TupleSpace",
-            "WebBasics", "ServerLogging", "CommandArguments", "OutgoingHTTP", "StarlingSockets",
-        ],
-        exclude: [
-            "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
-            "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
-            "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
-            "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
-            "Browser/browsing.py", "Browser/outages.py", "Browser/second_factors.py", "Browser/club.py",
-            "Browser/people.py", "Browser/composing.py", "Browser/place.py", "Browser/reading.py", "Browser/viewer.py",
-            "Federation/peer.py",
-            "Federation/being_followed.py",
-            "Federation/following.py", "Federation/moving.py",
-        ]),
+        "CommandTests", imports: "Blobs", "Certificates", "Cluster", "ClusterStatus", "CommandArguments", "Gateways",
+        "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP", "Raft", "Replica", "Repository", "ServerLogging",
+        "starling", "StarlingSockets", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics",
+        "WriteAheadLog", "ZeroMQ", path: "Tests/CommandTests", exclude: "Admin/mail_server.py",
+        "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
+        "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py",
+        "Microblog/mastodon_py.py", "Microblog/people.py", "Microblog/streams.py", "Microblog/support.py",
+        "Microblog/toot_cli.py", "Browser/journey.py", "Browser/browsing.py", "Browser/outages.py",
+        "Browser/second_factors.py", "Browser/club.py", "Browser/people.py", "Browser/composing.py", "Browser/place.py",
+        "Browser/reading.py", "Browser/viewer.py", "Federation/peer.py", "Federation/being_followed.py",
+        "Federation/following.py", "Federation/moving.py"),
 ]
+
+// MARK: The package
 
 let package = Package(
     name: "starling",
@@ -479,7 +369,7 @@ let package = Package(
         .trait(name: "TLS", description: "Has no effect. Applications for release 0.2.0 may name it."),
     ],
     targets: [
-        base, engine, social, web, verification, programs, baseTests, engineTests, socialTests, webTests,
+        base, engine, social, web, verification, programs, testSupport, baseTests, engineTests, socialTests, webTests,
         verificationTests, otherTests,
     ].flatMap { $0 },
     cxxLanguageStandard: .cxx17
@@ -488,12 +378,17 @@ let package = Package(
 // The fuzzer links only with libFuzzer, so it exists only for script/fuzz. It shares its targets with FuzzingTests.
 if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
-        module("Fuzzing", fuzzedModules, path: "Tests/Verification/FuzzingTests/Targets"),
-        .target(name: "AllocationMeter", path: "Fuzz/AllocationMeter"),
-        program("starling-fuzz", ["Fuzzing", "AllocationMeter"], path: "Fuzz/Runner"),
+        module(
+            "Fuzzing", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster", "CStarlingSockets",
+            "Federation", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP",
+            "PeerTransport", "Pictures", "Raft", "Replica", "RichText", "Simulation", "StarlingClient",
+            "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes",
+            "ZeroMQ", path: "Tests/Verification/FuzzingTests/Targets"),
+        cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
+        program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]
     // The targets use little of this module, and optimising it would take minutes.
-    package.targets.first { $0.name == "Microblog" }?.swiftSettings = settings + [.unsafeFlags(["-Onone"])]
+    package.targets.first { $0.name == "Microblog" }?.swiftSettings = strictSwift() + [.unsafeFlags(["-Onone"])]
 }
 
 // STARLING_TESTS limits the package to some targets and their dependencies. Commas separate the names. See script/try.
@@ -513,4 +408,52 @@ if let wanted = Context.environment["STARLING_TESTS"] {
     for name in wanted.split(separator: ",") { need(String(name)) }
     package.targets.removeAll { !needed.contains($0.name) }
     package.products = []
+}
+
+// MARK: Kinds of targets
+
+/// Puts each target in the subfolder of `path` that has its name.
+func folder(_ path: String, _ targets: [Target]) -> [Target] {
+    for target in targets { target.path = "\(path)/\(target.name)" }
+    return targets
+}
+
+/// A Swift library. `needs` names targets that must be linked or built with it, although it does not import them.
+func module(
+    _ name: String, imports: Target.Dependency..., needs: Target.Dependency..., path: String? = nil, exclude: String...
+) -> Target {
+    .target(name: name, dependencies: imports + needs, path: path, exclude: exclude, swiftSettings: strictSwift())
+}
+
+func program(
+    _ name: String, imports: Target.Dependency..., needs: Target.Dependency..., path: String, exclude: String...
+) -> Target {
+    .executableTarget(
+        name: name, dependencies: imports + needs, path: path, exclude: exclude, swiftSettings: strictSwift())
+}
+
+func tests(
+    _ name: String, imports: Target.Dependency..., needs: Target.Dependency..., path: String? = nil, exclude: String...
+) -> Target {
+    .testTarget(name: name, dependencies: imports + needs, path: path, exclude: exclude, swiftSettings: strictSwift())
+}
+
+/// A library of our own in C or C++.
+func cModule(_ name: String, links: String..., path: String? = nil, exclude: String...) -> Target {
+    let linked = links.map { LinkerSetting.linkedLibrary($0) }
+    return .target(name: name, path: path, exclude: exclude, linkerSettings: linked.isEmpty ? nil : linked)
+}
+
+/// The headers of a library that is installed on the system.
+func system(_ name: String, pkgConfig: String? = nil, apt: String? = nil) -> Target {
+    .systemLibrary(name: name, pkgConfig: pkgConfig, providers: apt.map { [.apt([$0])] })
+}
+
+func strictSwift() -> [SwiftSetting] {
+    [
+        .swiftLanguageMode(.v6),
+        .enableUpcomingFeature("ExistentialAny"),
+        .enableUpcomingFeature("MemberImportVisibility"),
+        .treatAllWarnings(as: .error),
+    ]
 }
