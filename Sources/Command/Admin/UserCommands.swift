@@ -342,7 +342,7 @@ struct AuditCommand: AsyncParsableCommand {
     func run() async throws {
         let before = try TupleArguments.id(before, "before")
         let (records, clock) = try await OperatorStore.use(connection) { microblog in
-            (try await microblog.database.audit(limit: limit, before: before), microblog.clock)
+            (try await microblog.auditLog.entries(limit: limit, before: before), microblog.clock)
         }
         func time(_ record: AuditRecord) -> String { PostText.text(clock.time(of: record.id)) }
         FileReaders.takeFromOthers()

@@ -1,7 +1,7 @@
 import Localization
 import Microblog
 
-extension Microblog {
+extension ImportService {
     /// Imports uploaded data, with the pictures of an archive.
     /// - Parameter progress: called with the finished and the total amount, first for unpacking and then for the posts.
     /// - Returns: the result without the entries that were left out during the upload.
@@ -24,7 +24,9 @@ extension Microblog {
         result.leftOut = leftOut
         return result
     }
+}
 
+extension ExportService {
     package func archive(of user: SignedInUser, _ links: SiteLinks) async throws -> OutgoingArchive {
         OutgoingArchive(try await export(of: user), of: user.name, links, self)
     }

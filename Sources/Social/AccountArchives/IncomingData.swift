@@ -50,13 +50,13 @@ package struct IncomingData {
     /// - Parameter name: the sender's user name.
     /// - Parameter address: the beginning of links to this cluster.
     /// - Parameter formerly: the same at the cluster's former addresses.
-    package init(to microblog: Microblog, by name: AccountName, address: String, formerly: [String] = []) {
-        space = microblog.archives
+    package init(to imports: ImportService, by name: AccountName, address: String, formerly: [String] = []) {
+        space = imports.uploads
         self.name = name
         self.address = address
         self.formerly = formerly
         reader = AccountFileReader(address: address, formerly: formerly)
-        isFederated = microblog.federation.setting?.state == .on
+        isFederated = imports.federation.setting?.state == .on
         reader.isFederated = isFederated
     }
 

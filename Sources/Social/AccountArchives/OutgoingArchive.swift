@@ -10,7 +10,7 @@ import Zlib
 /// Everything that a user has written and saved here, with the pictures, as a zip file. It contains `starling.json`, the files of a Mastodon
 /// archive, and Mastodon's lists. It is made while it is read, so that neither memory nor disk holds more than a piece of it.
 package struct OutgoingArchive: Sendable {
-    private let microblog: Microblog
+    private let exports: ExportService
     private let name: AccountName
     private let links: SiteLinks
     private var export: AccountExport
@@ -30,11 +30,11 @@ package struct OutgoingArchive: Sendable {
 
     private static let pieceBytes = 256 << 10
 
-    init(_ export: AccountExport, of name: AccountName, _ links: SiteLinks, _ microblog: Microblog) {
+    init(_ export: AccountExport, of name: AccountName, _ links: SiteLinks, _ exports: ExportService) {
         self.export = export
         self.name = name
         self.links = links
-        self.microblog = microblog
+        self.exports = exports
         let shown = (export.posts + export.scheduled).flatMap(\.pictures).compactMap(\.id)
         let ofProfile = [export.profile.avatar, export.profile.header].compactMap { $0 }
         pictures = Set(shown + ofProfile).sorted(by: >)
@@ -66,7 +66,7 @@ package struct OutgoingArchive: Sendable {
     private mutating func begin(_ id: TupleID) async throws -> [UInt8]? {
         let picture: ServedPicture?
         do {
-            picture = try await microblog.pictures.picture(id, key: nil, for: .member(name))
+            picture = try await exports.pictures.picture(id, key: nil, for: .member(name))
         } catch let problem as BlogError where [.notReady, .outOfOrder].contains(problem.kind) {
             missing.append(id)
             return nil
@@ -92,7 +92,7 @@ package struct OutgoingArchive: Sendable {
         let path = "\(index).\(type.fileExtension)"
         paths[id] = path
         current = (content, 0)
-        return zip.begin(path, byteCount: content.byteCount, checksum: sum.value, time: microblog.clock.time(of: id))
+        return zip.begin(path, byteCount: content.byteCount, checksum: sum.value, time: exports.clock.time(of: id))
     }
 
     private mutating func addPaths() {
@@ -112,22 +112,22 @@ package struct OutgoingArchive: Sendable {
     }
 
     private func json(_ file: String) -> JSON {
-        let now = microblog.clock.now
+        let now = exports.clock.now
         return file == StarlingFile.name
             ? export.json(of: name, now: now) : MastodonFile.json(file, export, of: name, links, now: now)
     }
 
     private func list(_ kind: AccountListFile.Kind) async throws -> String {
-        let site = microblog.federation.ownAddress
+        let site = exports.federation.ownAddress
         let domain = site?.accountDomain ?? HTMLText.host(of: links.person(name)).map(String.init) ?? ""
         var addresses: [String: String] = [:]
         if let site, kind == .bookmarks {
             for id in export.bookmarks.compactMap({ UInt64($0.id) }) {
-                addresses["\(id)"] = try await microblog.outbox.uri(of: TupleID(id), at: site)
+                addresses["\(id)"] = try await exports.outbox.uri(of: TupleID(id), at: site)
             }
         }
         return AccountListFile.text(kind, of: export) { name in
-            name.isRemote ? microblog.federation.person(name)?.handle ?? name.text : "\(name)@\(domain)"
+            name.isRemote ? exports.federation.person(name)?.handle ?? name.text : "\(name)@\(domain)"
         } address: {
             addresses[$0.id] ?? links.post($0.id)
         }
@@ -135,7 +135,7 @@ package struct OutgoingArchive: Sendable {
 
     private mutating func entry(_ file: String, _ text: String) -> [UInt8] {
         let bytes = Array(text.utf8)
-        return zip.begin(file, byteCount: bytes.count, checksum: CRC32(of: bytes).value, time: microblog.clock.now)
+        return zip.begin(file, byteCount: bytes.count, checksum: CRC32(of: bytes).value, time: exports.clock.now)
             + bytes
     }
 

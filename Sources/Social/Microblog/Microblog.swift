@@ -3,13 +3,12 @@ import Federation
 import Foundation
 import Pictures
 import Semaphores
-import StarlingCollections
 import TupleSpace
 
 /// The microblog at one server: accounts, posts and what people do with them, over a tuplespace. Its data is in tuples, and tuples that must change
 /// together do so in one transaction.
 package final class Microblog: Sendable {
-    package let database: BlogDatabase
+    let database: BlogDatabase
     // Each service calls only those above it.
     package let pictures: PictureService
     package let sessions: SessionService
@@ -39,16 +38,28 @@ package final class Microblog: Sendable {
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
     let trustedTime: TrustedTime
+    package let exports: ExportService
+    package let imports: ImportService
 
-    /// Account archives during their upload, at most one per person.
-    package let archives: UploadSpace
-    let exports: ExportMemory
-    /// Processes imported pictures one at a time. Somebody may import thousands, and other people's uploads must not wait for them.
-    let importTurns = FairSemaphore.forPictures(permits: 1, waiting: 10_000)
+    package var view: BlogView { BlogView(database: database) }
+    package var auditLog: AuditLog { AuditLog(database: database) }
+    package var secrets: SecretService { SecretService(database: database) }
+    package var access: AccessService { AccessService(database: database) }
+    package var announcements: AnnouncementService { AnnouncementService(database: database) }
+    package var autoDeletion: AutoDeletionService { AutoDeletionService(database: database) }
+    package var oldLinks: OldLinks { OldLinks(database: database) }
+    package var demoAccounts: DemoAccounts { DemoAccounts(database: database) }
+    package var demoSample: SampleService {
+        SampleService(
+            database: database, demoAccounts: demoAccounts, pictures: pictures, timelines: timelines, posts: posts,
+            relationships: relationships)
+    }
 
+    /// The tuplespace itself, for its other uses, such as the spaces and queues of programs.
+    package var store: any SharedTupleStore { database.store }
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package var clock: ClusterClock { database.clock }
-    package var index: BlogIndex { database.index }
+    var index: BlogIndex { database.index }
     package var log: FailureLog { database.log }
 
     package struct Settings: Sendable {
@@ -123,7 +134,6 @@ package final class Microblog: Sendable {
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
         let words = SearchIndex(directory: settings.directory, restored: settings.restored?.time, log: log)
-        exports = ExportMemory(limit: settings.exportBytes)
         let timelines = TimelineService(
             database: database, words: words, turns: ReadingTurns(large: settings.largeResponses))
         let federation = FederationService(database: database, endpoint: settings.endpoint)
@@ -154,6 +164,8 @@ package final class Microblog: Sendable {
             database: database, federation: federation, federationAdmin: federationAdmin,
             makeSigningKey: settings.makeSigningKey)
         decisions = DecisionService(database: database, moderation: moderation, federationAdmin: federationAdmin)
+        // Imported pictures are processed one at a time. There may be thousands, and uploads must not wait for them.
+        let importTurns = FairSemaphore.forPictures(permits: 1, waiting: 10_000)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         converter = settings.videos.map {
             VideoConverter(pictures: pictures, videos: $0)
@@ -167,7 +179,15 @@ package final class Microblog: Sendable {
             data: settings.directory, restored: settings.restored)
         restoreChoice = RestoreChoice(database: database, site: site, restoring: restoring)
         trustedTime = TrustedTime(store.clock, directory: settings.directory, log: log)
-        archives = UploadSpace(directory: directory, limits: .init(bytes: 32 << 30, requestsPerPerson: 1))
+        exports = ExportService(
+            database: database, pictures: pictures, timelines: timelines, relationships: relationships,
+            accounts: accounts, federation: federation, outbox: outbox, mailboxes: mail.addresses,
+            memory: ExportMemory(limit: settings.exportBytes))
+        imports = ImportService(
+            database: database, pictures: pictures, timelines: timelines, posts: posts, relationships: relationships,
+            accounts: accounts, federation: federation, site: site, exports: exports,
+            uploads: UploadSpace(directory: directory, limits: .init(bytes: 32 << 30, requestsPerPerson: 1)),
+            pictureTurns: importTurns)
     }
 
     /// Runs the index, the search and all background work until the task is cancelled. Work that cannot be undone belongs in `IrreversibleJobs`.
@@ -201,7 +221,4 @@ package final class Microblog: Sendable {
 
     /// Saves the latest state while a stopping server still answers. Otherwise, a restore would revoke the newest tokens.
     package func saveBeforeStop() async { await restoring.saveBeforeStop(IrreversibleJobs(self).runner) }
-
-    /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the index is rebuilt.
-    package func changes() -> BoundedStream<[BlogChange]> { index.changeFeed.listen() }
 }

@@ -106,7 +106,7 @@ package final class FederationHTTP: Sendable {
     /// conclude that a missing user or post does not exist, and never ask again.
     func state() async -> FederationState {
         let state = await microblog.federation.state()
-        return microblog.index.isServing ? state : .paused(.starting)
+        return microblog.view.isServing ? state : .paused(.starting)
     }
 
     /// Inboxes, collections, the instance actor, and remote pictures.

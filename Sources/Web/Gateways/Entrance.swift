@@ -11,13 +11,13 @@ struct Entrance: Sendable {
 
     /// - Throws: 503 if the route needs the view of the site, and the server does not serve after a short wait.
     func check(_ request: HTTPRequest) async throws {
-        if case let view = microblog.index.view, view != .serving {
+        if case let view = microblog.view.state, view != .serving {
             let need = RouteNeed(request.method, String(request.path.prefix { $0 != "?" }))
             let isKnownName = (try? await names.check(request)) != nil
             if need == .nothing, isKnownName { return }
             // Only the view knows all of the site's names.
             if need == .view || view.isSuperseded || !isKnownName && !view.isSettled,
-                let refusal = await microblog.index.awaitView().refusal
+                let refusal = await microblog.view.awaitState().refusal
             {
                 // A page under a foreign name must learn nothing of the cluster.
                 guard isKnownName else { throw ResponseInstead(StartingPort.unavailable) }

@@ -169,7 +169,7 @@ package struct GatewayServer: Sendable {
         self.configuration = configuration
         // Until this server has caught up, the question would wait for a leader.
         let hasAccounts = { @Sendable [microblog] () async -> Bool in
-            guard microblog.index.view != .starting else { return false }
+            guard microblog.view.state != .starting else { return false }
             return await accounts.hasAny()
         }
         let names = HostNames(
@@ -215,11 +215,11 @@ package struct GatewayServer: Sendable {
         }
     }
 
-    /// See `BlogIndex.view`.
-    package var view: ViewState { microblog.index.view }
+    /// See `BlogView.state`.
+    package var view: ViewState { microblog.view.state }
 
-    /// See `BlogIndex.withhold(as:)`.
-    package func withhold(as state: ViewState?) { microblog.index.withhold(as: state) }
+    /// See `BlogView.withhold(as:)`.
+    package func withhold(as state: ViewState?) { microblog.view.withhold(as: state) }
 
     /// Whether somebody has made the first account. Waits until the cluster can answer.
     package func hasAccounts() async -> Bool {

@@ -56,8 +56,8 @@ struct OperationsRoutes: Sendable {
 
     /// Missing while this server starts, because each read of tuples would wait for a leader.
     private func storedMetrics() async -> [MetricFamily] {
-        guard microblog.index.view != .starting else { return [] }
-        let store = microblog.database.store
+        guard microblog.view.state != .starting else { return [] }
+        let store = microblog.store
         let queues = await QueueMetrics.families(
             admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)),
             clock: store.clock)
@@ -86,7 +86,7 @@ struct OperationsRoutes: Sendable {
     }
 
     private func pictures() -> [MetricFamily] {
-        let usage = microblog.index.pictureUsage
+        let usage = microblog.pictures.totalUsage
         return [
             .gauge("starling_pictures_bytes", "Bytes of all users' pictures.", Double(usage.all)),
             .gauge(
@@ -132,7 +132,7 @@ struct OperationsRoutes: Sendable {
     private func allChecks() async -> [HealthCheck] {
         // Read this first: the server knows which files it needs only once the index is complete.
         let problem: String? =
-            switch microblog.index.view {
+            switch microblog.view.state {
             case .serving, .forbidden: nil
             case .starting: "this server still reads what was written before it started, which needs a leader"
             case .loading: "this server is loading its index of posts"

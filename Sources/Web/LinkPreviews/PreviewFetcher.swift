@@ -56,8 +56,8 @@ package final class PreviewFetcher: Sendable {
             }
             while !Task.isCancelled {
                 // Until the index is complete, previews may seem to be missing. No event tells when it is, and a check costs little.
-                while !microblog.index.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let feed = microblog.changes()
+                while !microblog.view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+                let feed = microblog.view.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could make these.
                 for post in microblog.previews.latestPosts { look(at: post) }
                 // The stream ends if this server misses changes.

@@ -266,7 +266,7 @@ package struct MastodonAPI: Sendable {
         // `left` belongs to this request alone, so it must not get into the cache.
         let left = context.caller.allowance
         context.caller.allowance = nil
-        let (address, revision) = (AnswerAddress(context, session: session), microblog.index.revision)
+        let (address, revision) = (AnswerAddress(context, session: session), microblog.view.revision)
         // A client that names a consistency wants the current state, and not a cached response.
         let isCurrent = call.parameters["consistency"] != nil
         // The address does not have the parameters in a body.

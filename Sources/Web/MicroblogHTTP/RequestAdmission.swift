@@ -23,7 +23,7 @@ package struct RequestAdmission: Sendable {
     /// - Throws: 403 for a form of another site; 429 if the caller has sent too many requests; 401 if a page of another site uses the tuplespace with an
     ///   unknown token.
     package func admit(_ context: RequestContext) async throws -> Caller {
-        if !microblog.index.isServing, RouteNeed(context.request.method, context.path) == .nothing {
+        if !microblog.view.isServing, RouteNeed(context.request.method, context.path) == .nothing {
             return try await stranger(context)
         }
         let stage = try await restoreStage(context)
@@ -53,7 +53,7 @@ package struct RequestAdmission: Sendable {
         let (method, pattern) = (context.request.method, context.pattern)
         let isOpen = VisitorRoutes.staysOpen(afterRestore: method, pattern)
         if isOpen, method == .get || method == .head { return nil }
-        if microblog.index.view == .starting {
+        if microblog.view.state == .starting {
             // A server that cannot read its tuples yet must not pass for one without accounts. It may find a leader a moment later.
             do { _ = try await microblog.accounts.hasAccounts() } catch {
                 if (error as? Failure)?.code == .noLeader { throw error }
@@ -173,14 +173,14 @@ package struct RequestAdmission: Sendable {
     }
 
     private func ask(as digest: TokenDigest, _ consistency: Consistency) async throws(Failure) {
-        _ = try await microblog.database.store.acting(as: .token(digest)).ask(
+        _ = try await microblog.store.acting(as: .token(digest)).ask(
             .policy(space: ""), consistency: consistency)
     }
 
     /// Admits a request to the Mastodon API.
     private func application(_ context: RequestContext) async throws -> Caller {
         let token = context.applicationToken
-        if !token.isEmpty, let user = microblog.index.user(by: Secret.digest(token)) {
+        if !token.isEmpty, let user = microblog.sessions.knownUser(by: Secret.digest(token)) {
             return Caller(name: user.name.text, allowance: try count(user), identity: BlogCaller.user(user))
         }
         let network = context.origin.network
@@ -189,7 +189,7 @@ package struct RequestAdmission: Sendable {
         var caller = Caller(name: await accounts.hasAny() ? network : nil, allowance: left)
         if token.hasPrefix(ClientApplication.ownTokenPrefix) {
             let id = String(token.dropFirst(ClientApplication.ownTokenPrefix.count))
-            let application = ClientApplication(id: id, try await microblog.database.clusterSecret())
+            let application = ClientApplication(id: id, try await microblog.secrets.first())
             caller.identity = application.map(BlogCaller.application) ?? BlogCaller.unknownToken
         } else if !token.isEmpty {
             if let user = try await microblog.sessions.user(showing: token) {

@@ -19,7 +19,7 @@ extension WebPages {
         // `/v1` accepts no cookies, so that pages of other sites cannot use it. This route accepts them, because it only reads.
         onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { context, _, user in
             var tuples = tuples
-            tuples.store = microblog.database.store.acting(as: .user(user.name.text))
+            tuples.store = microblog.store.acting(as: .user(user.name.text))
             return try await tuples.events(context, forPage: true) { await microblog.sessions.isSignedIn(user) }
         }
     }
@@ -31,7 +31,7 @@ extension WebPages {
     private func spaces(
         _ space: String?, _ text: String, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let everything = microblog.database.store.acting(as: .operator)
+        let everything = microblog.store.acting(as: .operator)
         let (reply, position) = try await everything.ask(
             .spaces(after: nil, limit: Limits.pageTuples), consistency: .local)
         guard case .spaces(let spaces, _) = reply else {
@@ -61,7 +61,7 @@ extension WebPages {
         view.isAwaited = !view.waiting.isEmpty
         do {
             let template = text.isEmpty ? nil : try TemplateJSON.template(JSONParser.parse(Array(text.utf8)))
-            let own = microblog.database.store.acting(as: .user(user.name.text))
+            let own = microblog.store.acting(as: .user(user.name.text))
             // Without a template, show tuples with 1 to 8 fields.
             var found: [StoredTuple] = []
             for template in template.map({ [$0] }) ?? (1...8).map({ Template(Array(repeating: .any, count: $0)) }) {

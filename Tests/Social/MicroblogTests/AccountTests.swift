@@ -217,7 +217,7 @@ struct AccountTests {
             } throws: {
                 ($0 as? Failure)?.code == .unknownToken
             }
-            #expect(try await blog.database.audit(limit: 1).map(\.about) == ["carol"])
+            #expect(try await blog.auditLog.entries(limit: 1).map(\.about) == ["carol"])
         }
     }
 

@@ -76,7 +76,7 @@ struct AutoDeletionTests {
             try await blog.autoDeletion.set(rule, as: bob)
             try await world.round()
             #expect(world.count == 1 && world.has(young) && world.has(foreign))
-            #expect(blog.personalExport(of: "bob").autoDeletion == rule)
+            #expect(blog.exports.personalExport(of: "bob").autoDeletion == rule)
             try await blog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
             #expect(blog.autoDeletion.rule(of: "bob") == nil)
         }
@@ -132,7 +132,7 @@ struct AutoDeletionTests {
             try await world.confirm()
             var archive = AccountExport()
             archive.posts = [AccountExport.Post(time: 1_600_000_000_000, message: "long ago")]
-            _ = try await world.blog.importData(archive, as: world.bob)
+            _ = try await world.blog.imports.importData(archive, as: world.bob)
             try await world.round()
             #expect(world.count == 1 && world.blog.autoDeletion.progress(of: "bob") == .init(held: 1))
             try await world.confirm()

@@ -43,7 +43,7 @@ struct ClockTests {
             }
             let shown = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: nil).statuses.map(\.id)
             #expect(shown == ids.reversed())
-            let exported = try await blog.export(of: bob).posts
+            let exported = try await blog.exports.export(of: bob).posts
             let times: [UInt64] = [61_000, 121_000, 181_000].map { Self.noon + $0 }
             #expect(exported.dropFirst().map(\.time) == times)
         }
@@ -93,7 +93,7 @@ struct ClockTests {
             export.posts = [.init(time: time.now - 3_600_000, topic: "tea", message: "Elsewhere")]
             export.posts[0].id = "1"
             for count in [1, 0] {
-                let result = try await blog.importData(export, as: bob)
+                let result = try await blog.imports.importData(export, as: bob)
                 #expect(result.posts == count)
             }
             let shown = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: "bob").statuses.map(\.id)

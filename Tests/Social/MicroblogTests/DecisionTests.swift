@@ -31,7 +31,7 @@ struct DecisionTests {
             try await other
             _ = try await test.signIn("bob")
             #expect(publicPosts() == 1 && blog.relationships.relationship(of: "carol", to: "bob").isFollowing)
-            #expect(try await blog.database.audit(limit: 99).filter { $0.what == "expiry" }.count == 1)
+            #expect(try await blog.auditLog.entries(limit: 99).filter { $0.what == "expiry" }.count == 1)
             await expectProblem(.notAllowed) { _ = try await test.signIn("mallory") }
 
             try await blog.decisions.prune(at: blog.clock.now + 400 * Self.day)
@@ -184,7 +184,7 @@ struct DecisionTests {
             }
             #expect(found?.isEmpty ?? true)
 
-            #expect(try await test.microblog.export(of: bob.account).personal.decisions.map(\.id) == [id])
+            #expect(try await test.microblog.exports.export(of: bob.account).personal.decisions.map(\.id) == [id])
             try await test.microblog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
             #expect(try await test.microblog.database.readAll(any, from: BlogSpaces.reports).isEmpty)
         }

@@ -21,7 +21,7 @@ struct DemoSampleTests {
     @Test("The sample has threads, described pictures and a poll, from the last days")
     func sample() async throws {
         try await running {
-            let count = try await blog.writeSample()
+            let count = try await blog.demoSample.write()
             let posts = try await allPosts()
             #expect(posts.count == count && count >= 50)
             let ages = posts.map { (blog.clock.now - blog.clock.time(of: $0.id)) / 60_000 }
@@ -39,11 +39,11 @@ struct DemoSampleTests {
     @Test("The sample is written once, even after an interruption")
     func once() async throws {
         try await running {
-            let count = try await blog.writeSample()
-            #expect(try await blog.writeSample() == 0)
+            let count = try await blog.demoSample.write()
+            #expect(try await blog.demoSample.write() == 0)
             // The writer stopped just before the last post.
             _ = try await test.raw(nil).takeAll(.strings(nil, nil, nil), from: BlogSpaces.posts, page: Page(limit: 1))
-            #expect(try await blog.writeSample() == count)
+            #expect(try await blog.demoSample.write() == count)
             #expect(try await allPosts().count == count)
         }
     }
@@ -51,13 +51,13 @@ struct DemoSampleTests {
     @Test("The first account deletes the guest and the sample, and they do not return")
     func firstAccount() async throws {
         try await running {
-            _ = try await blog.writeSample()
+            _ = try await blog.demoSample.write()
             let guest = try #require(try await blog.demoAccounts.guest())
             _ = try await blog.accounts.setUp(name: "guest", password: TestMicroblog.password)
             await expectProblem(.signedOut) { _ = try await blog.posts.post(Draft(message: "late"), as: guest) }
             try await eventually("the index knows") { blog.index.user(by: guest.session.digest) == nil }
             #expect(try await blog.demoAccounts.guest() == nil)
-            #expect(try await blog.writeSample() == 0)
+            #expect(try await blog.demoSample.write() == 0)
             #expect(try await blog.accounts.readAccounts().map(\.role) == [.admin])
             let sessions = Template.strings(nil, "guest", nil, nil, nil, nil)
             #expect(try await blog.database.server.count(sessions, in: BlogSpaces.sessions).count == 0)
@@ -67,7 +67,7 @@ struct DemoSampleTests {
     @Test("Limited posts survive a restart, although the sample used their space before the first account")
     func limitedPosts() async throws {
         try await running {
-            _ = try await blog.writeSample()
+            _ = try await blog.demoSample.write()
             _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
             var draft = Draft(message: "for my followers")
             draft.visibility = .private

@@ -50,7 +50,7 @@ struct FollowRequestTests {
             #expect(blog.relationships.requests(to: "bob", StatusPage()).accounts.map(\.name) == ["mallory"])
             #expect(blog.relationships.requestCount(to: "bob") == 1)
             #expect(!blog.timelines.suggestions(for: "mallory", limit: 9).contains { $0.account.name == "bob" })
-            #expect(try await blog.export(of: mallory).following == ["bob"])
+            #expect(try await blog.exports.export(of: mallory).following == ["bob"])
             func notices() async throws -> [NotificationKind] {
                 try await blog.notifications.notifications(of: bob, StatusPage()).map(\.notification.kind)
             }
@@ -108,7 +108,7 @@ struct FollowRequestTests {
             try await approve(true, blog, as: bob)
             #expect(blog.accounts.counts(of: "bob").followers == 1)
             // An import brings it along.
-            let own = try await blog.export(of: bob)
+            let own = try await blog.exports.export(of: bob)
             #expect(own.personal.preferences.approvesFollowers)
         }
     }

@@ -126,7 +126,7 @@ struct FollowingTests {
         let following = Task { await blog.index.follow(store) }
         defer { following.cancel() }
         try await eventually("the index is there") { blog.index.isServing }
-        let changes = blog.changes()
+        let changes = blog.view.changes()
         store.counter.isGone.withLock { $0 = true }
         _ = try await Self.post("missed", store)
         for await _ in changes { Issue.record("the feed lost this change") }

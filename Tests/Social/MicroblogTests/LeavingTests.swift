@@ -113,7 +113,7 @@ struct LeavingTests {
             try await blog.accounts.deleteAccounts(["dora", "carol"], by: alice, password: password)
             #expect(try await tuples(naming: "dora", test).count == 1)
             #expect(blog.accounts.account(named: "carol") == nil)
-            #expect(try await blog.database.audit(about: "dora", limit: 1).map(\.what) == ["delete account"])
+            #expect(try await blog.auditLog.entries(about: "dora", limit: 1).map(\.what) == ["delete account"])
 
             // An operator only marks the account, and the servers do the rest.
             await expectProblem(.notAllowed) {
@@ -134,9 +134,9 @@ struct LeavingTests {
             _ = try await blog.posts.post(.init(message: "hi"), as: try await test.signIn("bob"))
             _ = try await blog.accounts.setStanding(.suspended, of: "bob", by: alice)
             let ticket = try await blog.sessions.makeDataTicket(for: "bob", byOperator: "a test")
-            #expect(try await blog.database.audit(limit: 1).map(\.what) == ["export data"])
+            #expect(try await blog.auditLog.entries(limit: 1).map(\.what) == ["export data"])
             let bob = try #require(try await blog.sessions.account(byDataTicket: ticket))
-            #expect(try await blog.export(of: bob).posts.map(\.message) == ["hi"])
+            #expect(try await blog.exports.export(of: bob).posts.map(\.message) == ["hi"])
             // It opens nothing else.
             #expect(try await blog.sessions.user(showing: ticket) == nil)
             for other in ["", "nonsense"] { #expect(try await blog.sessions.account(byDataTicket: other) == nil) }

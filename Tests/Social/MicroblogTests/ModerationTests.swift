@@ -51,7 +51,7 @@ struct ModerationTests {
             let spam = try await blog.posts.post(.init(message: "buy"), as: try await test.signIn("mallory"))
             _ = try await blog.posts.delete(spam, as: bob)
             await expectProblem(.notFound) { _ = try await blog.timelines.status(spam, for: nil) }
-            #expect(try await blog.database.audit(limit: 1).map(\.what) == ["delete"])
+            #expect(try await blog.auditLog.entries(limit: 1).map(\.what) == ["delete"])
         }
     }
 

@@ -120,7 +120,7 @@ struct NewIndexTests {
     }
 
     private struct View: Equatable {
-        var notifications: [BlogIndex.Notification]
+        var notifications: [BlogNotification]
         var lists: [[Status]] = []
         var tables: [String: String] = [:]
     }

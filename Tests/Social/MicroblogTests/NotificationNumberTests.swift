@@ -4,7 +4,7 @@ import TupleSpace
 
 @Suite("The numbers by which apps know notifications")
 struct NotificationNumberTests {
-    private typealias Notification = BlogIndex.Notification
+    private typealias Notification = BlogNotification
     /// 2026-03-04, 12:00 UTC.
     private static let noon: UInt64 = 1_772_625_600_000
 

@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("Notifications")
 struct NotificationTests {
-    private typealias Notification = BlogIndex.Notification
+    private typealias Notification = BlogNotification
     private static let day: UInt64 = 86_400_000 << 16
 
     @Test("notifications of one kind about one post on one day form a group, which a page does not split")
@@ -19,7 +19,7 @@ struct NotificationTests {
             Notification(id: 2 * day + 1, kind: .favourite, from: "c", post: 9),
         ]
         func page(_ notifications: [Notification], _ limit: Int, _ kinds: Set<NotificationKind>) -> [[UInt64]] {
-            BlogIndex.NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id) }
+            NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id) }
         }
         #expect(
             page(all, 9, NotificationKind.grouped) == [
@@ -145,7 +145,7 @@ struct NotificationTests {
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
-            var changes = blog.changes().makeAsyncIterator()
+            var changes = blog.view.changes().makeAsyncIterator()
             let first = try await blog.posts.post(.init(message: "hi"), as: carol)
             let answer = try await blog.posts.post(.init(message: "@carol @Carol @alice ho", answers: first), as: bob)
             try await blog.posts.edit(answer, "@carol @mallory ho", PostDetails(), as: bob)

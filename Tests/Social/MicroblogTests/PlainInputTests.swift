@@ -106,8 +106,8 @@ struct PlainInputTests {
                 .init(time: nil, topic: "#tea", message: "three\r\nfour"),
                 .init(time: nil, topic: "#rain", message: "a\r\nb"),
             ]
-            #expect(try await blog.importData(export, as: bob).posts == 1)
-            #expect(try await blog.importData(export, as: bob).posts == 0)
+            #expect(try await blog.imports.importData(export, as: bob).posts == 1)
+            #expect(try await blog.imports.importData(export, as: bob).posts == 0)
             #expect(blog.timelines.topic("#rain", for: nil, now: 0).summary.name == "rain")
         }
     }

@@ -399,7 +399,7 @@ struct PolicyBypassTests {
             // Importing the same post again adds nothing.
             var export = AccountExport()
             export.posts = [.init(time: nil, topic: "Board", message: "salaries")]
-            #expect(try await blog.importData(export, as: bob).posts == 0)
+            #expect(try await blog.imports.importData(export, as: bob).posts == 0)
         }
     }
 

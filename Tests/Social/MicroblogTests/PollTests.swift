@@ -249,11 +249,11 @@ struct PollTests {
         try await Self.use { test, alice, id in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             _ = try await blog.posts.vote([1], in: id, as: bob)
-            let data = try await blog.export(of: alice)
+            let data = try await blog.exports.export(of: alice)
             #expect(data.posts.first?.poll?.voters == 1)
             #expect(data.json(of: "alice").text.contains(#"{"title":"Coffee","votes":1}"#))
-            #expect(try await blog.export(of: bob).votes.map(\.options) == [["Coffee"]])
-            _ = try await blog.importData(data, as: bob)
+            #expect(try await blog.exports.export(of: bob).votes.map(\.options) == [["Coffee"]])
+            _ = try await blog.imports.importData(data, as: bob)
             let own = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: "bob").statuses.map(
                 \.original.post)
             #expect(own.map(\.ownText) == ["What to drink?\n- Tea\n- Coffee"] && own[0].poll == nil)

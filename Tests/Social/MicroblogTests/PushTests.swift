@@ -131,10 +131,10 @@ struct PushTests {
 
     @Test("servers agree on a mention that an edit added, whatever they learn first")
     func sharedID() {
-        let byPost = BlogIndex.Notification(id: 5, kind: .mention, from: "bob", post: 5)
-        let byEdit = BlogIndex.Notification(id: 9, kind: .mention, from: "bob", post: 5)
+        let byPost = BlogNotification(id: 5, kind: .mention, from: "bob", post: 5)
+        let byEdit = BlogNotification(id: 9, kind: .mention, from: "bob", post: 5)
         #expect(byPost.sharedID == byEdit.sharedID)
-        let likes = [7, 8].map { BlogIndex.Notification(id: $0, kind: .favourite, from: "bob", post: 5).sharedID }
+        let likes = [7, 8].map { BlogNotification(id: $0, kind: .favourite, from: "bob", post: 5).sharedID }
         #expect(likes == [7, 8])
     }
 

@@ -182,7 +182,7 @@ struct QuoteTests {
             }
             let versions = try await blog.timelines.history(of: quote, for: nil).map(\.message)
             #expect(versions == ["Look", "Look here"])
-            let exported = try await blog.export(of: bob).posts.last
+            let exported = try await blog.exports.export(of: bob).posts.last
             #expect(exported?.message == "Look here\n\nRE: \(url)" && exported?.quotes?.id == post.description)
         }
     }
@@ -276,13 +276,13 @@ struct QuoteTests {
             }
             try await eventually("the preview is there") { try await title(link) != nil }
 
-            let former = try await blog.export(of: carol)
+            let former = try await blog.exports.export(of: carol)
             #expect(former.posts.first?.quotes?.id == post.description)
             try await blog.posts.withdraw(from: quote, as: bob)
             #expect(try await title(quote) == nil)
-            let exported = try await blog.export(of: carol).posts.first
+            let exported = try await blog.exports.export(of: carol).posts.first
             #expect(exported?.message == "Look" && exported?.quotes == nil)
-            let again = try await blog.importData(former, as: carol)
+            let again = try await blog.imports.importData(former, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 1, "\(again)")
             for (text, ids) in [
                 ("look", [quote]), ("has:quote", [quote]), ("has:link", [remark, link]), ("starling", [link]),

@@ -86,9 +86,9 @@ struct ResponseLimitTests {
         try await TestMicroblog.use({ $0.exportBytes = 1_500_000 }) { test in
             let bob = try await test.signIn("bob")
             _ = try await post(Self.long, test)
-            #expect(try await test.microblog.export(of: bob).posts.map(\.message) == [Self.long])
+            #expect(try await test.microblog.exports.export(of: bob).posts.map(\.message) == [Self.long])
             _ = try await post(Self.long, test)
-            await expectProblem(.invalid) { _ = try await test.microblog.export(of: bob) }
+            await expectProblem(.invalid) { _ = try await test.microblog.exports.export(of: bob) }
         }
     }
 

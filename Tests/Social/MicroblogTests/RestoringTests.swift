@@ -208,13 +208,13 @@ struct RestoringTests {
             }
             // An operator's change has no reason.
             _ = try await accounts.change("bob", byOperator: "operator", standing: .suspended)
-            #expect(try await test.microblog.database.suspensionReasons() == ["mallory": "spam"])
+            #expect(try await test.microblog.auditLog.suspensionReasons() == ["mallory": "spam"])
             // In the backup, mallory is not suspended.
             _ = try await accounts.setStanding(.active, of: "mallory", by: alice)
             try await restore(test) {
                 $0.accounts["mallory"]?.standing = .suspended
             } _: { blog in
-                let reason = try await blog.database.suspensionReason(of: "mallory")
+                let reason = try await blog.auditLog.suspensionReason(of: "mallory")
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended && reason == "spam")
             }
         }

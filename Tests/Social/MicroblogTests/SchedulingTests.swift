@@ -176,9 +176,9 @@ struct SchedulingTests {
             let time = ClusterClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "later"), at: time, as: bob)
             var reader = AccountFileReader(address: "https://starling.example")
-            try reader.add(try await blog.export(of: bob).json(of: "bob").bytes)
+            try reader.add(try await blog.exports.export(of: bob).json(of: "bob").bytes)
             try reader.end(fileName: "bob.json")
-            for _ in 1...2 { _ = try await blog.importData(reader.export, as: carol) }
+            for _ in 1...2 { _ = try await blog.imports.importData(reader.export, as: carol) }
             let posts = blog.posts.scheduledPosts(StatusPage(), of: carol)
             #expect(posts.map(\.draft.message) == ["later"] && posts.map(\.time) == [time])
         }
@@ -197,11 +197,11 @@ struct SchedulingTests {
                 _ = try await blog.posts.schedule(draft, at: ClusterClock().now + Self.hour, as: bob)
             }
             var reader = AccountFileReader(address: "https://starling.example")
-            try reader.add(try await blog.export(of: bob).json(of: "bob").bytes)
+            try reader.add(try await blog.exports.export(of: bob).json(of: "bob").bytes)
             try reader.end(fileName: "bob.json")
             try await blog.posts.delete(gone, as: alice)
-            #expect(try await blog.importData(reader.export, as: carol).posts == 4)
-            let copy = try await blog.export(of: carol).posts.first?.id
+            #expect(try await blog.imports.importData(reader.export, as: carol).posts == 4)
+            let copy = try await blog.exports.export(of: carol).posts.first?.id
             let answered = blog.posts.scheduledPosts(StatusPage(), of: carol).map { $0.draft.answers?.description }
             #expect(copy != own.description && answered == [copy, nil, question.description])
         }

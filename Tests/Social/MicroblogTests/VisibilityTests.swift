@@ -255,7 +255,7 @@ struct VisibilityTests {
             #expect(failure?.code == .notAllowed)
             var file = AccountExport()
             file.posts = ["#news of old", "plain"].map { .init(time: 1_600_000_000_000, message: $0) }
-            let result = try await blog.importData(file, as: bob)
+            let result = try await blog.imports.importData(file, as: bob)
             #expect(result.posts == 1 && !result.leftOut.isEmpty)
         }
     }

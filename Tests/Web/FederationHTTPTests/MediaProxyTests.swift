@@ -53,7 +53,7 @@ struct MediaProxyTests {
             request.target.hasSuffix(".png") ? .init(200, body: Array(smallGIF().utf8)) : nil
         }
         try await FederatedSite.use(peer, store: store) { site in
-            let secret = try await Microblog(store: store, settings: Microblog.Settings()).database.clusterSecret()
+            let secret = try await Microblog(store: store, settings: Microblog.Settings()).secrets.first()
             func text(_ bytes: some Sequence<UInt8>) -> String {
                 Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing(
                     "=", with: "")

@@ -28,8 +28,8 @@ struct OldLinkTests {
         (post.id, post.visibility) = (id, visibility)
         var export = AccountExport()
         export.posts = [post]
-        _ = try await blog.importData(export, as: user)
-        let new = try await blog.export(of: user).posts.first { $0.message == post.message }
+        _ = try await blog.imports.importData(export, as: user)
+        let new = try await blog.exports.export(of: user).posts.first { $0.message == post.message }
         let path = "/@\(owner.name)/\(try #require(new).id)"
         try await eventually("the server has the post") { try await owner.get(path).status == 200 }
         return path

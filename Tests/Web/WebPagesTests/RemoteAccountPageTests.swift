@@ -76,7 +76,7 @@ struct RemoteAccountPageTests {
             let (blog, id) = (Microblog(store: store), TestPeer.id(of: "bea"))
             let running = Task { await blog.run() }
             defer { running.cancel() }
-            try await eventually("the index has Bea") { blog.index.isServing && blog.federation.person(id: id) != nil }
+            try await eventually("the index has Bea") { blog.view.isServing && blog.federation.person(id: id) != nil }
             var person = try #require(blog.federation.person(id: id))
             (person.name, person.fetched) = ("bee@b.example", person.fetched + 1)
             try await blog.federation.remember(person)

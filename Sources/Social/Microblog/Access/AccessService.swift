@@ -95,12 +95,3 @@ package struct AccessService: BlogService {
         return .absent(space: BlogSpaces.settings, .init(exactly: SiteAccess.closed.fields))
     }
 }
-
-extension Microblog {
-    package var access: AccessService { AccessService(database: database) }
-
-    /// The public statistics. A closed site reports zeros.
-    package var publishedCounts: (accounts: Int, posts: Int, active: Int) {
-        access.isClosed ? (0, 0, 0) : site.counts(now: clock.now)
-    }
-}

@@ -150,7 +150,3 @@ package struct AnnouncementService: BlogService {
         return text
     }
 }
-
-extension Microblog {
-    package var announcements: AnnouncementService { AnnouncementService(database: database) }
-}

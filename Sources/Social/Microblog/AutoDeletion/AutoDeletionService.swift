@@ -133,7 +133,3 @@ extension BlogIndex.State {
         return details(of: post)?.poll?.end ?? 0 > now
     }
 }
-
-extension Microblog {
-    package var autoDeletion: AutoDeletionService { AutoDeletionService(database: database) }
-}

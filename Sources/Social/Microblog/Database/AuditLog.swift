@@ -43,28 +43,30 @@ package struct AuditRecord: Sendable, Identifiable {
 }
 
 /// The log of sign-ins, and of what moderators, admins and operators did. Entries are kept for a year.
-extension BlogDatabase {
+package struct AuditLog: BlogService {
+    let database: BlogDatabase
+
     /// The newest first.
-    package func audit(limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
+    package func entries(limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
         try await records(AuditRecord.template(), limit, before)
     }
 
     /// Entries about a user, newest first.
-    package func audit(about name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
+    package func entries(about name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
         try await records(AuditRecord.template(about: name), limit, before).filter(\.isAboutSomebody)
     }
 
     /// The same, without entries about reports unless `user` handles reports about `name`.
-    package func audit(about name: AccountName, for user: SignedInUser, limit: Int) async throws -> [AuditRecord] {
-        let records = try await audit(about: name, limit: limit)
+    package func entries(about name: AccountName, for user: SignedInUser, limit: Int) async throws -> [AuditRecord] {
+        let records = try await entries(about: name, limit: limit)
         return index.read { $0.handlesReports(about: name, user.account) }
             ? records : records.filter { !$0.isAboutReport }
     }
 
     /// Entries about a user and those of the user's own actions.
-    package func audit(of name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
+    package func entries(of name: AccountName, limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
         let own = try await records(AuditRecord.template(who: name), limit, before)
-        let about = try await audit(about: name, limit: limit, before: before).filter { $0.who != name }
+        let about = try await entries(about: name, limit: limit, before: before).filter { $0.who != name }
         return Array((own + about).sorted { $0.id > $1.id }.prefix(limit))
     }
 
@@ -76,7 +78,7 @@ extension BlogDatabase {
 
     /// The reason that a moderator gave for a suspension; empty if there is none.
     package func suspensionReason(of name: AccountName) async throws -> String {
-        for record in try await audit(about: name, limit: Limits.pageTuples) {
+        for record in try await entries(about: name, limit: Limits.pageTuples) {
             switch record.what {
             case "suspend": return record.detail
             // An operator suspended or restored the account. Operators give no reason.
@@ -94,7 +96,7 @@ extension BlogDatabase {
         var newest: [String: AuditRecord] = [:]
         // An operator's change replaces the reason, as above.
         for what in ["suspend", "account"] {
-            let found = try await readAll(AuditRecord.template(what: what), from: BlogSpaces.audit)
+            let found = try await database.readAll(AuditRecord.template(what: what), from: BlogSpaces.audit)
             for record in found.compactMap(AuditRecord.init) {
                 let key = AccountName(record.about).key
                 if newest[key].map({ $0.id < record.id }) ?? true { newest[key] = record }
@@ -102,6 +104,10 @@ extension BlogDatabase {
         }
         return newest.filter { $0.value.what == "suspend" && !$0.value.detail.isEmpty }.mapValues(\.detail)
     }
+}
+
+extension BlogService {
+    var auditLog: AuditLog { AuditLog(database: database) }
 }
 
 extension Transaction.Step {

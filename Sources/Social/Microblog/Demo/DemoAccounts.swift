@@ -50,7 +50,3 @@ package struct DemoAccounts: BlogService {
         return try await database.isSetUp(.linearizable) ? nil : found.tuple
     }
 }
-
-extension Microblog {
-    package var demoAccounts: DemoAccounts { DemoAccounts(database: database) }
-}

@@ -1,9 +1,17 @@
 import TupleSpace
 
-extension Microblog {
+/// Fills a demo with sample people and posts.
+package struct SampleService: BlogService {
+    let database: BlogDatabase
+    let demoAccounts: DemoAccounts
+    let pictures: PictureService
+    let timelines: TimelineService
+    let posts: PostService
+    let relationships: RelationshipService
+
     /// Writes the sample of a demo, unless it is there or there are real accounts. It completes a sample whose writing was interrupted.
     /// - Returns: the number of posts in the sample, or 0 if it wrote none.
-    package func writeSample() async throws -> Int {
+    package func write() async throws -> Int {
         let sample = try DemoSample()
         var users: [String: SignedInUser] = [:]
         for person in sample.people {
@@ -18,7 +26,7 @@ extension Microblog {
             .author: sample.threads.last.map { .string($0.user) }, .topic: .string("welcome"),
         ])
         guard try await database.server.count(welcome, in: BlogSpaces.posts).count == 0 else { return 0 }
-        return try await SampleWriter(microblog: self, users: users).write(sample)
+        return try await SampleWriter(service: self, users: users).write(sample)
     }
 }
 
@@ -26,14 +34,14 @@ extension Microblog {
 private struct SampleWriter {
     private static let pollSeconds = 7 * 86_400
 
-    let microblog: Microblog
+    let service: SampleService
     let users: [String: SignedInUser]
 
     /// - Returns: the number of posts.
     func write(_ sample: DemoSample) async throws -> Int {
         for person in sample.people {
             for other in person.follows {
-                try await microblog.relationships.relate(AccountName(other), .follow, true, as: user(person.user))
+                try await service.relationships.relate(AccountName(other), .follow, true, as: user(person.user))
             }
         }
         var count = 0
@@ -43,8 +51,8 @@ private struct SampleWriter {
 
     /// Writes a post and its replies, and returns their number.
     private func write(_ post: DemoSample.Post, replyingTo parent: TupleID?) async throws -> Int {
-        let id = try await microblog.posts.post(draft(of: post, replyingTo: parent), as: user(post.user))
-        for name in post.likes ?? [] { try await microblog.posts.mark(id, .favourite, true, as: user(name)) }
+        let id = try await service.posts.post(draft(of: post, replyingTo: parent), as: user(post.user))
+        for name in post.likes ?? [] { try await service.posts.mark(id, .favourite, true, as: user(name)) }
         for (choice, option) in (post.poll ?? []).enumerated() {
             for name in option.voters { try await vote(choice, in: id, as: user(name)) }
         }
@@ -57,26 +65,26 @@ private struct SampleWriter {
         let author = try user(post.user)
         var draft = Draft(message: post.message, answers: parent)
         // The account's time is the same in every attempt, so a second attempt imports no post twice.
-        draft.written = post.minutesAgo.map { microblog.clock.time(of: author.account.id) - $0 * 60_000 }
+        draft.written = post.minutesAgo.map { service.clock.time(of: author.account.id) - $0 * 60_000 }
         draft.details.language = post.language ?? "en"
         if let picture = post.picture {
-            let file = try microblog.pictures.uploads.file(of: DemoSample.file(picture.file))
+            let file = try service.pictures.uploads.file(of: DemoSample.file(picture.file))
             draft.details.images = [
-                try await microblog.pictures.upload(file, description: picture.description, as: author)
+                try await service.pictures.upload(file, description: picture.description, as: author)
             ]
         }
         if let poll = post.poll {
             draft.details.poll = try Poll(
-                options: poll.map(\.option), lasting: Self.pollSeconds, from: microblog.clock.now)
+                options: poll.map(\.option), lasting: Self.pollSeconds, from: service.clock.now)
         }
         return draft
     }
 
     private func vote(_ choice: Int, in id: TupleID, as voter: SignedInUser) async throws {
         // An interrupted attempt may have voted already.
-        let poll = try await microblog.timelines.status(id, for: .member(voter.name)).original.post.poll
-        guard let poll, poll.isOpenToReader, !poll.isOver(at: microblog.clock.now) else { return }
-        _ = try await microblog.posts.vote([choice], in: id, as: voter)
+        let poll = try await service.timelines.status(id, for: .member(voter.name)).original.post.poll
+        guard let poll, poll.isOpenToReader, !poll.isOver(at: service.clock.now) else { return }
+        _ = try await service.posts.vote([choice], in: id, as: voter)
     }
 
     private func user(_ name: String) throws -> SignedInUser {

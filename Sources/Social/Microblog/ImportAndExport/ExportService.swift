@@ -1,7 +1,34 @@
 import Federation
 import TupleSpace
 
-extension Microblog {
+/// Collects everything that one account has written and saved, within a limit on memory.
+package final class ExportService: BlogService {
+    let database: BlogDatabase
+    package let pictures: PictureService
+    let timelines: TimelineService
+    let relationships: RelationshipService
+    let accounts: AccountService
+    package let federation: FederationService
+    package let outbox: OutboxService
+    let mailboxes: MailboxService
+    let memory: ExportMemory
+
+    init(
+        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, relationships: RelationshipService, accounts: AccountService, federation: FederationService, outbox: OutboxService, mailboxes: MailboxService, memory: ExportMemory
+    ) {
+        self.database = database
+        self.pictures = pictures
+        self.timelines = timelines
+        self.relationships = relationships
+        self.accounts = accounts
+        self.federation = federation
+        self.outbox = outbox
+        self.mailboxes = mailboxes
+        self.memory = memory
+    }
+
+    package var clock: ClusterClock { database.clock }
+
     /// Exports everything that the user has written and saved here.
     package func export(of user: SignedInUser) async throws -> AccountExport {
         try await database.check(user)
@@ -10,7 +37,7 @@ extension Microblog {
 
     /// The same for an admin or operator. The caller has to check the rights, and log this.
     package func export(of user: Account) async throws -> AccountExport {
-        try await RequestScope.awaitTurn(at: exports.turns)
+        try await RequestScope.awaitTurn(at: memory.turns)
         var export = AccountExport()
         export.profile = user.profile
         let descriptions = pictures.descriptions(ofProfile: user)
@@ -20,7 +47,7 @@ extension Microblog {
         var bytes = 0
         export.posts = try await ownPosts(of: user.name, counting: &bytes)
         export.personal = personalExport(of: user.name)
-        export.email = try await mail.addresses.confirmed(of: user.name)?.address
+        export.email = try await mailboxes.confirmed(of: user.name)?.address
         export.personal.decisions = try await database.decisions(about: user.name)
         index.read { state in
             guard let person = state.person(user.name) else { return }
@@ -69,8 +96,31 @@ extension Microblog {
         }
         for text in export.personal.notes.map(\.text) + export.scheduled.map(\.message) {
             bytes += ResponseLimits.renderedBytes(of: text)
-            try exports.check(bytes: bytes)
+            try memory.check(bytes: bytes)
         }
+        return export
+    }
+
+    func personalExport(of name: AccountName) -> PersonalExport {
+        var export = PersonalExport()
+        let personal = index.read { $0.personal[name] }
+        export.lists = relationships.lists(of: name).map { list in
+            let people = (personal?.members[list.id.rawValue] ?? [:]).keys.sorted()
+            return .init(title: list.title, replies: list.replies, isExclusive: list.isExclusive, people: people)
+        }
+        export.filters = timelines.filters(of: name).map(PersonalExport.Filter.init)
+        export.notes = (personal?.notes ?? [:]).keys.sorted().map {
+            .init(user: $0, text: relationships.note(of: name, on: $0))
+        }
+        export.pins = (personal?.pins ?? [:]).sorted { $0.value < $1.value }.map {
+            .init(id: String($0.key), user: name)
+        }
+        export.featuredTopics = accounts.featuredTopics(of: name, for: .member(name)).map(\.name)
+        export.endorsed = (personal?.endorsed ?? [:]).keys.sorted()
+        export.blockedHosts = relationships.hosts(blockedBy: name).sorted()
+        export.collections = relationships.collections(of: name, for: .member(name)).map(PersonalExport.Collection.init)
+        export.preferences = accounts.preferences(of: name)
+        export.autoDeletion = AutoDeletionService(database: database).rule(of: name)
         return export
     }
 
@@ -86,7 +136,7 @@ extension Microblog {
                     // Writes need the index's lock, too, so it is taken for one post at a time.
                     let (exported, size) = index.read { self.exported(post, $0) }
                     bytes += size
-                    try exports.check(bytes: bytes)
+                    try memory.check(bytes: bytes)
                     posts.append((post.id, exported))
                 }
             }

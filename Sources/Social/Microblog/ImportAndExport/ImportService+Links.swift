@@ -3,7 +3,7 @@ import Localization
 import TupleSpace
 
 /// Links imported posts to the posts that they reply to or quote.
-extension Microblog {
+extension ImportService {
     /// The draft of a post, without its links.
     func draft(_ post: AccountExport.Post) -> Draft {
         var draft = Draft(message: post.message, topic: post.topic, answers: nil)

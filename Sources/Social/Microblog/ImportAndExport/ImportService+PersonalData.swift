@@ -1,31 +1,8 @@
 import Localization
 import TupleSpace
 
-/// Exports and imports lists, filters, notes and other things that users arrange for themselves.
-extension Microblog {
-    func personalExport(of name: AccountName) -> PersonalExport {
-        var export = PersonalExport()
-        let personal = index.read { $0.personal[name] }
-        export.lists = relationships.lists(of: name).map { list in
-            let people = (personal?.members[list.id.rawValue] ?? [:]).keys.sorted()
-            return .init(title: list.title, replies: list.replies, isExclusive: list.isExclusive, people: people)
-        }
-        export.filters = timelines.filters(of: name).map(PersonalExport.Filter.init)
-        export.notes = (personal?.notes ?? [:]).keys.sorted().map {
-            .init(user: $0, text: relationships.note(of: name, on: $0))
-        }
-        export.pins = (personal?.pins ?? [:]).sorted { $0.value < $1.value }.map {
-            .init(id: String($0.key), user: name)
-        }
-        export.featuredTopics = accounts.featuredTopics(of: name, for: .member(name)).map(\.name)
-        export.endorsed = (personal?.endorsed ?? [:]).keys.sorted()
-        export.blockedHosts = relationships.hosts(blockedBy: name).sorted()
-        export.collections = relationships.collections(of: name, for: .member(name)).map(PersonalExport.Collection.init)
-        export.preferences = accounts.preferences(of: name)
-        export.autoDeletion = autoDeletion.rule(of: name)
-        return export
-    }
-
+/// Imports lists, filters, notes and other things that users arrange for themselves.
+extension ImportService {
     /// Adds the entries that are missing here. Existing ones stay unchanged.
     /// - Parameters:
     ///   - ids: the ids of posts that are here, by their ids in the file.
@@ -35,7 +12,7 @@ extension Microblog {
         with new: PersonalExport, _ ids: [String: TupleID], as user: SignedInUser,
         _ attempt: (_ what: Phrase, _ body: () async throws -> Void) async throws -> Void
     ) async throws -> SkippedItems {
-        let known = personalExport(of: user.name)
+        let known = exports.personalExport(of: user.name)
         var leftOut = SkippedItems()
         for list in new.lists where !known.lists.contains(list) {
             try await attempt("Lists") {

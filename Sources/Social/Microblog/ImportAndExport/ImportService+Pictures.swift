@@ -13,7 +13,7 @@ package protocol ImportedPictures: Sendable {
     func picture(_ path: String) throws(BlogError) -> TemporaryFile
 }
 
-extension Microblog {
+extension ImportService {
     /// Adds pictures to an old post as if the user had uploaded them. If a picture cannot be read, its description is added to the text.
     func add(
         _ pictures: [AccountExport.Picture], of archive: (any ImportedPictures)?, to draft: Draft, as user: SignedInUser
@@ -44,7 +44,7 @@ extension Microblog {
     ) async throws -> AttachedPicture {
         let description = String(description.prefix(BlogLimits.pictureDescriptionLength))
         func upload() async throws -> AttachedPicture {
-            try await importTurns.run {
+            try await pictureTurns.run {
                 try await self.pictures.upload(archive.picture(path), for: use, description: description, as: user)
             }
         }

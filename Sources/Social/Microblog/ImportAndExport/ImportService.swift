@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import Semaphores
 import TupleSpace
 
 package struct AccountImport: Equatable, Sendable {
@@ -12,7 +13,37 @@ package struct AccountImport: Equatable, Sendable {
     package var leftOut = SkippedItems()
 }
 
-extension Microblog {
+/// Adds exported data to an account. It acts through the other services, so their rules and limits apply.
+package final class ImportService: BlogService {
+    let database: BlogDatabase
+    package let pictures: PictureService
+    let timelines: TimelineService
+    let posts: PostService
+    let relationships: RelationshipService
+    let accounts: AccountService
+    package let federation: FederationService
+    let site: SiteService
+    let exports: ExportService
+    /// Account archives during their upload, at most one per person.
+    package let uploads: UploadSpace
+    let pictureTurns: FairSemaphore
+
+    init(
+        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, posts: PostService, relationships: RelationshipService, accounts: AccountService, federation: FederationService, site: SiteService, exports: ExportService, uploads: UploadSpace, pictureTurns: FairSemaphore
+    ) {
+        self.database = database
+        self.pictures = pictures
+        self.timelines = timelines
+        self.posts = posts
+        self.relationships = relationships
+        self.accounts = accounts
+        self.federation = federation
+        self.site = site
+        self.exports = exports
+        self.uploads = uploads
+        self.pictureTurns = pictureTurns
+    }
+
     /// The number of entries that are written at the same time, because each one waits for a round trip in the cluster.
     private static let writtenAtOnce = 16
 
@@ -30,9 +61,9 @@ extension Microblog {
         _ export: AccountExport, from archive: (any ImportedPictures)?, as user: SignedInUser,
         progress: @Sendable (Int, Int) -> Void
     ) async throws -> AccountImport {
-        try exports.beginImport(by: user.name)
-        defer { exports.endImport(by: user.name) }
-        var (export, known) = (export, try await self.export(of: user))
+        try exports.memory.beginImport(by: user.name)
+        defer { exports.memory.endImport(by: user.name) }
+        var (export, known) = (export, try await exports.export(of: user))
         if let site = export.site, federation.ownAddress?.owns(site) != true {
             // A local user with the same name is somebody else.
             export.mapNames { $0.isRemote ? $0 : AccountName("\($0.plain)@\(site)") }
@@ -79,7 +110,7 @@ extension Microblog {
                 plan.ids[name] = id
             }
         }
-        try await oldLinks.record(export, plan.ids, of: user)
+        try await OldLinks(database: database).record(export, plan.ids, of: user)
         for post in export.scheduled {
             let outcome = try await attempt("Scheduled posts") {
                 try await schedule(post, plan.ids, of: known, from: archive, as: user)

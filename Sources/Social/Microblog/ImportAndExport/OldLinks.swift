@@ -107,7 +107,3 @@ package struct OldLinks: BlogService {
     }
 
 }
-
-extension Microblog {
-    package var oldLinks: OldLinks { OldLinks(database: database) }
-}

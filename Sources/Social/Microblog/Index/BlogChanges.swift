@@ -15,7 +15,7 @@ package enum BlogChange: Sendable {
     /// An announcement was published, edited or removed.
     case announcement(TupleID)
     /// A user has a new notification. Whether the user wants to see it is checked later: see `NotificationService.notices(causedBy:)`.
-    case notified(AccountName, BlogIndex.Notification)
+    case notified(AccountName, BlogNotification)
     /// A user reported something, or a moderator resolved a report.
     case reported
 }

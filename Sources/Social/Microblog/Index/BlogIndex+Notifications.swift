@@ -5,7 +5,7 @@ import TupleSpace
 extension BlogIndex.State {
     /// Adds a notification, unless it is there already. Users are not notified of their own actions, except of ended polls, federation and moderation. They are not
     /// notified of anything older than their account either: the name may have belonged to somebody else.
-    mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification) {
+    mutating func notify(_ name: AccountName, _ notification: BlogNotification) {
         guard let account = accounts[name.key], account.name == name, account.id.rawValue < notification.id,
             notification.from != name
                 || notification.kind.traits.contains(.mayBeOwn)
@@ -22,13 +22,13 @@ extension BlogIndex.State {
         return isFirst
     }
 
-    private mutating func item(_ notification: BlogIndex.Notification) -> NotificationList.Item {
+    private mutating func item(_ notification: BlogNotification) -> NotificationList.Item {
         .init(
             id: notification.id, kind: notification.kind, from: Int32(number(of: notification.from)),
             post: notification.post, pollEnd: notification.pollEnd)
     }
 
-    func notification(_ item: NotificationList.Item) -> BlogIndex.Notification {
+    func notification(_ item: NotificationList.Item) -> BlogNotification {
         .init(
             id: item.id, kind: item.kind, from: people[Int(item.from)].name, post: item.post, pollEnd: item.pollEnd)
     }
@@ -123,8 +123,8 @@ extension BlogIndex.State {
 
     /// A page of notifications, newest first.
     func notifications(
-        of reader: Reader, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
-    ) -> [BlogIndex.Notification] {
+        of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
+    ) -> [BlogNotification] {
         let range = (above: page.minID ?? page.sinceID ?? 0, below: page.maxID ?? .max)
         let wanted = notifications(of: reader, only: selection, above: range.above, below: range.below)
         return page.minID != nil ? wanted.prefix(page.limit).reversed() : wanted.suffix(page.limit).reversed()
@@ -132,9 +132,9 @@ extension BlogIndex.State {
 
     /// All notifications, oldest first. Each one is checked only when the caller reads it.
     func notifications(
-        of reader: Reader, only selection: BlogIndex.NotificationSelection = .init(), above: UInt64 = 0,
+        of reader: Reader, only selection: NotificationSelection = .init(), above: UInt64 = 0,
         below: UInt64 = .max
-    ) -> some BidirectionalCollection<BlogIndex.Notification> {
+    ) -> some BidirectionalCollection<BlogNotification> {
         let person = person(reader.name) ?? BlogIndex.Person(name: reader.name)
         let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
         let first = above < .max ? person.notifications.position(of: above + 1) : person.notifications.count
@@ -143,8 +143,8 @@ extension BlogIndex.State {
     }
 
     private func isNotified(
-        to person: BlogIndex.Person, _ selection: BlogIndex.NotificationSelection, hearsOfReports: Bool
-    ) -> (BlogIndex.Notification) -> Bool {
+        to person: BlogIndex.Person, _ selection: NotificationSelection, hearsOfReports: Bool
+    ) -> (BlogNotification) -> Bool {
         let isSeen = isSeen(by: .member(person.name))
         let (canRead, isSilenced) = (canRead(.member(person.name)), isSilenced(for: person))
         let account = author(person.name)
@@ -178,7 +178,7 @@ extension BlogIndex.State {
     }
 
     /// Whether the current posts confirm the notification. For example, a favourite must be of the reader's own post.
-    private func isConfirmed(_ notification: BlogIndex.Notification, of post: UInt64, to person: BlogIndex.Person)
+    private func isConfirmed(_ notification: BlogNotification, of post: UInt64, to person: BlogIndex.Person)
         -> Bool
     {
         let author = author(ofPost: post)
@@ -209,7 +209,7 @@ extension BlogIndex.State {
     /// Whether the reader's own post quotes the post that was edited. If the reader also boosted that post, or is mentioned by the edit, another
     /// notification says so.
     private func isConfirmed(
-        _ notification: BlogIndex.Notification, ofQuoteIn post: UInt64, to person: BlogIndex.Person
+        _ notification: BlogNotification, ofQuoteIn post: UInt64, to person: BlogIndex.Person
     ) -> Bool {
         guard author(ofPost: post) == person.name, let quoted = quoted(by: post),
             author(ofPost: quoted) == notification.from,
@@ -223,7 +223,7 @@ extension BlogIndex.State {
     private func isLatest(edit: UInt64, of post: UInt64) -> Bool { claims(of: post)?.edited == edit }
 }
 
-extension BlogIndex.Notification {
+extension BlogNotification {
     fileprivate func isMention(in post: UInt64) -> Bool { self.post == post && kind == .mention }
 }
 

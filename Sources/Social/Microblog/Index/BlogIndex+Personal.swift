@@ -219,7 +219,7 @@ extension BlogIndex.State {
 
 extension BlogIndex.State {
     /// Returns a test whether the user muted the sender of a notification, or its thread.
-    func isSilenced(for person: BlogIndex.Person) -> (BlogIndex.Notification) -> Bool {
+    func isSilenced(for person: BlogIndex.Person) -> (BlogNotification) -> Bool {
         let personal = personal[person.name]
         return { notification in
             if person.muted[notification.from] != nil,

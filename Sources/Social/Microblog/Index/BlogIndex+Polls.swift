@@ -95,7 +95,7 @@ extension BlogIndex.State {
         guard let author = author(ofPost: post), let poll = details(of: post)?.poll, poll.end == end else { return }
         // The notification needs an id of its own. The ids of tuples from the same millisecond are lower.
         let id = clock.firstID(at: end).rawValue | 0x8000 | (post >> 16 ^ post) & 0x7fff
-        let notification = BlogIndex.Notification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
+        let notification = BlogNotification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.
         let voters = (polls.votes[post] ?? [:]).values.filter(isGiven(in: poll, of: post)).map(\.by)
         for name in [author] + voters { notify(name, notification) }

@@ -71,7 +71,7 @@ package final class BlogIndex: Sendable {
         let ledger = RetentionLedger()
         let searchBacklog = SearchBacklog()
         /// The notifications that the current event causes; nil while the index is being built.
-        var notified: [(name: AccountName, notification: Notification)]?
+        var notified: [(name: AccountName, notification: BlogNotification)]?
         /// The gathered work, each piece with its turn; nil while it is done at once.
         var fanOut: [FanOut: Int]?
         var leftOut: LeftOutRecords?

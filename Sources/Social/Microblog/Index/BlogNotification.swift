@@ -1,64 +1,61 @@
 import TupleSpace
 
-extension BlogIndex {
-    package struct Notification: Equatable, Sendable {
+package struct BlogNotification: Equatable, Sendable {
+    /// The id of the tuple that caused the notification.
+    package var id: UInt64
+    package var kind: NotificationKind
+    package var from: AccountName
+    package var post: UInt64?
+    /// The end of the poll, in milliseconds since 1970; nil for other kinds.
+    var pollEnd: UInt64?
 
-        /// The id of the tuple that caused the notification.
-        package var id: UInt64
-        package var kind: NotificationKind
-        package var from: AccountName
-        package var post: UInt64?
-        /// The end of the poll, in milliseconds since 1970; nil for other kinds.
-        var pollEnd: UInt64?
+    /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
+    /// index has both the edit and the new text. So the post's id counts.
+    package var sharedID: UInt64 { kind == .mention ? post ?? id : id }
 
-        /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
-        /// index has both the edit and the new text. So the post's id counts.
-        package var sharedID: UInt64 { kind == .mention ? post ?? id : id }
-
-        /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
-        /// - Parameter kinds: the kinds to group.
-        package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
-            guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
-            return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(TupleID(id).milliseconds / BlogIndex.State.day)"
-        }
+    /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
+    /// - Parameter kinds: the kinds to group.
+    package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
+        guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
+        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(TupleID(id).milliseconds / BlogIndex.State.day)"
     }
+}
 
-    /// Notifications with the same key, newest first.
-    package struct NotificationGroup: Equatable, Sendable {
-        package var key: String
-        package var members: [Notification]
+/// Notifications with the same key, newest first.
+package struct NotificationGroup: Equatable, Sendable {
+    package var key: String
+    package var members: [BlogNotification]
 
-        /// A page of groups, the one with the newest notification first.
-        /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
-        ///   group does not fit.
-        static func page(
-            _ notifications: some Sequence<Notification>, limit: Int, together kinds: Set<NotificationKind>
-        ) -> [NotificationGroup] {
-            var groups: [NotificationGroup] = []
-            var places: [String: Int] = [:]
-            for notification in notifications {
-                let key = notification.groupKey(together: kinds)
-                if let index = places[key] {
-                    groups[index].members.append(notification)
-                } else {
-                    guard groups.count < limit else { break }
-                    places[key] = groups.count
-                    groups.append(NotificationGroup(key: key, members: [notification]))
-                }
+    /// A page of groups, the one with the newest notification first.
+    /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
+    ///   group does not fit.
+    static func page(
+        _ notifications: some Sequence<BlogNotification>, limit: Int, together kinds: Set<NotificationKind>
+    ) -> [NotificationGroup] {
+        var groups: [NotificationGroup] = []
+        var places: [String: Int] = [:]
+        for notification in notifications {
+            let key = notification.groupKey(together: kinds)
+            if let index = places[key] {
+                groups[index].members.append(notification)
+            } else {
+                guard groups.count < limit else { break }
+                places[key] = groups.count
+                groups.append(NotificationGroup(key: key, members: [notification]))
             }
-            for index in groups.indices { groups[index].members.sort { $0.id > $1.id } }
-            return groups.sorted { $0.members[0].id > $1.members[0].id }
         }
+        for index in groups.indices { groups[index].members.sort { $0.id > $1.id } }
+        return groups.sorted { $0.members[0].id > $1.members[0].id }
     }
+}
 
-    /// The notifications that a user wants to see.
-    package struct NotificationSelection: Sendable {
-        package var kinds = Set(NotificationKind.allCases)
-        /// The user who must have caused the notifications; nil: anybody.
-        package var from: AccountName?
-        /// Whether to include notifications that the `NotificationPolicy` filters.
-        package var includingFiltered = false
+/// The notifications that a user wants to see.
+package struct NotificationSelection: Sendable {
+    package var kinds = Set(NotificationKind.allCases)
+    /// The user who must have caused the notifications; nil: anybody.
+    package var from: AccountName?
+    /// Whether to include notifications that the `NotificationPolicy` filters.
+    package var includingFiltered = false
 
-        package init() {}
-    }
+    package init() {}
 }

@@ -187,7 +187,7 @@ extension BlogIndex.State {
         notify(other, .init(id: now, kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
     }
 
-    private mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification, isNews: Bool) {
+    private mutating func notify(_ name: AccountName, _ notification: BlogNotification, isNews: Bool) {
         notify(name, notification)
         if !isNews { notified?.removeAll { $0.name == name && $0.notification == notification } }
     }

@@ -7,7 +7,7 @@ import TupleSpace
 struct NotificationList: RandomAccessCollection, Sendable {
     typealias Kind = NotificationKind
 
-    /// `BlogIndex.Notification` with a number instead of the name.
+    /// `BlogNotification` with a number instead of the name.
     struct Item: Sendable {
         var id: UInt64
         var kind: Kind

@@ -21,7 +21,7 @@ package struct MissedMails: BlogService {
     }
 
     private func announce(to mailbox: Mailbox, olderThan time: UInt64) async throws {
-        var selection = BlogIndex.NotificationSelection()
+        var selection = NotificationSelection()
         selection.kinds = [.mention]
         let unread: [UInt64] = index.read { state in
             guard state.accounts[mailbox.name.key]?.standing == .active else { return [] }

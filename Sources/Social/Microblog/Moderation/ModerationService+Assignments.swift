@@ -64,7 +64,7 @@ extension ModerationService {
     /// The log entry about the resolution of a report, which tells who resolved it, and when.
     package func resolution(of report: Report) async throws -> AuditRecord? {
         guard let resolved = report.resolved else { return nil }
-        return try await database.audit(about: report.name, limit: Limits.pageTuples).last {
+        return try await auditLog.entries(about: report.name, limit: Limits.pageTuples).last {
             $0.what == "resolve" && $0.id > resolved
         }
     }

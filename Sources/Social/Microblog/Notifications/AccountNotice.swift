@@ -119,7 +119,7 @@ extension BlogIndex.State {
 
 extension NotificationService {
     /// The content of a notification that an `AccountNotice` caused; nil for other kinds.
-    package func accountNotice(_ notification: BlogIndex.Notification) -> AccountNotice? {
+    package func accountNotice(_ notification: BlogNotification) -> AccountNotice? {
         guard [.severed, .undelivered, .accountNotice].contains(notification.kind),
             case .record(let record)? = index.read({ $0.facts[notification.id] })
         else { return nil }

@@ -89,7 +89,7 @@ extension BlogIndex.State {
     private static let newAccount: UInt64 = 30 * day
 
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
-    func action(on notification: BlogIndex.Notification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
+    func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
         let policy = person.attention.policies.policy(for: notification.id)
         let isLimited = person.following[notification.from] == nil && self.isLimited(notification.from)
         guard !policy.actions.isEmpty || isLimited,

@@ -5,7 +5,7 @@ import TupleSpace
 package struct NotificationRequest: Sendable {
     package var account: Account
     /// The newest first.
-    package var notifications: [BlogIndex.Notification]
+    package var notifications: [BlogNotification]
     package var lastStatus: Status?
 }
 
@@ -58,11 +58,11 @@ extension NotificationService {
 
 extension BlogIndex.State {
     /// The oldest first.
-    fileprivate func filteredNotifications(of name: AccountName) -> [BlogIndex.Notification] {
+    fileprivate func filteredNotifications(of name: AccountName) -> [BlogNotification] {
         guard let person = person(name), !person.attention.policies.isDefault || hasLimits else {
             return []
         }
-        var selection = BlogIndex.NotificationSelection()
+        var selection = NotificationSelection()
         selection.includingFiltered = true
         return notifications(of: .member(name), only: selection).filter {
             action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? 0

@@ -2,11 +2,11 @@ import TupleSpace
 
 extension NotificationService {
     package func notifications(
-        of user: SignedInUser, only selection: BlogIndex.NotificationSelection = .init(), _ page: StatusPage
+        of user: SignedInUser, only selection: NotificationSelection = .init(), _ page: StatusPage
     ) async throws -> [ShownNotification] { try await notifications(of: user.reader, only: selection, page) }
 
     private func notifications(
-        of reader: Reader, only selection: BlogIndex.NotificationSelection, _ page: StatusPage
+        of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
     ) async throws -> [ShownNotification] {
         var (page, notices) = (page, [ShownNotification]())
         let limit = page.limit
@@ -23,14 +23,14 @@ extension NotificationService {
         return Array(page.minID == nil ? notices.prefix(limit) : notices.suffix(limit))
     }
 
-    private func notices(_ found: [BlogIndex.Notification], for name: AccountName) async throws -> [ShownNotification] {
+    private func notices(_ found: [BlogNotification], for name: AccountName) async throws -> [ShownNotification] {
         let (posts, reports) = (try await posts(of: found, for: name), try await reports(of: found))
         return index.read { state in found.compactMap { Self.notice($0, posts, reports, state) } }
     }
 
     /// Returns nil if the post or report was just deleted, or a filter hides it.
     private static func notice(
-        _ notification: BlogIndex.Notification, _ posts: [UInt64: Status], _ reports: [UInt64: Report],
+        _ notification: BlogNotification, _ posts: [UInt64: Status], _ reports: [UInt64: Report],
         _ state: BlogIndex.State
     ) -> ShownNotification? {
         let (status, report) = (notification.post.flatMap { posts[$0] }, reports[notification.id])
@@ -41,7 +41,7 @@ extension NotificationService {
     }
 
     /// Reads each post once, however many notifications are about it.
-    private func posts(of notifications: [BlogIndex.Notification], for name: AccountName) async throws -> [UInt64:
+    private func posts(of notifications: [BlogNotification], for name: AccountName) async throws -> [UInt64:
         Status]
     {
         let ids = Set(notifications.compactMap(\.post)).map(TupleID.init)
@@ -49,7 +49,7 @@ extension NotificationService {
         return Dictionary(posts.map { ($0.id.rawValue, $0) }) { first, _ in first }
     }
 
-    private func reports(of notifications: [BlogIndex.Notification]) async throws -> [UInt64: Report] {
+    private func reports(of notifications: [BlogNotification]) async throws -> [UInt64: Report] {
         var reports: [UInt64: Report] = [:]
         for notification in notifications where notification.kind == .report {
             reports[notification.id] = try await moderation.report(TupleID(notification.id))
@@ -78,7 +78,7 @@ extension NotificationService {
     /// - Parameter kinds: the kinds that are grouped. Any other notification is alone in its group.
     /// - Returns: also the ids at which the pages before and after this one begin.
     package func notificationGroups(
-        of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
+        of user: SignedInUser, only selection: NotificationSelection,
         together kinds: Set<NotificationKind>, _ page: StatusPage
     ) async throws -> (groups: [ShownNotificationGroup], oldest: UInt64?, newest: UInt64?) {
         let (groups, counts) = index.read { state in
@@ -86,8 +86,8 @@ extension NotificationService {
             let wanted = state.notifications(of: user.reader, only: selection, above: above, below: below)
             let groups =
                 page.minID != nil
-                ? BlogIndex.NotificationGroup.page(wanted, limit: page.limit, together: kinds)
-                : BlogIndex.NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
+                ? NotificationGroup.page(wanted, limit: page.limit, together: kinds)
+                : NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
             var counts: [String: Int] = [:]
             for notification in state.notifications(of: user.reader, only: selection) {
                 counts[notification.groupKey(together: kinds), default: 0] += 1
@@ -109,7 +109,7 @@ extension NotificationService {
     package func notificationGroup(_ key: String, of user: SignedInUser) async throws -> ShownNotificationGroup? {
         let members = members(of: key, of: user)
         guard !members.isEmpty else { return nil }
-        let group = BlogIndex.NotificationGroup(key: key, members: members)
+        let group = NotificationGroup(key: key, members: members)
         return try await notices([group], [key: members.count], for: user.name).first
     }
 
@@ -119,8 +119,8 @@ extension NotificationService {
         return index.read { $0.accounts(who: members) }
     }
 
-    private func members(of key: String, of user: SignedInUser) -> [BlogIndex.Notification] {
-        var selection = BlogIndex.NotificationSelection()
+    private func members(of key: String, of user: SignedInUser) -> [BlogNotification] {
+        var selection = NotificationSelection()
         selection.includingFiltered = true
         return index.read { state in
             state.notifications(of: user.reader, only: selection).filter {
@@ -130,7 +130,7 @@ extension NotificationService {
     }
 
     private func notices(
-        _ groups: [BlogIndex.NotificationGroup], _ counts: [String: Int], for name: AccountName
+        _ groups: [NotificationGroup], _ counts: [String: Int], for name: AccountName
     ) async throws -> [ShownNotificationGroup] {
         let latest = groups.map { $0.members[0] }
         let (posts, reports) = (try await posts(of: latest, for: name), try await reports(of: latest))
@@ -165,7 +165,7 @@ extension NotificationService {
     /// The number of notifications since the user last looked on any device, up to a limit. It includes those that filters hide.
     /// - Parameter kinds: the kinds of which a group counts as one; nil to count each notification.
     package func unreadNotifications(
-        of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
+        of user: SignedInUser, only selection: NotificationSelection,
         together kinds: Set<NotificationKind>? = nil, upTo limit: Int
     ) -> Int {
         index.read { state in
@@ -177,7 +177,7 @@ extension NotificationService {
 
     /// The same without notifications that filters hide. This has to read the posts.
     package func shownUnreadNotifications(
-        of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
+        of user: SignedInUser, only selection: NotificationSelection,
         together kinds: Set<NotificationKind>? = nil, upTo limit: Int
     ) async throws -> Int {
         guard
@@ -222,8 +222,8 @@ extension NotificationService {
 extension BlogIndex.State {
     /// The notifications since the user last looked, without mentions that the user has read in their conversation.
     func unread(
-        of reader: Reader, only selection: BlogIndex.NotificationSelection
-    ) -> some BidirectionalCollection<BlogIndex.Notification> {
+        of reader: Reader, only selection: NotificationSelection
+    ) -> some BidirectionalCollection<BlogNotification> {
         let last = person(reader.name)?.attention.markers[.notifications]?.lastRead ?? 0
         let read = unreadState(for: reader.name).read
         return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
@@ -232,7 +232,7 @@ extension BlogIndex.State {
     }
 
     /// The people who caused the notifications, in the same order, without duplicates.
-    fileprivate func accounts(who notifications: [BlogIndex.Notification]) -> [Account] {
+    fileprivate func accounts(who notifications: [BlogNotification]) -> [Account] {
         var names: Set<AccountName> = []
         return notifications.filter { names.insert($0.from).inserted }.map { author($0.from) }
     }

@@ -76,7 +76,7 @@ extension NotificationService {
 
     /// Recent notifications that may still have to be sent, for users with a push subscription. Like `BlogChange.notified`, it includes those that
     /// the user does not want, so that the caller can record that they are not to be sent.
-    package func notificationsToPush(now: UInt64) -> [(name: AccountName, notification: BlogIndex.Notification)] {
+    package func notificationsToPush(now: UInt64) -> [(name: AccountName, notification: BlogNotification)] {
         let earliest = clock.firstID(at: now - min(now, Self.sentPushMilliseconds / 2)).rawValue
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
@@ -133,7 +133,7 @@ extension NotificationService {
     }
 
     /// The user's notification with this `sharedID`; nil if it is gone.
-    package func notification(_ sharedID: UInt64, of name: AccountName) -> BlogIndex.Notification? {
+    package func notification(_ sharedID: UInt64, of name: AccountName) -> BlogNotification? {
         index.read { state in
             let all = state.person(name)?.notifications
             return all?.lazy.map(state.notification).last { $0.sharedID == sharedID }

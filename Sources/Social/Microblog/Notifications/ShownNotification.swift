@@ -1,5 +1,5 @@
 package struct ShownNotification: Sendable {
-    package var notification: BlogIndex.Notification
+    package var notification: BlogNotification
     package var account: Account
     package var status: Status?
     package var report: Report?
@@ -7,7 +7,7 @@ package struct ShownNotification: Sendable {
 
 /// Notifications that are shown as one, because many people did the same thing within a day.
 package struct ShownNotificationGroup: Sendable {
-    package var group: BlogIndex.NotificationGroup
+    package var group: NotificationGroup
     /// The number of notifications in the whole group, not only on this page.
     package var count: Int
     /// The people who did it, the latest first.

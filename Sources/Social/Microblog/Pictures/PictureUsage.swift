@@ -30,16 +30,14 @@ extension AccountName {
     }
 }
 
-extension BlogIndex {
+extension PictureService {
     /// The number of bytes of all pictures, and of those of the user who has most.
-    package var pictureUsage: (all: Int, largest: Int) {
-        let usage = read { $0.media.usage }
+    package var totalUsage: (all: Int, largest: Int) {
+        let usage = index.read { $0.media.usage }
         let people = usage.filter { $0.key.isPerson }
         return (usage.values.reduce(0) { $0 + $1.bytes }, people.values.map(\.bytes).max() ?? 0)
     }
-}
 
-extension PictureService {
     /// The users with pictures, those with the most bytes first.
     package func pictureUsage() -> [(name: AccountName, usage: PictureUsage)] {
         Self.sorted(

@@ -36,7 +36,7 @@ extension RelationshipService {
     }
 
     /// The collection to which a notification says that the reader was added; nil for other notifications.
-    package func collection(of notification: BlogIndex.Notification, for reader: Reader?) -> ShownCollection? {
+    package func collection(of notification: BlogNotification, for reader: Reader?) -> ShownCollection? {
         guard notification.kind == .addedToCollection, let reader else { return nil }
         return index.read { state in
             state.collection(of: notification, for: reader.name).flatMap {
@@ -142,7 +142,7 @@ extension RelationshipService {
 
 extension BlogIndex.State {
     /// Nil if the collection no longer shows the user.
-    func collection(of notification: BlogIndex.Notification, for name: AccountName) -> PeopleCollection? {
+    func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
         guard case .record(let record)? = facts[notification.id], let id = record[.collection].id,
             let personal = personal[notification.from], personal.collected[id]?[name] == notification.id,
             canCollect(name, by: notification.from)

@@ -121,7 +121,7 @@ extension RestoreService {
             latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.ids.count) > limit ?? .max)
             latest.follows = index.read(\.carriedFollows)
         }
-        latest.reasons = try await database.suspensionReasons()
+        latest.reasons = try await auditLog.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()
         latest.decisions = index.read(\.moderation.decisions).values.sorted { $0.id < $1.id }.map(\.fields)

@@ -19,7 +19,7 @@ extension RestoreService {
     func repeatAccessEarly(of later: LatestState, restoredAt restored: UInt64) async throws {
         guard later.access != .open else { return }
         // If the backup is newer than the state, an admin may have opened the site in between.
-        let newest = try await database.audit(limit: 1, before: clock.firstID(at: restored)).first
+        let newest = try await auditLog.entries(limit: 1, before: clock.firstID(at: restored)).first
         if let newest, clock.time(of: newest.id) > later.time { return }
         // Closing changes the policies, and `renewPolicies` upgrades only unchanged ones.
         for (space, former) in BlogPolicies.former where try await admin.policy(of: space).policy == former { return }

@@ -168,7 +168,7 @@ package struct RestoreService: BlogService {
     /// A backup does not know its own time. Its last post or entry of the activity log comes closest.
     private func timeOfBackup(restoredAt restored: UInt64) async throws -> UInt64 {
         let end = clock.firstID(at: restored)
-        let entry = try await database.audit(limit: 1, before: end).first?.id.rawValue
+        let entry = try await auditLog.entries(limit: 1, before: end).first?.id.rawValue
         let post = index.read { $0.posts.places.newest(1, above: nil, below: end.rawValue).first?.id }
         return clock.time(of: TupleID(max(entry ?? 0, post ?? 0)))
     }

@@ -13,9 +13,18 @@ package struct SecretReplacement: Equatable, Sendable {
     package var replacesFederationKey = false
 }
 
-/// Replaces the site's secrets after somebody got a copy of its data.
+/// The secrets with which the site signs, and their replacement after somebody got a copy of its data.
 package struct SecretService: BlogService {
     let database: BlogDatabase
+
+    /// The first secret. It signs what gives nobody access, such as the ids of apps, so it is never replaced.
+    package func first() async throws -> [UInt8] { try await database.clusterSecret() }
+
+    /// The secret for everything that gives access.
+    package func current() async throws -> [UInt8] { try await database.currentSecret() }
+
+    /// The current secret, as far as this server knows it.
+    package var knownCurrent: [UInt8]? { database.knownCurrentSecret }
 
     /// Each step is safe to repeat, so an operator runs this again if it fails.
     package func replace(byOperator who: AccountName) async throws -> SecretReplacement {
@@ -73,8 +82,4 @@ extension BlogDatabase {
         }
         return count
     }
-}
-
-extension Microblog {
-    package var secrets: SecretService { SecretService(database: database) }
 }

@@ -105,6 +105,9 @@ extension SessionService {
         return NewSession(user: SignedInUser(account: account, session: record), secret: secret.text)
     }
 
+    /// The user whose session has a token with this digest, if this server knows of it. It never asks the cluster.
+    package func knownUser(by digest: TokenDigest) -> SignedInUser? { index.user(by: digest) }
+
     /// The user whose session has this secret, or nil if there is no such session.
     package func user(showing secret: String) async throws -> SignedInUser? {
         guard (16...256).contains(secret.utf8.count) else { return nil }

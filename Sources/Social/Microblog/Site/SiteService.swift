@@ -4,4 +4,10 @@ package struct SiteService: BlogService {
     let accounts: AccountService
     /// The server's data directory; nil in tests.
     let data: String?
+
+    /// Whether all servers are known to support a feature.
+    package func offers(_ feature: Feature) -> Bool { database.offers(feature) }
+
+    /// Whom people can ask about a decision: the site's contact, or else its first admins.
+    package var moderationContact: String { database.moderationContact }
 }

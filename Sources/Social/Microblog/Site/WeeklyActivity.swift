@@ -43,6 +43,11 @@ extension SiteService {
         }
     }
 
+    /// The public statistics. A closed site reports zeros.
+    package var publishedCounts: (accounts: Int, posts: Int, active: Int) {
+        AccessService(database: database).isClosed ? (0, 0, 0) : counts(now: clock.now)
+    }
+
     /// The numbers of accounts, of posts that everybody may read, and of people who posted within the last 30 days.
     package func counts(now: UInt64) -> (accounts: Int, posts: Int, active: Int) {
         let monthAgo = clock.firstID(at: now - min(now, 30 * BlogIndex.State.day)).rawValue

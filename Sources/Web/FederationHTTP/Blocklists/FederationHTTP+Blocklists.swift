@@ -8,7 +8,7 @@ extension FederationHTTP {
     /// Runs until the task is cancelled. Looking for work costs no message to another server.
     func refreshBlocklists() async {
         while (try? await Task.sleep(for: times.look)) != nil {
-            guard case .on(let site) = await state(), microblog.index.isServing else { continue }
+            guard case .on(let site) = await state(), microblog.view.isServing else { continue }
             await microblog.log.attempt(to: "refresh a blocklist") {
                 try await microblog.blocklists.refresh(at: microblog.clock.now) { await download($0, for: site) }
             }

@@ -242,7 +242,7 @@ extension FederationHTTP {
         try await checkSigner(context, at: site, isRequired: true)
         let name = try account(named: AccountName(context.parameter("user"))).name
         // The caller ends each follow that the list lacks.
-        try await microblog.database.catchUp(.linearizable)
+        try await microblog.view.catchUp(.linearizable)
         let ids = microblog.federation.followers(of: name, at: context.signingHost).sorted()
         return Self.response(
             OutgoingCollection.json(site.followersAtCaller(of: name.text), count: ids.count)

@@ -8,7 +8,7 @@ import TupleSpace
 extension RemoteResolver {
     /// Call this before the activity is applied, so that a removed follower is not notified of it.
     func synchronize(_ digest: FollowerDigest, of person: RemotePerson, at site: SiteAddress) async {
-        guard microblog.index.isServing else { return }
+        guard microblog.view.isServing else { return }
         let known = federation.localFollowers(of: person)
         guard !digest.matches(known.map { site.person($0.text) }) else { return }
         let work = background.begin("followers \(person.id) \(digest.field)", at: person.host, pause: .zero) { [self] in

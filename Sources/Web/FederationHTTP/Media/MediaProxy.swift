@@ -64,7 +64,7 @@ struct MediaProxy: Sendable {
     }
 
     private func picture(namedBy context: RequestContext) async throws -> ProxiedPicture? {
-        let secret = try await microblog.database.clusterSecret()
+        let secret = try await microblog.secrets.first()
         let (encoded, signature) = (context.parameter("url"), context.parameter("signature"))
         if let picture = ProxiedPicture(encoded, signature: signature, secret: secret) { return picture }
         guard let url = ProxiedPicture.formerURL(encoded, signature: signature, secret: secret) else { return nil }

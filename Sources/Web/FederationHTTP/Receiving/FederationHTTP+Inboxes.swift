@@ -70,9 +70,9 @@ extension FederationHTTP {
         if inboxRequest.isUncertain {
             // The follow or post that the activity refers to may have been written at another server a moment ago.
             let reached = await microblog.log.attempt(to: "apply an incoming activity") {
-                try await microblog.database.catchUp(.linearizable)
+                try await microblog.view.catchUp(.linearizable)
             }
-            guard reached != nil, microblog.index.isServing else { throw Self.later }
+            guard reached != nil, microblog.view.isServing else { throw Self.later }
             step = inboxRequest.begin(microblog.federation)
         }
         if let (digest, person) = inboxRequest.unappliedDigest {

@@ -32,7 +32,7 @@ extension FederationHTTP {
         await withDiscardingTaskGroup { group in
             // No event tells when a third instance is back.
             while (try? await Task.sleep(for: times.look)) != nil {
-                guard case .on(let site) = await state(), microblog.index.isServing else { continue }
+                guard case .on(let site) = await state(), microblog.view.isServing else { continue }
                 await microblog.log.attempt(to: "retry incoming activities") {
                     for activity in try await microblog.inbox.deferredActivities().filter(isDue).prefix(
                         Self.retriesAtOnce)

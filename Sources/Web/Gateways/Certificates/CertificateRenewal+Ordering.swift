@@ -15,7 +15,7 @@ extension CertificateRenewal {
     /// - Parameter shared: the certificate that the servers have shared so far.
     mutating func order(insteadOf shared: SharedCertificate?) async throws {
         // The index knows the former names of the site. A wrong clock would waste certificates.
-        guard microblog.index.view.isSettled, let now = microblog.clock.certainNow else { return }
+        guard microblog.view.state.isSettled, let now = microblog.clock.certainNow else { return }
         let known = try await microblog.site.orderAttempts(for: settings.name)
         guard known.mayTry(at: now, isPrompted: isNew) else { return try note(known.problem) }
         let claim = microblog.site.orderClaim(for: settings.name)

@@ -8,7 +8,7 @@ import WebBasics
 
 extension Entities {
     func account(_ account: Account) -> JSON {
-        let revision = microblog.index.revision
+        let revision = microblog.view.revision
         let written = cache.wholeAccounts.text(of: account, at: origin, revision: revision) {
             whole(account).writtenMembers
         }

@@ -30,7 +30,7 @@ extension Entities {
     }
 
     /// The member `collection`; no member for other kinds of notifications.
-    private func collection(of notification: BlogIndex.Notification) -> JSON {
+    private func collection(of notification: BlogNotification) -> JSON {
         microblog.relationships.collection(of: notification, for: reader).map { ["collection": collection($0)] } ?? [:]
     }
 

@@ -17,7 +17,7 @@ extension Entities {
             }
         // The entity has no members for the rules, the end and the contact, so its text includes them.
         let say = preferences(of: decision.name).language.flatMap { Languages.named($0) } ?? Languages.english
-        let contact = say("If you have questions, ask: \(microblog.database.moderationContact)")
+        let contact = say("If you have questions, ask: \(microblog.site.moderationContact)")
         let lines = [decision.text] + decision.terms.map { say($0) } + [contact]
         let appeal: JSON? = decision.appeal.map { ["text": .string($0.text), "state": .string($0.state.rawValue)] }
         let warning: JSON = [

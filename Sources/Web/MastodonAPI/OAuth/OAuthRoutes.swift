@@ -19,7 +19,7 @@ extension MastodonAPI {
                     .unprocessableContent, "no-accounts",
                     "Nobody has an account here yet. Open \(call.entities.origin) in a browser and make the first one.")
             }
-            let key = try await microblog.database.clusterSecret()
+            let key = try await microblog.secrets.first()
             let redirects = call.parameters.all("redirect_uris").flatMap {
                 $0.split(whereSeparator: \.isWhitespace).map(String.init)
             }
@@ -46,7 +46,7 @@ extension MastodonAPI {
             return call.respond([
                 "id": .string(session.id.description), "name": .string(session.application), "website": nil,
                 "scopes": .array(session.scopes.names.map { .string($0) }), "redirect_uri": "", "redirect_uris": [],
-                "vapid_key": .string(Self.pushKey(try await microblog.database.currentSecret())),
+                "vapid_key": .string(Self.pushKey(try await microblog.secrets.current())),
             ])
         }
         // These requests carry no token of an account.
@@ -99,8 +99,8 @@ extension MastodonAPI {
     }
 
     private func json(_ application: ClientApplication) async throws -> JSON {
-        let key = try await microblog.database.clusterSecret()
-        let pushKey = Self.pushKey(try await microblog.database.currentSecret())
+        let key = try await microblog.secrets.first()
+        let pushKey = Self.pushKey(try await microblog.secrets.current())
         return [
             "id": .string(String(application.id(key).suffix(12))), "name": .string(application.name),
             "website": .text(application.website.isEmpty ? nil : application.website),
@@ -135,7 +135,7 @@ extension MastodonAPI {
             id = PercentCoding.decode(halves[0]) ?? ""
             secret = PercentCoding.decode(halves[1]) ?? ""
         }
-        let key = try await microblog.database.clusterSecret()
+        let key = try await microblog.secrets.first()
         guard let application = ClientApplication(id: id, key) else {
             throw Self.refusal("invalid_client", "This server does not know the application", .unauthorized)
         }

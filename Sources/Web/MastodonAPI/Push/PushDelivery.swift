@@ -59,7 +59,7 @@ package final class PushDelivery: Sendable {
     /// Runs until the task is cancelled. Then it waits for the requests that have begun.
     package func run() async {
         await withDiscardingTaskGroup { group in
-            func push(_ notification: BlogIndex.Notification, to name: AccountName) {
+            func push(_ notification: BlogNotification, to name: AccountName) {
                 // Later subscriptions did not ask for this notification.
                 for (id, _) in notifications.pushSubscriptions(of: name) where id.rawValue < notification.id {
                     guard inFlight.withLock({ $0.begin(of: name) }) else { return }
@@ -73,8 +73,8 @@ package final class PushDelivery: Sendable {
             group.addTask { await PushTokens(microblog: self.microblog).maintain(every: self.times.turn) }
             while !Task.isCancelled {
                 // Until the index is complete, subscriptions and notifications may be missing. No event tells when it is, and a check costs little.
-                while !microblog.index.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let feed = microblog.changes()
+                while !microblog.view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+                let feed = microblog.view.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could send these.
                 for (name, notification) in notifications.notificationsToPush(now: microblog.clock.now) {
                     push(notification, to: name)
@@ -144,7 +144,7 @@ package final class PushDelivery: Sendable {
     /// The postponed notifications for which it is this server's turn.
     private func duePushes() async -> [PostponedPush] {
         // While the index is built anew, notifications may seem to be gone.
-        guard microblog.index.isServing else { return [] }
+        guard microblog.view.isServing else { return [] }
         let now = microblog.clock.now
         var due: [PostponedPush] = []
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {

@@ -6,7 +6,7 @@ import WebPush
 
 /// A notification on its way to one device.
 struct PushedNotification: Sendable {
-    var notification: BlogIndex.Notification
+    var notification: BlogNotification
     var user: AccountName
     var subscription: TupleID
 }
@@ -34,7 +34,7 @@ struct PushWriter: Sendable {
                 $0.id == push.subscription
             })?.subscription,
             let endpoint = OutgoingURL(subscription.endpoint),
-            let keys = microblog.database.knownCurrentSecret.flatMap(WebPush.init)
+            let keys = microblog.secrets.knownCurrent.flatMap(WebPush.init)
         else { return .notAskedFor }
         guard let notice = await notice(push.notification, for: name, subscription.policy) else { return .unwanted }
         if notice.report != nil, !microblog.notifications.hearsOfReports(subscription) { return .notAskedFor }
@@ -62,7 +62,7 @@ struct PushWriter: Sendable {
 
     /// Nil if the user does not want the notification.
     private func notice(
-        _ notification: BlogIndex.Notification, for name: AccountName, _ policy: PushSubscription.Policy
+        _ notification: BlogNotification, for name: AccountName, _ policy: PushSubscription.Policy
     ) async -> ShownNotification? {
         let notices = await microblog.notifications.notices(causedBy: .notified(name, notification))
         return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice

@@ -12,7 +12,7 @@ extension MastodonAPI {
     private static let path = "/api/v1/push/subscription"
 
     /// The public key by which push services recognize this cluster. It is empty before there are accounts.
-    var pushKey: String { microblog.database.knownCurrentSecret.map(Self.pushKey) ?? "" }
+    var pushKey: String { microblog.secrets.knownCurrent.map(Self.pushKey) ?? "" }
 
     /// - Parameter secret: the cluster's secret.
     static func pushKey(_ secret: [UInt8]) -> String { WebPush(clusterSecret: secret)?.publicKey ?? "" }

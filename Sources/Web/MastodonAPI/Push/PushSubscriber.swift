@@ -15,7 +15,7 @@ package struct PushSubscriber: PushSubscribing {
 
     package init(microblog: Microblog) { self.microblog = microblog }
 
-    package var serverKey: String? { microblog.database.knownCurrentSecret.flatMap(WebPush.init)?.publicKey }
+    package var serverKey: String? { microblog.secrets.knownCurrent.flatMap(WebPush.init)?.publicKey }
 
     package func subscription(_ parameters: Parameters, of user: SignedInUser, token: String, origin: String)
         async throws -> PushSubscription

@@ -11,7 +11,7 @@ struct PushTokens: Sendable {
     private var key: PushTokenKey { microblog.pushTokenKey }
 
     func seal(_ token: String, of session: TokenDigest) async throws -> [UInt8] {
-        let secret = try await microblog.database.currentSecret()
+        let secret = try await microblog.secrets.current()
         // A browser's subscription has no token, so it need not depend on the servers' keys.
         let further = key.isUsed && !token.isEmpty ? try await key.required() : []
         guard let keys = WebPush(clusterSecret: secret + further) else {
@@ -27,7 +27,7 @@ struct PushTokens: Sendable {
     }
 
     private func open(_ subscription: PushSubscription, _ further: [UInt8]) -> String? {
-        microblog.database.knownCurrentSecret.flatMap { WebPush(clusterSecret: $0 + further) }?
+        microblog.secrets.knownCurrent.flatMap { WebPush(clusterSecret: $0 + further) }?
             .open(subscription.token, of: subscription.session.text)
     }
 
@@ -44,7 +44,7 @@ struct PushTokens: Sendable {
         var isUpgraded = false
         // No event tells of new members, or of a new feature level.
         while (try? await Task.sleep(for: pause)) != nil {
-            guard key.isUsed, microblog.index.isServing else { continue }
+            guard key.isUsed, microblog.view.isServing else { continue }
             await microblog.log.attempt(to: "protect the tokens for push messages") {
                 try await key.share()
                 if !isUpgraded { try await upgrade() }

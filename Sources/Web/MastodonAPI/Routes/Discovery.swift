@@ -38,7 +38,7 @@ extension MastodonAPI {
 
     /// The format is described at http://nodeinfo.diaspora.software/docson/index.html#/ns/schema/2.1.
     private func nodeInfo(_ version: String) async throws -> Response {
-        let (counts, rule) = (microblog.publishedCounts, try await microblog.accounts.signUpRule())
+        let (counts, rule) = (microblog.site.publishedCounts, try await microblog.accounts.signUpRule())
         var response = Response.json([
             "version": .string(version), "software": ["name": "starling", "version": .string(Self.release)],
             // The schema demands one from its list. Other instances see by WebFinger whether local users can be

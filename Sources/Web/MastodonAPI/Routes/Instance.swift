@@ -118,7 +118,7 @@ extension MastodonAPI {
 
     private func instance(_ call: Call) async throws -> Response {
         let rule = try await microblog.accounts.signUpRule()
-        let counts = microblog.publishedCounts
+        let counts = microblog.site.publishedCounts
         return call.respond([
             // Clients expect only the host and port as `uri`, and fail if `streaming_api` is null.
             "uri": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
@@ -151,7 +151,7 @@ extension MastodonAPI {
             "title": .string(microblog.site.current.name),
             "version": .string(Self.version),
             "source_url": "", "description": .string(description),
-            "usage": ["users": ["active_month": .count(microblog.publishedCounts.active)]],
+            "usage": ["users": ["active_month": .count(microblog.site.publishedCounts.active)]],
             "thumbnail": [
                 "url": thumbnail, "description": "", "blurhash": .text(blurhash),
                 "versions": ["@1x": thumbnail, "@2x": thumbnail],
@@ -210,7 +210,7 @@ extension MastodonAPI {
             ],
             "statuses": [
                 "max_characters": .count(microblog.site.current.postLength),
-                "local_only": .bool(microblog.database.offers(.membersOnlyPosts)),
+                "local_only": .bool(microblog.site.offers(.membersOnlyPosts)),
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),

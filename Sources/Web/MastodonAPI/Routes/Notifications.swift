@@ -52,7 +52,7 @@ extension MastodonAPI {
     }
 
     private func hasNotifications(
-        before id: UInt64?, of user: SignedInUser, _ selection: BlogIndex.NotificationSelection
+        before id: UInt64?, of user: SignedInUser, _ selection: NotificationSelection
     ) async throws -> Bool {
         guard let id else { return false }
         let page = StatusPage(limit: 1, maxID: id)
@@ -63,9 +63,9 @@ extension MastodonAPI {
         min(max(call.parameters.hint("limit") ?? 100, 1), 1_000)
     }
 
-    private func selection(_ call: Call) throws -> BlogIndex.NotificationSelection {
+    private func selection(_ call: Call) throws -> NotificationSelection {
         let (wanted, unwanted) = (call.parameters.all("types"), call.parameters.all("exclude_types"))
-        var selection = BlogIndex.NotificationSelection()
+        var selection = NotificationSelection()
         selection.kinds = selection.kinds.filter {
             (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
         }

@@ -38,6 +38,6 @@ extension MastodonAPI {
     /// Swift 6.3.1 crashes in release builds if it inlines this function into a route.
     @inline(never) func laterTime(_ parameters: Parameters) async throws -> UInt64? {
         guard let time = try parameters.time("scheduled_at") else { return nil }
-        return try await time > microblog.database.clusterTime() ? time : nil
+        return try await time > microblog.view.clusterTime() ? time : nil
     }
 }

@@ -36,7 +36,7 @@ extension MastodonAPI {
     /// - Parameter owner: the owner of a personal list, which some applications may read although they may not read posts for the user. Nil for other lists.
     func list(_ call: Call, _ selection: PostSelection, of owner: SignedInUser? = nil) async throws -> Response {
         // Mastodon does not have this parameter. The list then contains everything that was posted at any server before the request.
-        if call.parameters["consistency"] == "linearizable" { try await microblog.database.catchUp(.linearizable) }
+        if call.parameters["consistency"] == "linearizable" { try await microblog.view.catchUp(.linearizable) }
         let (wanted, reader) = (try call.parameters.page(), owner?.reader ?? call.reader)
         let page = try await microblog.timelines.statuses(selection, wanted, for: reader)
         let hasOlder =

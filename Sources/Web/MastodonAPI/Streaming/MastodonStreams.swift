@@ -66,7 +66,7 @@ package final class MastodonStreams: Sendable {
     /// Runs until the task is cancelled.
     package func run() async {
         while !Task.isCancelled {
-            for await changes in microblog.changes() {
+            for await changes in microblog.view.changes() {
                 for change in changes { await tell(change) }
             }
             guard !Task.isCancelled else { return }

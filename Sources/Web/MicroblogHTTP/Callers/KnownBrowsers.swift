@@ -12,7 +12,7 @@ extension WebSessions {
 
     /// The browser's number if this name signed in there before; otherwise nil.
     package func knownBrowser(_ context: RequestContext, _ name: AccountName) async throws -> String? {
-        let secret = try await microblog.database.currentSecret()
+        let secret = try await microblog.secrets.current()
         return await marks(context).first { mark in
             let number = String(mark.prefix(Self.numberLength))
             return ConstantTime.areEqual(mark.utf8, Self.mark(number, name, secret).utf8)
@@ -24,7 +24,7 @@ extension WebSessions {
         let former = try await knownBrowser(context, name)
         let others = await marks(context).filter { mark in former.map { mark.hasPrefix($0) } != true }
         let number = Secret.text(of: RandomBytes.make(8))
-        let new = Self.mark(number, name, try await microblog.database.currentSecret())
+        let new = Self.mark(number, name, try await microblog.secrets.current())
         let text = (others.suffix(Self.people - 1) + [new]).joined(separator: ".")
         return await cookie("known", text, for: Self.seconds, context)
     }

@@ -100,16 +100,16 @@ package struct WebSessions: Sendable {
     package func formToken(_ user: SignedInUser) async throws -> String {
         let secret = try await formSecret(user)
         // Servers of earlier releases take only the plain secret.
-        return microblog.database.offers(.maskedFormSecrets) ? MaskedSecret.mask(secret) : secret
+        return microblog.site.offers(.maskedFormSecrets) ? MaskedSecret.mask(secret) : secret
     }
 
     private func formSecret(_ user: SignedInUser) async throws -> String {
-        ClientApplication.sign("form:" + user.session.digest.text, try await microblog.database.currentSecret())
+        ClientApplication.sign("form:" + user.session.digest.text, try await microblog.secrets.current())
     }
 
     /// Signs a text in the address of a page that shows this text. So nobody else can make links that show their own words on our pages.
     package func seal(_ text: String, for user: SignedInUser) async throws -> String {
-        ClientApplication.sign("said:\(user.session.digest.text):\(text)", try await microblog.database.currentSecret())
+        ClientApplication.sign("said:\(user.session.digest.text):\(text)", try await microblog.secrets.current())
     }
 
     /// - Throws: unless the form is on a page that was made for this user.

@@ -19,7 +19,7 @@ struct IncomingAccountFile {
         _ context: RequestContext, to microblog: Microblog, by name: AccountName
     ) -> IncomingData {
         let formerly = context.origin.knownAddresses().map(\.description)
-        return IncomingData(to: microblog, by: name, address: context.origin.baseURL, formerly: formerly)
+        return IncomingData(to: microblog.imports, by: name, address: context.origin.baseURL, formerly: formerly)
     }
 
     /// Reads a file from a browser's form.

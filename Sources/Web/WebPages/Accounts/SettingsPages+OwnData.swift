@@ -36,7 +36,7 @@ extension SettingsPages {
                 let account = try await microblog.sessions.account(byDataTicket: context.applicationToken)
             {
                 return try archive(
-                    await microblog.archive(of: account, Self.links(context)), of: account.name.text, context)
+                    await microblog.exports.archive(of: account, Self.links(context)), of: account.name.text, context)
             }
             return try await ownData(of: try owner(context, "read"), pictures: pictures, context)
         }
@@ -61,9 +61,9 @@ extension SettingsPages {
             throw APIError.malformed("'pictures' is true or false")
         }
         if pictures == "true" {
-            return try archive(await microblog.archive(of: user, Self.links(context)), of: user.name.text, context)
+            return try archive(await microblog.exports.archive(of: user, Self.links(context)), of: user.name.text, context)
         }
-        var response = Response.json(try await microblog.export(of: user).json(of: user.name, now: microblog.clock.now))
+        var response = Response.json(try await microblog.exports.export(of: user).json(of: user.name, now: microblog.clock.now))
         response.headers[.contentDisposition] = "attachment; filename=\"starling-\(user.name).json\""
         return response
     }
@@ -141,7 +141,7 @@ extension SettingsPages {
             let work = Task {
                 defer { source.finish() }
                 return try await ticket.run(on: context.connection) {
-                    try await microblog.importData(upload, as: user) { source.yield(($0, $1)) }
+                    try await microblog.imports.importData(upload, as: user) { source.yield(($0, $1)) }
                 }
             }
             defer { work.cancel() }

@@ -23,7 +23,7 @@ extension SettingsPages {
                     try await microblog.sessions.suspendedAccount(named: name, password: password, code: code)
                 }
                 return try archive(
-                    await microblog.archive(of: account, Self.links(context)), of: account.name.text, context)
+                    await microblog.exports.archive(of: account, Self.links(context)), of: account.name.text, context)
             } catch {
                 let form = await suspendedDataForm(try await pages.viewer(context, sending: entered))
                 let isCodeMissing = error as? BlogError == .codeNeeded

@@ -43,8 +43,8 @@ extension AdminPages {
         let limit = withSignIns ? Self.recordsPerPage : Self.recordsPerPage * 4
         while found.count < Self.recordsPerPage, count < Self.readRecords {
             let page =
-                if let person { try await microblog.database.audit(of: person, limit: limit, before: last) } else {
-                    try await microblog.database.audit(limit: limit, before: last)
+                if let person { try await microblog.auditLog.entries(of: person, limit: limit, before: last) } else {
+                    try await microblog.auditLog.entries(limit: limit, before: last)
                 }
             for record in page {
                 last = record.id

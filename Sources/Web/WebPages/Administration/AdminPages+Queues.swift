@@ -70,14 +70,14 @@ extension AdminPages {
 
     /// Acts in the admin's own name, or else with the role `admin`, to which a queue of programs is open.
     private func actions(_ queue: String, _ user: SignedInUser) async -> QueueActions {
-        let admin = microblog.database.store.acting(as: .operator)
-        let own = microblog.database.store.acting(as: .user(user.name.text))
+        let admin = microblog.store.acting(as: .operator)
+        let own = microblog.store.acting(as: .user(user.name.text))
         let mayRead = (try? await own.count(Template([.any]), in: QueueSpaces(queue).jobs, consistency: .local)) != nil
         return QueueActions(queue, of: mayRead ? own : admin, reservations: admin)
     }
 
     private func isOpenToMembers(_ queue: String) async throws(Failure) -> Bool {
-        try await QueueActions(queue, of: microblog.database.store.acting(as: .operator)).isOpenToMembers()
+        try await QueueActions(queue, of: microblog.store.acting(as: .operator)).isOpenToMembers()
     }
 
     private func queuesPage(
@@ -91,7 +91,7 @@ extension AdminPages {
         if let queue {
             view.queue = try await jobs(queue, path ?? "", user, say)
         } else {
-            for name in try await QueueActions.names(in: microblog.database.store.acting(as: .operator)) {
+            for name in try await QueueActions.names(in: microblog.store.acting(as: .operator)) {
                 // Leave out queues that the admin may not read.
                 guard let overview = try? await actions(name, user).overview() else { continue }
                 view.queues.append(QueuesView.Row(overview, isOpen: try await isOpenToMembers(name), say))

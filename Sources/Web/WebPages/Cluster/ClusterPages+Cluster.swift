@@ -33,7 +33,7 @@ extension ClusterPages {
             isOperator: isOperator, viewer.say)
         view.notice = notice
         view.isDemo = pages.sessions.isDemo
-        if isOperator, microblog.index.isServing {
+        if isOperator, microblog.view.isServing {
             let certificates = (try? await microblog.site.expiringCertificates()) ?? []
             view.certificates = certificates.map { ExpiringCertificateView($0, viewer.say) }
         }

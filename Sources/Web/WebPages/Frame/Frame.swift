@@ -130,7 +130,7 @@ extension WebPages {
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
         // The site's pictures need the view, too.
-        if microblog.index.isServing { frame.show(microblog.site.look) }
+        if microblog.view.isServing { frame.show(microblog.site.look) }
         frame.scheme = viewer.preferences.scheme?.rawValue
         frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
         frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true

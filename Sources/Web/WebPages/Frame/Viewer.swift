@@ -57,7 +57,7 @@ struct Viewer: Sendable {
 
 extension WebPages {
     func viewer(_ context: RequestContext) async throws -> Viewer {
-        let (say, revision) = (Self.language(context), microblog.index.revision)
+        let (say, revision) = (Self.language(context), microblog.view.revision)
         let hasAccounts = try await microblog.accounts.hasAccounts()
         guard hasAccounts || sessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
         guard let user = try await sessions.user(context) else {
@@ -74,7 +74,7 @@ extension WebPages {
             visibility: preferences.visibility, access: microblog.access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
-            isUpgrading: !microblog.database.offers(.richPosts),
+            isUpgrading: !microblog.site.offers(.richPosts),
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await notice(context, for: user)

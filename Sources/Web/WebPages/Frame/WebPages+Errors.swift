@@ -10,7 +10,7 @@ import TupleSpace
 extension WebPages {
     /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
     func anyViewer(_ context: RequestContext) async -> Viewer {
-        guard microblog.index.isServing else {
+        guard microblog.view.isServing else {
             return Viewer(hasAccounts: microblog.accounts.isKnownToHaveAccounts, say: Self.language(context))
         }
         return (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: Self.language(context))
@@ -24,7 +24,7 @@ extension WebPages {
             return .redirect(Self.page(ofForm: request.uri.path))
         }
         let (status, viewer) = (await cluster.snapshot(), await anyViewer(context))
-        if error.status == .serviceUnavailable, let refusal = microblog.index.view.refusal {
+        if error.status == .serviceUnavailable, let refusal = microblog.view.state.refusal {
             return await unavailablePage(refusal, status, viewer, context)
         }
         let (heading, paragraphs) = Self.explanation(error, status, viewer.say)
@@ -41,7 +41,7 @@ extension WebPages {
         let (say, isForm) = (viewer.say, context.request.method == .post)
         let heading = say("This site will be back soon")
         var paragraphs = [say(refusal.phrase)]
-        if microblog.index.view == .starting, status.leader == nil, status.voters.count > 1 {
+        if microblog.view.state == .starting, status.leader == nil, status.voters.count > 1 {
             paragraphs += Self.explanation(APIError(refusal), status, say).1
         } else if refusal.kind == .notReady {
             paragraphs.append(say("Nothing that was posted is lost. Try again in a moment."))

@@ -32,7 +32,7 @@ extension WebPages {
         response.body = context.streamBody { [self] writer in
             // Changes that arrive during a write lead to one further event, however many they are.
             let (signals, source) = AsyncStream.makeStream(of: Signal.self, bufferingPolicy: .bufferingNewest(1))
-            let changes = microblog.changes()
+            let changes = microblog.view.changes()
             source.yield(.change)
             let listening = Task {
                 _ = try? await ticket.run(on: context.connection) {

@@ -37,7 +37,7 @@ extension ModerationPages {
                 }
             } catch { return try pages.again(await dataPage(of: account, viewer), error) }
             return try pages.settingsPages.archive(
-                try await microblog.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text,
+                try await microblog.exports.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text,
                 context)
         }
     }

@@ -50,7 +50,7 @@ extension ModerationPages {
         -> Response
     {
         let (frame, head) = await pages.settingsPages.settings(.moderation, viewer, outcome)
-        let contact = ContactView(microblog.database.moderationContact)
+        let contact = ContactView(microblog.site.moderationContact)
         let link =
             contact.url.map { PostView.anchor($0, "", MessageHTML.escape(contact.text)) }
             ?? pages.withLinks(contact.text)

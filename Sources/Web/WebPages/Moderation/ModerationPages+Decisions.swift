@@ -126,7 +126,7 @@ extension ModerationPages {
 
     func lift(_ kind: Decision.Kind, _ context: RequestContext, _ user: SignedInUser) async throws -> FlashMessage {
         let (name, say) = (try person(context).name, WebPages.language(context))
-        let reason = kind == .suspension ? try await microblog.database.suspensionReason(of: name) : ""
+        let reason = kind == .suspension ? try await microblog.auditLog.suspensionReason(of: name) : ""
         let lifted = try await microblog.decisions.lift(kind, of: name, by: .user(user))
         if name.isRemote,
             kind == .limit ? microblog.decisions.isLimited(name) : try person(context).standing == .suspended

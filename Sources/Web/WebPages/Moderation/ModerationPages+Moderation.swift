@@ -164,7 +164,7 @@ extension ModerationPages {
         _ name: AccountName, _ reports: [Report], _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> ModerationView.Person {
         let (say, account) = (viewer.say, microblog.accounts.account(named: name))
-        let records = try await microblog.database.audit(about: name, limit: Limits.pageTuples)
+        let records = try await microblog.auditLog.entries(about: name, limit: Limits.pageTuples)
         let canSuspend = account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false
         let cited = reports.flatMap(\.rules)
         let rules = account?.remote == nil ? ruleChoices(say, cited: cited) : []

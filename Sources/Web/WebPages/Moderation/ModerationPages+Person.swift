@@ -127,8 +127,8 @@ extension ModerationPages {
         let since = say.date(microblog.clock.time(of: account.id))
         let isLocal = account.remote == nil
         let membership = isLocal ? [ActivityText.role(account.role, say), say("here since \(since)")] : []
-        let reason = account.standing == .suspended ? try await microblog.database.suspensionReason(of: name) : ""
-        let records = try await microblog.database.audit(about: name, for: user, limit: Self.shownRecords)
+        let reason = account.standing == .suspended ? try await microblog.auditLog.suspensionReason(of: name) : ""
+        let records = try await microblog.auditLog.entries(about: name, for: user, limit: Self.shownRecords)
         var view = AdminPersonView(
             frame: await pages.frame(name.text, at: Self.moderationPath(of: name), viewer),
             tabs: pages.adminPages.adminTabs(.people, viewer),

@@ -81,7 +81,7 @@ struct NotificationSummary: Encodable, Sendable {
 
 extension ShownNotificationGroup {
     /// The newest notification. No group is empty.
-    var latest: BlogIndex.Notification { group.members[0] }
+    var latest: BlogNotification { group.members[0] }
 
     /// The post, if it is new to the reader and no filter covers it.
     var wholePost: Status? {

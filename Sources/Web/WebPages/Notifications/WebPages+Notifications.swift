@@ -14,8 +14,8 @@ extension WebPages {
 
         func label(_ say: Language) -> String { self == .all ? say("All") : say("Mentions") }
 
-        var selection: BlogIndex.NotificationSelection {
-            var selection = BlogIndex.NotificationSelection()
+        var selection: NotificationSelection {
+            var selection = NotificationSelection()
             if self == .mentions { selection.kinds = [.mention, .quote] }
             return selection
         }

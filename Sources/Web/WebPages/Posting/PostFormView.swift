@@ -139,7 +139,7 @@ struct PostFormView: Encodable, Sendable {
         pictureFormats = viewer.pictureFormats
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
-        partsTakeFiles = viewer.microblog?.database.offers(.filesInThreads) ?? false
+        partsTakeFiles = viewer.microblog?.site.offers(.filesInThreads) ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken

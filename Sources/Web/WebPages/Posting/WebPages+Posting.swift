@@ -195,7 +195,7 @@ extension WebPages {
         if let user = viewer.user {
             return try await microblog.posts.post(try draft(entered, origin, by: user), as: user, key: key)
         }
-        let result = try await PostStore(store: microblog.database.store).post(
+        let result = try await PostStore(store: microblog.store).post(
             user: entered.user, topic: entered.usedTopic, message: entered.message, key: key)
         positions.advance(to: result.position)
         return result.id

@@ -107,7 +107,7 @@ extension SignInPages {
     private func wish(_ parameters: Parameters) async throws -> Wish {
         func refuse(_ text: String) -> APIError { APIError(.badRequest, "invalid", text) }
         let id = parameters["client_id"] ?? ""
-        guard let application = ClientApplication(id: id, try await microblog.database.clusterSecret()) else {
+        guard let application = ClientApplication(id: id, try await microblog.secrets.first()) else {
             throw refuse("This server does not know the application that sent you here.")
         }
         let redirect = parameters["redirect_uri"] ?? application.redirects.first ?? ""

@@ -18,8 +18,8 @@ extension Preferences {
     }
 
     /// The notifications that the pages count and show.
-    var notifications: BlogIndex.NotificationSelection {
-        var selection = BlogIndex.NotificationSelection()
+    var notifications: NotificationSelection {
+        var selection = NotificationSelection()
         if hidesNewLikes { selection.kinds.remove(.favourite) }
         if hidesNewBoosts { selection.kinds.remove(.boost) }
         if hidesNewFollows { selection.kinds.remove(.follow) }

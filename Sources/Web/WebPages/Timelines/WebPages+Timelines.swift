@@ -40,12 +40,12 @@ extension WebPages {
             return moved
         }
         let (position, isStale) = try await readingAnyway { (consistency) async throws(Failure) in
-            try await microblog.database.catchUp(consistency)
+            try await microblog.view.catchUp(consistency)
         }
         positions.advance(to: position)
         // Every request needs the steps above. The rest is the same for all viewers who are not signed in, so it is cached.
         let address = AnswerAddress(context, language: say.code)
-        let revision = viewer.user == nil && !isStale ? microblog.index.revision : nil
+        let revision = viewer.user == nil && !isStale ? microblog.view.revision : nil
         if let revision, let page = pageCache.answer(at: address, revision: revision) {
             return page.response(to: context)
         }

@@ -121,7 +121,7 @@ struct MemberShareTests {
             let notices = try await blog.database.readAll(
                 PersonalRecord.Kind.notice.template(by: "bob"), from: BlogSpaces.own)
             #expect(notices.count == BlogLimits.recordsBeyondShare)
-            let entries = try await blog.database.audit(of: "bob", limit: 1_000)
+            let entries = try await blog.auditLog.entries(of: "bob", limit: 1_000)
             #expect(entries.count { $0.what == "sign-in" } == BlogLimits.recordsBeyondShare)
         }
     }

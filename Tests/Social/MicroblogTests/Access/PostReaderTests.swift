@@ -96,7 +96,7 @@ struct PostReaderTests {
             export.personal.preferences.approvesFollowers = true
             export.posts = [.init(time: 1_700_000_000_000, message: "old")]
             export.limitToMembers()
-            #expect(try await blog.importData(export, as: bob).posts == 1)
+            #expect(try await blog.imports.importData(export, as: bob).posts == 1)
             #expect(blog.accounts.preferences(of: "bob") == own.narrowed(by: export.personal.preferences))
             #expect(blog.accounts.preferences(of: "bob").approvesFollowers)
             #expect(try await blog.timelines.statuses(.by("bob"), StatusPage(limit: 5), for: nil).statuses.isEmpty)

@@ -154,7 +154,7 @@ struct FederationFollowTests {
             await expectProblem(.notAllowed) {
                 try await relationships.relate("bea@b.example", .follow, true, as: site.bob)
             }
-            #expect(try await site.blog.export(of: site.bob).personal.blockedHosts == ["b.example"])
+            #expect(try await site.blog.exports.export(of: site.bob).personal.blockedHosts == ["b.example"])
             try await relationships.block(host: "b.example", false, as: site.bob)
             #expect(try await site.blog.timelines.statuses([reply], for: "bob").count == 1)
             try await relationships.block(host: "Bücher.example", true, as: site.bob)

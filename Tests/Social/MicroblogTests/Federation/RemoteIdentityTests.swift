@@ -34,7 +34,7 @@ struct RemoteIdentityTests {
                     && site.blog.index.read { state in !home.contains { state.canRead($0.rawValue, "alice") } })
             _ = try await site.post("hello")
             #expect(site.outbox.hosts(for: try #require(try await site.takeEntries().last)) == ["b.example"])
-            #expect(try await site.blog.export(of: site.bob).following == ["trixie@b.example"])
+            #expect(try await site.blog.exports.export(of: site.bob).following == ["trixie@b.example"])
         }
     }
 
@@ -106,8 +106,8 @@ struct RemoteIdentityTests {
         try await Site.use { site in
             var export = AccountExport()
             (export.site, export.following, export.blocked) = ("b.example", ["alice"], ["bea"])
-            _ = try await site.blog.importData(export, as: site.bob)
-            let now = try await site.blog.export(of: site.bob)
+            _ = try await site.blog.imports.importData(export, as: site.bob)
+            let now = try await site.blog.exports.export(of: site.bob)
             #expect(now.site == "blog.example" && now.following.isEmpty && now.blocked == ["bea@b.example"])
         }
     }

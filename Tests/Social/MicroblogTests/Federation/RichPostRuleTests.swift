@@ -104,7 +104,7 @@ struct RichPostRuleTests {
     @Test("streams get a relayed post once, and no other fetched post")
     func relayedNews() async throws {
         try await FederatedMicroblog.use { site in
-            let (changes, bea) = (site.blog.changes(), FederatedMicroblog.person("bea"))
+            let (changes, bea) = (site.blog.view.changes(), FederatedMicroblog.person("bea"))
             var relayed = FetchedNote(try FederatedMicroblog.note("relayed"), by: bea)
             relayed.isRelayed = true
             _ = try await site.inbox.store([

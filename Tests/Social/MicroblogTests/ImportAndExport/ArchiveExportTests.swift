@@ -36,7 +36,7 @@ struct ArchiveExportTests: ArchiveSuite {
             var direct = Draft(message: "@carol for you")
             direct.visibility = .direct
             _ = try await blog.posts.post(direct, as: bob)
-            var (outgoing, bytes) = (try await blog.archive(of: account, Self.links), [UInt8]())
+            var (outgoing, bytes) = (try await blog.exports.archive(of: account, Self.links), [UInt8]())
             while let piece = try await outgoing.next() { bytes += piece }
             let archive = try Archive(TemporaryFile(bytes, in: NSTemporaryDirectory())) { (file) throws(BlogError) in
                 file
@@ -52,7 +52,7 @@ struct ArchiveExportTests: ArchiveSuite {
             var leftOut = SkippedItems()
             let posts = items.compactMap { MastodonFile.post($0, &leftOut) }
             #expect(posts.map(\.message) == ["look #tea", "@carol@here.example for you"] && leftOut.isEmpty)
-            var (admins, packed) = (try await blog.archiveForAdmin(of: account, Self.links), [UInt8]())
+            var (admins, packed) = (try await blog.exports.archiveForAdmin(of: account, Self.links), [UInt8]())
             while let piece = try await admins.next() { packed += piece }
             let reduced = try Archive(TemporaryFile(packed, in: NSTemporaryDirectory())) { (file) throws(BlogError) in
                 file
@@ -94,11 +94,11 @@ struct ArchiveExportTests: ArchiveSuite {
         try await TestMicroblog.use({ $0.videos = VideoProcessor(launcher: nil) }) { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             #expect(try await bring(made(by: script), to: blog, as: bob).leftOut.isEmpty)
-            var (archive, bytes) = (try await blog.archive(of: bob, Self.links), [UInt8]())
+            var (archive, bytes) = (try await blog.exports.archive(of: bob, Self.links), [UInt8]())
             while let piece = try await archive.next() { bytes += piece }
             #expect(String(decoding: bytes, as: UTF8.self).contains(#""mediaType":"video/mp4""#))
             #expect(try await bring(bytes, to: blog, as: carol).posts == 1)
-            let id = try #require(try await blog.export(of: carol).posts.first?.pictures.first?.id)
+            let id = try #require(try await blog.exports.export(of: carol).posts.first?.pictures.first?.id)
             #expect(try await blog.pictures.picture(id, key: nil, for: nil)?.type == .mp4)
         }
     }
@@ -112,10 +112,10 @@ struct ArchiveExportTests: ArchiveSuite {
                 try await blog.pictures.upload(picture, description: "a dot", as: bob)
             ]
             _ = try await blog.posts.post(draft, as: bob)
-            var (archive, bytes) = (try await blog.archive(of: bob, Self.links), [UInt8]())
+            var (archive, bytes) = (try await blog.exports.archive(of: bob, Self.links), [UInt8]())
             while let piece = try await archive.next() { bytes += piece }
             #expect(try await bring(bytes, to: blog, as: carol).posts == 1)
-            let own = try #require(try await blog.export(of: carol).posts.first)
+            let own = try #require(try await blog.exports.export(of: carol).posts.first)
             #expect(own.message == "look" && own.imageDescriptions == ["a dot"])
             let id = try #require(own.pictures.first?.id)
             let kept = try #require(try await blog.pictures.picture(id, key: nil, for: "carol"))
@@ -133,7 +133,7 @@ struct ArchiveExportTests: ArchiveSuite {
             var draft = Draft(message: "tomorrow")
             draft.details.images = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
             _ = try await blog.posts.schedule(draft, at: ClusterClock().now + 86_400_000, as: bob)
-            var (archive, bytes) = (try await blog.archive(of: bob, Self.links), [UInt8]())
+            var (archive, bytes) = (try await blog.exports.archive(of: bob, Self.links), [UInt8]())
             while let piece = try await archive.next() { bytes += piece }
             for posts in [1, 0] { #expect(try await bring(bytes, to: blog, as: carol).posts == posts) }
             let later = blog.posts.scheduledPosts(StatusPage(), of: carol)
@@ -142,7 +142,7 @@ struct ArchiveExportTests: ArchiveSuite {
             #expect(image.description == "a dot")
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "carol")?.content.bytes() == picture)
             let mallory = try await test.signIn("mallory")
-            let alone = try await blog.importData(try await blog.export(of: bob), as: mallory)
+            let alone = try await blog.imports.importData(try await blog.exports.export(of: bob), as: mallory)
             #expect(alone.posts == 1 && alone.leftOut.reasons.map(\.text) == ["Pictures of scheduled posts"])
             for _ in 1...2 { #expect(try await bring(bytes, to: blog, as: mallory).posts == 0) }
             let described = blog.posts.scheduledPosts(StatusPage(), of: mallory).map(\.draft.message)

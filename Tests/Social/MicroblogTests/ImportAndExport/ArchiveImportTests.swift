@@ -27,14 +27,14 @@ struct ArchiveImportTests: ArchiveSuite {
             let first = try await bring(bytes, to: blog, as: carol)
             #expect(first.posts == 2, "\(first)")
             #expect(first.leftOut.reasons.contains { $0.text == "Videos and audio" && $0.count == 2 }, "\(first)")
-            let posts = try await blog.export(of: try await test.signIn("carol"))
+            let posts = try await blog.exports.export(of: try await test.signIn("carol"))
             #expect(posts.posts.map(\.message) == ["a garden", PostRules.wordlessMessage])
             #expect(posts.posts.map(\.imageDescriptions) == [["roses"], ["roses"]])
             #expect(posts.profile.displayName == "Ann" && posts.profile.avatar != nil)
             #expect(posts.avatarDescription == "a face" && posts.posts[0].pictures.first?.focus?.text == "0.5,-0.5")
             let again = try await bring(bytes, to: blog, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 2, "\(again)")
-            #expect(try await blog.export(of: carol).posts.flatMap(\.pictures) == posts.posts.flatMap(\.pictures))
+            #expect(try await blog.exports.export(of: carol).posts.flatMap(\.pictures) == posts.posts.flatMap(\.pictures))
         }
     }
 
@@ -58,8 +58,8 @@ struct ArchiveImportTests: ArchiveSuite {
             var follows = AccountExport()
             follows.following = ["bob"]
             follows.followOptions["bob", default: FollowOptions()].hidesBoosts = true
-            _ = try await blog.importData(follows, as: carol)
-            let export = try await blog.export(of: carol)
+            _ = try await blog.imports.importData(follows, as: carol)
+            let export = try await blog.exports.export(of: carol)
             #expect(
                 export.posts.map(\.message) == ["**bold** `#define @x`"]
                     && export.posts.allSatisfy(\.details.isMarkdown))
@@ -92,7 +92,7 @@ struct ArchiveImportTests: ArchiveSuite {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             #expect(try await bring(bytes, to: blog, as: carol).posts == 1)
-            let data = try await blog.export(of: try await test.signIn("carol"))
+            let data = try await blog.exports.export(of: try await test.signIn("carol"))
             let post = try #require(data.posts.first)
             #expect(post.message == "tea" && post.pictures.count == 1)
             #expect(data.profile.displayName == "Ann & co" && data.profile.note == "Tea.")
@@ -122,7 +122,7 @@ struct ArchiveImportTests: ArchiveSuite {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let first = try await bring(whole, to: blog, as: carol)
             let messages = MessageSplitter().split(words) + ["b \(words.prefix(300))"]
-            #expect(try await blog.export(of: carol).posts.map(\.message) == messages)
+            #expect(try await blog.exports.export(of: carol).posts.map(\.message) == messages)
             #expect(first.leftOut.reasons.map { $0.text.hasPrefix("data/note-tweet-part1.js: ") } == [true], "\(first)")
             let less = try await bring(former, to: blog, as: carol)
             #expect(less.posts == 0 && less.knownPosts == 2 && less.leftOut.isEmpty, "\(less)")
@@ -150,7 +150,7 @@ struct ArchiveImportTests: ArchiveSuite {
             let first = try await bring(bytes, to: blog, as: carol)
             #expect(first.posts == 3 && first.leftOut.reasons.map(\.count) == [3], "\(first)")
             #expect(first.leftOut.reasons.first?.examples.sorted().last == "tulips.png: tulips", "\(first)")
-            let posts = try await blog.export(of: carol).posts
+            let posts = try await blog.exports.export(of: carol).posts
             #expect(
                 posts.map(\.message) == [
                     "spring\n\u{1F5BC} tulips", "\u{1F5BC} tulips", String(repeating: "x", count: 495),
@@ -158,7 +158,7 @@ struct ArchiveImportTests: ArchiveSuite {
             #expect(posts.map(\.imageDescriptions) == [["roses"], [], []])
             let again = try await bring(bytes, to: blog, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 3, "\(again)")
-            #expect(try await blog.export(of: carol).posts.count == 3)
+            #expect(try await blog.exports.export(of: carol).posts.count == 3)
         }
     }
 
@@ -171,15 +171,15 @@ struct ArchiveImportTests: ArchiveSuite {
             var reader = AccountFileReader(address: "https://starling.example")
             try reader.add(outbox)
             try reader.end(fileName: "outbox.json")
-            #expect(try await blog.importData(reader.export, as: carol).posts == 2)
+            #expect(try await blog.imports.importData(reader.export, as: carol).posts == 2)
             #expect(try await bring(bytes, to: blog, as: carol).posts == 0)
             // As if the file ended after the first post.
             var half = reader.export
             half.posts.removeLast()
             half.posts[0].pictures = []
-            #expect(try await blog.importData(half, as: bob).posts == 1)
+            #expect(try await blog.imports.importData(half, as: bob).posts == 1)
             #expect(try await bring(bytes, to: blog, as: bob).posts == 1)
-            #expect(try await blog.importData(reader.export, as: bob).posts == 0)
+            #expect(try await blog.imports.importData(reader.export, as: bob).posts == 0)
         }
     }
 
@@ -191,7 +191,7 @@ struct ArchiveImportTests: ArchiveSuite {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             #expect(try await bring(bytes, to: blog, as: carol).leftOut.isEmpty)
-            let own = try await blog.export(of: carol)
+            let own = try await blog.exports.export(of: carol)
             #expect(
                 own.blocked == ["mallory"] && own.following == ["bob"] && own.personal.lists.map(\.people) == [["bob"]])
         }

@@ -27,7 +27,7 @@ struct ArchiveLimitTests: ArchiveSuite {
             } catch let problem as BlogError {
                 #expect(problem.kind == .noRoom && problem.description.contains("Nothing was imported"))
             }
-            #expect(try await blog.export(of: carol).posts.isEmpty && blog.pictures.pictureUsage().isEmpty)
+            #expect(try await blog.exports.export(of: carol).posts.isEmpty && blog.pictures.pictureUsage().isEmpty)
         }
     }
 
@@ -90,7 +90,7 @@ struct ArchiveLimitTests: ArchiveSuite {
                     #expect(problem.kind == .invalid && problem.description.contains(words), "\(problem)")
                 }
             }
-            #expect(try await blog.export(of: carol).posts.isEmpty)
+            #expect(try await blog.exports.export(of: carol).posts.isEmpty)
         }
     }
 
@@ -98,9 +98,9 @@ struct ArchiveLimitTests: ArchiveSuite {
     func oneAtATime() async throws {
         let bytes = try made(by: Self.mastodon + Self.zip)
         try await TestMicroblog.use { test in
-            var first = IncomingData(to: test.microblog, by: "carol", address: "")
+            var first = IncomingData(to: test.microblog.imports, by: "carol", address: "")
             try first.add(bytes)
-            var second = IncomingData(to: test.microblog, by: "carol", address: "")
+            var second = IncomingData(to: test.microblog.imports, by: "carol", address: "")
             #expect(throws: BlogError.self) { try second.add(bytes) }
             #expect(first.isPacked)
         }

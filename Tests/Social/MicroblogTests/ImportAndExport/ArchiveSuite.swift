@@ -79,12 +79,12 @@ extension ArchiveSuite {
     }
 
     func bring(_ bytes: [UInt8], to blog: Microblog, as user: SignedInUser) async throws -> AccountImport {
-        var data = IncomingData(to: blog, by: user.name, address: "https://starling.example")
+        var data = IncomingData(to: blog.imports, by: user.name, address: "https://starling.example")
         for start in stride(from: 0, to: bytes.count, by: 100_000) {
             try data.add(Array(bytes[start..<min(start + 100_000, bytes.count)]))
         }
         #expect(data.isPacked || bytes.count < 512)
-        return try await blog.importData(try data.end(fileName: "archive"), as: user)
+        return try await blog.imports.importData(try data.end(fileName: "archive"), as: user)
     }
 
     static var links: SiteLinks {

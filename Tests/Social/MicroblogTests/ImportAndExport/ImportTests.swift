@@ -29,7 +29,7 @@ struct ImportTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let today = try await blog.posts.post(.init(message: "today"), as: carol)
             let file = export([post("thank you @bob", 2), post("hello", 1)])
-            #expect(try await blog.importData(file, as: carol).posts == 2)
+            #expect(try await blog.imports.importData(file, as: carol).posts == 2)
             let posts = try await blog.timelines.statuses(.by("carol"), StatusPage(limit: 9), for: nil).statuses
             #expect(posts.map { $0.original.post.message } == ["today", "thank you @bob", "hello"])
             #expect(posts[0].id == today && posts[2].id.milliseconds / 1_000 == Self.longAgo / 1_000 + 1)
@@ -45,16 +45,16 @@ struct ImportTests {
             let long = String(repeating: "a word ", count: 200)
             var file = export([post("good morning", 1), post("good morning", 90_000), post(long, 2), post("a\r\nb", 3)])
             file.posts[1].imageDescriptions = ["the sun", ""]
-            _ = try await blog.importData(export(Array(file.posts.prefix(1))), as: carol)
-            let first = try await blog.importData(file, as: carol)
+            _ = try await blog.imports.importData(export(Array(file.posts.prefix(1))), as: carol)
+            let first = try await blog.imports.importData(file, as: carol)
             #expect(first.knownPosts == 1 && first.posts == 5, "\(first)")
             #expect(first.leftOut.reasons.map(\.count) == [2])
-            let again = try await blog.importData(file, as: carol)
+            let again = try await blog.imports.importData(file, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 6, "\(again)")
             // An export can be imported again.
-            let own = try await blog.export(of: carol)
+            let own = try await blog.exports.export(of: carol)
             #expect(own.posts.contains { $0.message == "good morning\n\u{1F5BC} the sun" })
-            #expect(try await blog.importData(own, as: carol).posts == 0)
+            #expect(try await blog.imports.importData(own, as: carol).posts == 0)
         }
     }
 
@@ -70,7 +70,7 @@ struct ImportTests {
                 // A circle, as no service makes one.
                 post("x", 6, id: "x", answers: "y"), post("y", 7, id: "y", answers: "x"),
             ])
-            #expect(try await blog.importData(file, as: carol).posts == 8)
+            #expect(try await blog.imports.importData(file, as: carol).posts == 8)
             let posts = try await blog.timelines.statuses(.by("carol"), StatusPage(limit: 9), for: nil).statuses
             func messages(above message: String) async throws -> [String] {
                 let id = try #require(posts.first { $0.original.post.message.contains(message) }?.id)
@@ -96,7 +96,7 @@ struct ImportTests {
             draft = .init(message: "only for those who follow", answers: hidden)
             draft.visibility = .private
             _ = try await blog.posts.post(draft, as: bob)
-            var own = try await blog.export(of: bob)
+            var own = try await blog.exports.export(of: bob)
             #expect(
                 own.posts.map(\.visibility) == [.public, .private] && own.posts[0].details.warning == "the last chapter"
             )
@@ -104,8 +104,8 @@ struct ImportTests {
 
             // Posts from the same millisecond could be in any order.
             for number in own.posts.indices { own.posts[number].time? -= 60_000 }
-            #expect(try await blog.importData(own, as: carol).posts == 2)
-            let posts = try await blog.export(of: carol).posts
+            #expect(try await blog.imports.importData(own, as: carol).posts == 2)
+            let posts = try await blog.exports.export(of: carol).posts
             #expect(posts.map(\.details) == own.posts.map(\.details) && posts.map(\.visibility) == [.public, .private])
             let seen = try await blog.timelines.statuses(.by("carol"), StatusPage(limit: 9), for: "alice").statuses
             #expect(seen.map { $0.original.post.message } == ["the gardener did it"])
@@ -118,9 +118,9 @@ struct ImportTests {
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             var letter = post("@bob you know what I think of Alice")
             (letter.visibility, letter.audience) = (.direct, ["bob"])
-            #expect(try await blog.importData(export([letter]), as: carol).posts == 1)
+            #expect(try await blog.imports.importData(export([letter]), as: carol).posts == 1)
             #expect(try await blog.timelines.statuses(.by("carol"), StatusPage(limit: 9), for: "bob").statuses.isEmpty)
-            #expect(try await blog.export(of: carol).posts.map(\.message) == [letter.message])
+            #expect(try await blog.exports.export(of: carol).posts.map(\.message) == [letter.message])
         }
     }
 
@@ -136,19 +136,19 @@ struct ImportTests {
             var profile = Profile()
             profile.note = "I like tea"
             _ = try await blog.accounts.update(profile, of: bob)
-            var own = try await blog.export(of: try await test.signIn("bob"))
+            var own = try await blog.exports.export(of: try await test.signIn("bob"))
             #expect(own.bookmarks == [.init(id: id.description, user: "bob")])
-            #expect(try await blog.export(of: carol).likes == own.bookmarks)
+            #expect(try await blog.exports.export(of: carol).likes == own.bookmarks)
 
             own.posts = [post(" ")]
             own.posts[0].imageDescriptions = [""]
             own.following += ["nobody_here", "nobody_else"]
             own.bookmarks.append(.init(id: "17", user: "eve"))
-            let result = try await blog.importData(own, as: carol)
+            let result = try await blog.imports.importData(own, as: carol)
             #expect(result.posts == 0 && result.marks == 3, "\(result)")
             #expect(result.leftOut.reasons.map(\.count) == [1, 2, 1], "\(result.leftOut)")
             #expect(result.leftOut.reasons[1].examples == ["nobody_here", "nobody_else"])
-            let moved = try await blog.export(of: try await test.signIn("carol"))
+            let moved = try await blog.exports.export(of: try await test.signIn("carol"))
             #expect(moved.following == ["alice"] && moved.topics == ["tea"] && moved.profile.note == "I like tea")
             #expect(moved.bookmarks.map(\.id) == [id.description])
         }
@@ -166,7 +166,7 @@ struct ImportTests {
             file.blocked = ["mallory"]
             file.followOptions = ["alice": options, "carol": options]
             file.personal.lists = [.init(title: "Choir", people: ["Carol", "alice"])]
-            let result = try await blog.importData(file, as: bob)
+            let result = try await blog.imports.importData(file, as: bob)
             #expect(result.leftOut.reasons.flatMap(\.examples) == ["mallory"], "\(result)")
             func relationship(_ name: AccountName) -> Relationship {
                 blog.relationships.relationship(of: "bob", to: name)
@@ -175,7 +175,7 @@ struct ImportTests {
             #expect(relationship("carol").isFollowing && relationship("carol").isMuting)
             #expect(relationship("carol").followOptions == options)
             #expect(relationship("mallory").isBlocking && !relationship("mallory").isFollowing)
-            let own = try await blog.export(of: bob)
+            let own = try await blog.exports.export(of: bob)
             #expect(
                 own.followOptions["carol"] == options && own.personal.lists.map(\.people) == [["alice", "carol"]])
         }
@@ -199,15 +199,15 @@ struct ImportTests {
         file.personal.pins = [.init(id: "a", user: "")]
         try await TestMicroblog.use { [file] test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let first = try await blog.importData(file, as: bob)
+            let first = try await blog.imports.importData(file, as: bob)
             #expect(first.leftOut.isEmpty && first.marks == 9, "\(first)")
             var reader = AccountFileReader(address: "http://here")
-            try reader.add(try await blog.export(of: bob).json(of: "bob").bytes)
+            try reader.add(try await blog.exports.export(of: bob).json(of: "bob").bytes)
             try reader.end(fileName: "starling-bob.json")
             var own = reader.export
             let pin = try #require(own.personal.pins.first)
             #expect(own.posts.map(\.id) == [pin.id])
-            #expect(try await blog.importData(own, as: bob).marks == 0)
+            #expect(try await blog.imports.importData(own, as: bob).marks == 0)
             own.personal.pins = []
             #expect(own.personal == personal)
         }

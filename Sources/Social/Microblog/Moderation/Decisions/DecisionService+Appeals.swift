@@ -23,7 +23,7 @@ extension DecisionService {
         }
         // Earlier releases suspended people without a decision.
         var decision = Decision(.suspension, about: name, by: "")
-        decision.text = try await database.suspensionReason(of: name)
+        decision.text = try await auditLog.suspensionReason(of: name)
         try await appeal(decision, text, in: transaction)
     }
 

@@ -39,7 +39,7 @@ package struct DecisionService: BlogService {
     }
 
     /// The content of a `moderation_warning`; nil for other notifications.
-    package func decision(of notification: BlogIndex.Notification) -> Decision? {
+    package func decision(of notification: BlogNotification) -> Decision? {
         notification.kind == .moderationWarning ? index.read { $0.moderation.decisions[notification.id] } : nil
     }
 

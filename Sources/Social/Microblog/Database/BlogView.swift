@@ -1,0 +1,39 @@
+import StarlingCollections
+import TupleSpace
+
+/// How current this server's view of the microblog is.
+///
+/// Services answer from an index that follows the cluster's log with a delay. Code above the services cannot read that
+/// index. It asks here whether the answers may be served, waits for newer ones, and learns when they change.
+package struct BlogView: BlogService {
+    let database: BlogDatabase
+
+    /// Whether this server may serve the site, and why not. Any thread may ask, and it costs one short lock.
+    package var state: ViewState { index.view }
+
+    package var isServing: Bool { index.isServing }
+
+    /// Changes whenever visible content changes. A caller that reads the revision before it calls a service sees at
+    /// least all changes up to it.
+    package var revision: UInt64 { index.revision }
+
+    /// Returns the state after a short wait, if the view may be about to serve.
+    package func awaitState() async -> ViewState { await index.awaitView() }
+
+    /// Sets a reason not to serve that the index cannot know; nil removes it.
+    package func withhold(as state: ViewState?) { index.withhold(as: state) }
+
+    /// Waits until the view has everything that the cluster (`linearizable`) or this server (`local`) has applied.
+    /// - Throws: `busy` if that takes too long.
+    @discardableResult
+    package func catchUp(_ consistency: Consistency) async throws(Failure) -> Position {
+        try await database.catchUp(consistency)
+    }
+
+    /// The leader's time, which this server's clock only estimates. It costs the cluster a write.
+    package func clusterTime() async throws -> UInt64 { try await database.clusterTime() }
+
+    /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the
+    /// index is rebuilt.
+    package func changes() -> BoundedStream<[BlogChange]> { index.changeFeed.listen() }
+}
