@@ -192,31 +192,23 @@ package final class Microblog: Sendable {
 
     /// Runs the index, the search and all background work until the task is cancelled. Work that cannot be undone belongs in `IrreversibleJobs`.
     package func run() async {
-        async let index: Void = self.index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
-        async let policies: Void = accounts.renewPolicies()
-        async let follows: Void = relationships.renewFollows()
-        async let pictures: Void = self.pictures.movePictures()
-        async let conversions: Void? = converter?.run()
-        async let refusals: Void? = screen?.recordRefusals(in: database)
-        async let polls: Void = posts.endPolls()
-        async let jobs: Void = IrreversibleJobs(self).run()
-        async let restore: Void = restoring.finishRestore()
-        async let choice: Void = restoreChoice.run()
-        async let nightly: Void = backups.run()
-        async let mails: Void = mail.run()
-        await timelines.words.follow(database.store, self.index)
-        await policies
-        await follows
-        await polls
-        await jobs
-        await restore
-        await choice
-        await nightly
-        await mails
-        await pictures
-        await conversions
-        await refusals
-        await index
+        await withDiscardingTaskGroup { group in
+            group.addTask { [self] in
+                await index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
+            }
+            group.addTask { await self.accounts.renewPolicies() }
+            group.addTask { await self.relationships.renewFollows() }
+            group.addTask { await self.pictures.movePictures() }
+            group.addTask { await self.converter?.run() }
+            group.addTask { await self.screen?.recordRefusals(in: self.database) }
+            group.addTask { await self.posts.endPolls() }
+            group.addTask { await IrreversibleJobs(self).run() }
+            group.addTask { await self.restoring.finishRestore() }
+            group.addTask { await self.restoreChoice.run() }
+            group.addTask { await self.backups.run() }
+            group.addTask { await self.mail.run() }
+            await timelines.words.follow(database.store, index)
+        }
     }
 
     /// Saves the latest state while a stopping server still answers. Otherwise, a restore would revoke the newest tokens.

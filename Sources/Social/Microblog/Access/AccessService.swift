@@ -46,7 +46,7 @@ package struct AccessService: BlogService {
             try await guardPolicies()
             if var setting = try await database.federationSetting(.linearizable)?.setting, setting.state == .on {
                 setting.state = .off
-                steps += FederationAdmin.steps(to: setting, by: "operator")
+                steps += FederationSetting.steps(to: setting, by: "operator")
             }
         }
         try await database.commit(BlogTransaction(steps, federating: .nothing))

@@ -147,7 +147,7 @@ extension AccountService {
         let federates = index.read { $0.federation.setting != nil }
         let shapes = Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
         for shape in shapes {
-            if case .custom(_, let rule) = shape.onAccountDeletion { try await rule(name, self) }
+            if case .custom(let deletion) = shape.onAccountDeletion { try await perform(deletion, for: name) }
         }
         // The password goes last. While it exists, `finishDeletion` knows that the deletion is incomplete.
         let password = SessionService.credential(of: name)
@@ -160,8 +160,64 @@ extension AccountService {
         try await database.takeAll(password, BlogSpaces.credentials)
     }
 
+    private func perform(_ deletion: CustomDeletion, for name: AccountName) async throws {
+        switch deletion {
+        case .bookmarks: try await removeBookmarks(ofPostsBy: name)
+        case .votes: try await removeVotes(inPollsBy: name)
+        case .postRemains: try await removeRemains(ofPostsBy: name)
+        case .signIns: try await database.takeAll(AuditRecord.template(what: "sign-in", who: name), BlogSpaces.audit)
+        case .openReports: try await hideReporter(name, in: Report.layout, .reporter)
+        case .resolvedReports:
+            try await hideReporter(name, in: Report.resolvedLayout, .reporter)
+            try await database.takeAll(Report.resolvedLayout.template([.user: .name(name)]), BlogSpaces.reports)
+        case .reportedPosts: try await hideReporter(name, in: ReportedPost.layout, .reporter)
+        case .undoneActions: try await removeUndoneActions(about: name)
+        }
+    }
+
+    /// A bookmark does not name the post's author, so the index must find it.
+    private func removeBookmarks(ofPostsBy name: AccountName) async throws {
+        let posts = index.read { state in
+            var posts: [UInt64] = []
+            state.person(name)?.posts.forEach(newestFirst: false) { post in
+                posts.append(post)
+                return true
+            }
+            return posts
+        }
+        let bookmarks = index.read(each: posts) { state, post in
+            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[Int($0)].name, post: post) }
+        }.joined()
+        for bookmark in bookmarks { try await database.takeAll(bookmark.template, bookmark.space) }
+    }
+
+    /// A vote does not name the poll's author, so the index must find it.
+    private func removeVotes(inPollsBy name: AccountName) async throws {
+        for poll in index.read({ $0.polls(by: name) }) {
+            try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
+        }
+    }
+
+    private func removeRemains(ofPostsBy name: AccountName) async throws {
+        let own = PostRemains.layout.template([.author: .name(name)])
+        for remains in try await database.readAll(own, from: BlogSpaces.settings).compactMap(PostRemains.init) {
+            for (template, space) in OwnedLayout.templates(about: remains.post) {
+                try await database.takeAll(template, space)
+            }
+        }
+        try await database.takeAll(own, BlogSpaces.settings)
+    }
+
+    /// An action may hold the hash of a password, or the text of a post.
+    private func removeUndoneActions(about name: AccountName) async throws {
+        for stored in try await database.readAll(UndoneAction.template, from: BlogSpaces.settings)
+        where UndoneAction(stored)?.name == name {
+            _ = try await server.take(stored.id, from: BlogSpaces.settings)
+        }
+    }
+
     /// Replaces a reporter's name by a pseudonym in the tuples of one layout.
-    func hideReporter<Column>(_ name: AccountName, in layout: RecordLayout<Column>, _ column: Column) async throws {
+    private func hideReporter<Column>(_ name: AccountName, in layout: RecordLayout<Column>, _ column: Column) async throws {
         let pseudonym = Report.pseudonym(of: name, try await database.clusterSecret())
         let template = layout.template([column: .name(name)])
         while true {

@@ -4,8 +4,6 @@ import TupleSpace
 
 /// The first account. Before it exists, anybody may write anything under any name. None of that may count afterwards.
 extension AccountService {
-    static let mark = SetupMark.layout.template()
-
     /// Whether there are accounts.
     package func hasAccounts() async throws -> Bool {
         if accountsExist.value { return true }
@@ -32,7 +30,7 @@ extension AccountService {
             try await clearAway(before: turn)
             let steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
-                    .absent(space: BlogSpaces.settings, .init(Self.mark)),
+                    .absent(space: BlogSpaces.settings, .init(SetupMark.template)),
                     .write(SetupMark.layout.fields(.name(name)), to: BlogSpaces.settings),
                     .write(
                         SignUpSetting.layout.fields(.string(SignUpRule.invitation.rawValue)), to: BlogSpaces.settings),
@@ -53,7 +51,7 @@ extension AccountService {
 
     /// Steps that fail once a setup has begun. So the setup deletes everything that their transaction writes to the spaces that it empties.
     static var beforeFirstAccount: [Transaction.Step] {
-        [turn, mark].map { .absent(space: BlogSpaces.settings, .init($0)) }
+        [turn, SetupMark.template].map { .absent(space: BlogSpaces.settings, .init($0)) }
     }
 
     /// Allows one setup at a time, because a second one would delete what the first has just written. The turn stays for a minute after its use. In
@@ -116,7 +114,7 @@ extension AccountService {
     /// Drops tuples that strangers have held since before the first account, if an earlier program made that account.
     func dropHeldByStrangers() async throws {
         let found = try await server.read(
-            Self.mark, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
+            SetupMark.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
         if let mark = found.tuple { try await dropHeld(before: mark.id) }
     }
 }
@@ -125,7 +123,7 @@ extension BlogDatabase {
     /// Whether the first account exists. Anybody can write its mark before the space has its policy, so the policy must be there, too.
     func isSetUp(_ consistency: Consistency) async throws -> Bool {
         let found = try await server.read(
-            AccountService.mark, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
+            SetupMark.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
         guard found.tuple != nil else { return false }
         return try await admin.policy(of: BlogSpaces.settings).policy != nil
     }

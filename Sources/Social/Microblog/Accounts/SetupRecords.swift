@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// Says that the first account exists.
 enum SetupMark {
     enum Column: CaseIterable { case founder }
@@ -5,6 +7,8 @@ enum SetupMark {
         "set-up", in: BlogSpaces.settings, limits: .servers(.tiny, .one),
         onAccountDeletion: .keep(because: "it shows that the site has been set up"),
         afterRestore: .fromBackup)
+
+    static let template = layout.template()
 }
 
 /// Lets one setup run at a time. Both columns are empty.

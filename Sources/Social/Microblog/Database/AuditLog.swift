@@ -2,8 +2,8 @@ import TupleSpace
 
 package struct AuditRecord: Sendable, Identifiable {
     enum Column: CaseIterable { case what, who, about, detail }
-    static let layout: RecordLayout<Column> = RecordLayout<Column>(
-        nil, in: BlogSpaces.audit, limits: .servers(.full, .passing), onAccountDeletion: signIns,
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.audit, limits: .servers(.full, .passing), onAccountDeletion: .custom(.signIns),
         afterRestore: .fromBackup)
 
     package var id: TupleID
@@ -12,12 +12,7 @@ package struct AuditRecord: Sendable, Identifiable {
     package var about: String
     package var detail: String
 
-    private static let signIns = DeletionRule<Column>.custom("sign-ins go; other entries stay for their year") {
-        name, accounts in
-        try await accounts.database.takeAll(AuditRecord.template(what: "sign-in", who: name), BlogSpaces.audit)
-    }
-
-    fileprivate static func template(what: String? = nil, who: AccountName? = nil, about: AccountName? = nil)
+    static func template(what: String? = nil, who: AccountName? = nil, about: AccountName? = nil)
         -> Template
     {
         layout.template([.what: what.map { .string($0) }, .who: who.map { .name($0) }, .about: about.map { .name($0) }])

@@ -256,7 +256,7 @@ extension BlogIndex.State {
         let former = Fact.follow(by: follower, old)
         let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {
-            transaction.add(InboxService.endOfFollow(of: old, by: follower))
+            transaction.add(RemoteFollow.removal(of: old, by: follower))
             var undo = OutboxEntry(.undoFollow, by: follower.text, isByServer: true)
             undo.to = [old.text]
             transaction.add(undo.step(object: taken.id))

@@ -1,4 +1,5 @@
 import Federation
+import TupleSpace
 
 // The layouts of the tuples whose types are in the module `Federation`, which knows neither accounts nor restores.
 
@@ -66,6 +67,11 @@ extension RemoteFollow {
         "follow", at: 3, in: FederationSpaces.people, limits: .servers(.small, .onePer("follow")),
         onAccountDeletion: .remove(whereNamedIn: [.follower, .followed]),
         afterRestore: .ifInLatestState)
+
+    static func removal(of followed: AccountName, by follower: AccountName) -> Transaction.Step {
+        .takeIfAny(
+            space: FederationSpaces.people, .init(template(of: followed.text, by: follower.text)))
+    }
 }
 
 extension HostRule {
@@ -73,6 +79,10 @@ extension HostRule {
     static let layout = RecordLayout<Column>(
         nil, in: FederationSpaces.rules, limits: .servers(.large, .onePer("target")), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
+
+    static let anyRule = layout.template()
+
+    static func template(for host: String) -> Template { layout.template([.target: .string(host)]) }
 }
 
 extension Relay {

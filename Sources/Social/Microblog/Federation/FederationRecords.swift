@@ -1,4 +1,5 @@
 import Federation
+import Sodium
 import TupleSpace
 
 /// The cluster's signing key, encrypted.
@@ -9,7 +10,7 @@ enum FederationKey {
         afterRestore: .replacedFromLatestState)
 }
 
-/// Says for a while that something has happened, such as an activity or a post's deletion. The digest tells what.
+/// An expiring marker of a received activity or a deleted post, found by its digest.
 enum FederationMark {
     enum Column: CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
@@ -17,6 +18,19 @@ enum FederationMark {
         afterRestore: .fromBackup)
 
     static func template(_ digest: [UInt8]) -> Template { layout.template([.digest: .bytes(digest)]) }
+
+    /// The digest that records a post that was received or deleted before. The digest of an activity is not enough,
+    /// because instances send a post again in another activity.
+    static func digest(ofPost uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
+
+    /// The steps that keep a deleted post from being stored again for some time.
+    static func steps(toMarkDeleted uri: String, for lease: UInt64) -> [Transaction.Step] {
+        let mark = [Value.bytes(digest(ofPost: uri))]
+        return [
+            .takeIfAny(space: FederationSpaces.marks, .init(exactly: mark)),
+            .write(mark, to: FederationSpaces.marks, lease: .milliseconds(lease)),
+        ]
+    }
 }
 
 /// Tells the server that will store a post of a reply to it. The digest is of the post's address.

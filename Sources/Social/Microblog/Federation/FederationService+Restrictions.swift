@@ -47,7 +47,7 @@ extension FederationService {
             return nil
         }
         rule.host = new.handle.lowercased()
-        transaction.add(.absent(space: FederationSpaces.rules, .init(FederationAdmin.template(for: rule.host))))
+        transaction.add(.absent(space: FederationSpaces.rules, .init(HostRule.template(for: rule.host))))
         transaction.add(.write(rule.fields, to: FederationSpaces.rules))
         return rules[0]
     }

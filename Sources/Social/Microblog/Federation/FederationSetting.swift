@@ -80,6 +80,15 @@ package struct FederationSetting: Equatable, Sendable {
             ]),
         ]
     }
+
+    /// The setting gets a new tuple, because the tuple's id tells since when it holds.
+    static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
+        [
+            .takeIfAny(space: BlogSpaces.settings, .init(template)),
+            .write(new.fields, to: BlogSpaces.settings),
+            .auditEntry("federation", name, new.address, new.state.rawValue),
+        ]
+    }
 }
 
 /// How other instances would reach this server.

@@ -8,21 +8,12 @@ import TupleSpace
 package struct OldLinks: BlogService {
     let database: BlogDatabase
 
-    enum Column: CaseIterable { case key, oldID, post }
-    static let layout = RecordLayout<Column>(
-        "old link", in: BlogSpaces.settings, limits: .servers(.small, .onePer("imported post")),
-        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
-    enum TrustColumn: CaseIterable { case key, choice }
-    static let trustLayout = RecordLayout<TrustColumn>(
-        "old links", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
-        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
-
     private static func links(of name: AccountName?, from old: UInt64? = nil) -> Template {
-        layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string(String($0)) }])
+        OldLink.layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string(String($0)) }])
     }
 
     private static func trust(in name: AccountName) -> [Value] {
-        trustLayout.fields(.string(name.key), .string("trusted"))
+        OldLink.trustLayout.fields(.string(name.key), .string("trusted"))
     }
 
     /// Records the old addresses of imported posts. A post has at most one, and those of deleted posts are dropped.
@@ -41,7 +32,7 @@ package struct OldLinks: BlogService {
         guard !found.isEmpty else { return }
         var (steps, known): ([Transaction.Step], Set<Value>) = ([], [])
         for stored in try await database.readAll(Self.links(of: user.name), from: BlogSpaces.settings) {
-            guard let link = Self.layout.row(stored) else { continue }
+            guard let link = OldLink.layout.row(stored) else { continue }
             if index.read({ $0.isPresent(link[.post].id ?? 0) }) {
                 known.formUnion([link[.oldID], link[.post]])
             } else {
@@ -49,7 +40,7 @@ package struct OldLinks: BlogService {
             }
         }
         for (old, new) in found where known.insert(old).inserted && known.insert(new).inserted {
-            steps.append(.write(Self.layout.fields(.string(user.name.key), old, new), to: BlogSpaces.settings))
+            steps.append(.write(OldLink.layout.fields(.string(user.name.key), old, new), to: BlogSpaces.settings))
         }
         let size = database.offers(.longImportBatches) ? Limits.steps / 2 : Limits.fewSteps
         for start in stride(from: 0, to: steps.count, by: size) {
@@ -82,7 +73,7 @@ package struct OldLinks: BlogService {
         }
         var posts: Set<UInt64> = []
         for stored in try await database.readAll(Self.links(of: name, from: old.rawValue), from: BlogSpaces.settings) {
-            guard let link = Self.layout.row(stored), let owner = link[.key].name, let post = link[.post].id,
+            guard let link = OldLink.layout.row(stored), let owner = link[.key].name, let post = link[.post].id,
                 index.read({ $0.author(ofPost: post) })?.key == owner.key
             else { continue }
             let trust = Template(exactly: Self.trust(in: owner))

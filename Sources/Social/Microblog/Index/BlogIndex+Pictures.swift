@@ -12,7 +12,7 @@ extension BlogIndex.State {
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
-        if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
+        if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         let readerContext = readerContext(of: reader)
         // Readers of further posts get a signature.
         return picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
@@ -22,7 +22,7 @@ extension BlogIndex.State {
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
     func isPublic(picture image: UInt64, of owner: AccountName) -> Bool {
-        members.access == .closed ? owner == PictureService.emojiOwner : isShown(picture: image, of: owner, to: nil)
+        members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
     }
 
     /// The readers whose signatures for an image are valid now.

@@ -71,6 +71,6 @@ extension BlogIndex.State {
     /// Whether the preview of a link is missing or old.
     func lacksPreview(_ link: PreviewedLink) -> Bool {
         guard let id = previews.cards[link.digest]?.id else { return true }
-        return clock.time(of: TupleID(id)) + PreviewService.refreshMilliseconds < clock.now
+        return clock.time(of: TupleID(id)) + PreviewCard.refreshMilliseconds < clock.now
     }
 }

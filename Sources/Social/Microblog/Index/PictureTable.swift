@@ -61,7 +61,7 @@ struct PictureTable {
         if let former { count(id, former, isPresent: false) }
         if let record { count(id, record, isPresent: true) }
         let isSpecial = record.map {
-            $0.isProcessing || [PictureService.emojiOwner, SitePicture.owner].contains($0.owner)
+            $0.isProcessing || [PictureRecord.emojiOwner, SitePicture.owner].contains($0.owner)
         }
         special.set(id, isPresent: isSpecial ?? false)
         inTuples.set(id, isPresent: record != nil && record?.files == nil)
@@ -70,7 +70,7 @@ struct PictureTable {
 
     private mutating func list(_ id: UInt64, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
         if let former, emoji[former.description] == id { emoji[former.description] = nil }
-        if let record, record.owner == PictureService.emojiOwner { emoji[record.description] = id }
+        if let record, record.owner == PictureRecord.emojiOwner { emoji[record.description] = id }
         if former?.owner == SitePicture.owner { site = site.filter { $0.value.id.rawValue != id } }
         if let record, let picture = SitePicture(record, id: id) { site[picture.kind] = picture }
         pending[id] = record?.isProcessing == true ? record?.owner : nil

@@ -10,5 +10,5 @@ final class BlobDeletionWindow: Sendable {
 
     var isOpen: Bool { end.withLock { $0.map { .now < $0 } ?? false } }
 
-    func open(_ permit: JobPermit) { end.withLock { $0 = permit.instant + Self.renewal * 2 } }
+    func open(permittedAt instant: ContinuousClock.Instant) { end.withLock { $0 = instant + Self.renewal * 2 } }
 }

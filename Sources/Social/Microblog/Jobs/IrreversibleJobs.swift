@@ -112,7 +112,7 @@ struct IrreversibleJobs: BlogService {
     // MARK: - Pictures and videos
 
     private func deleteUnusedFiles() async {
-        await runner.run("delete unused files", every: BlobDeletionWindow.renewal) { index.blobDeletion.open($0) }
+        await runner.run("delete unused files", every: BlobDeletionWindow.renewal) { index.blobDeletion.open(permittedAt: $0.instant) }
     }
 
     private func prunePreviews() async {

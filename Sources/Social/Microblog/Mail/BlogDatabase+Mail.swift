@@ -41,4 +41,6 @@ extension BlogDatabase {
             }
         }
     }
+
+    func mailSeal() async throws -> MailSeal { MailSeal(secrets: try await allSecrets()) }
 }

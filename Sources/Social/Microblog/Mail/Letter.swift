@@ -24,7 +24,7 @@ struct Letter: Sendable {
         parts += (paragraphs.isEmpty ? [subject.sentence] : paragraphs).map { say($0) }
         if !quoted.isEmpty { parts.append(quoted.map { "> \($0)" }.joined(separator: "\n")) }
         if let path { parts.append(site + path) }
-        parts.append("-- \n" + say("Your e-mail settings: \(site + MailboxService.path)"))
+        parts.append("-- \n" + say("Your e-mail settings: \(site + Mailbox.settingsPath)"))
         if let stopPath { parts.append(say("Stop these mails:") + "\n" + site + stopPath) }
         return (subject.arguments.isEmpty ? "\(host): \(say(subject))" : host, parts.joined(separator: "\n\n"))
     }

@@ -52,7 +52,7 @@ struct MailDelivery: BlogService {
         guard try await queue.read(QueuedMail.waiting(mail.number)).first.flatMap({ QueuedMail($0) }) == mail,
             let stored = try await queue.storedSettings()
         else { return }
-        let seal = try await MailSeal(database)
+        let seal = try await database.mailSeal()
         var body = seal.open(mail.body)
         if let placeholder = mail.placeholder {
             let code = try await PasswordResets(database: database).renewCode(ofLinkFor: mail.name)

@@ -65,7 +65,7 @@ struct MailQueue: BlogService {
         let (subject, body) = letter.written(for: mailbox, at: try await siteAddress())
         var mail = QueuedMail(
             name: mailbox.name, address: mailbox.address, subject: subject,
-            body: try await MailSeal(database).close(body), time: clock.now)
+            body: try await database.mailSeal().close(body), time: clock.now)
         mail.placeholder = letter.placeholder
         return mail
     }

@@ -37,7 +37,7 @@ package struct MailService: BlogService {
 
     private func settings(_ consistency: Consistency) async throws -> MailSettings? {
         guard let stored = try await queue.storedSettings(consistency) else { return nil }
-        return MailSettings(stored.tuple.fields, try await MailSeal(database))
+        return MailSettings(stored.tuple.fields, try await database.mailSeal())
     }
 
     /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
@@ -50,7 +50,7 @@ package struct MailService: BlogService {
         new.keepPassword(of: try await settings(.linearizable))
         try new.check()
         _ = try await queue.siteAddress()
-        let written = Transaction.Step.write(new.fields(try await MailSeal(database)), to: BlogSpaces.credentials)
+        let written = Transaction.Step.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)
         let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
         try await replaceSettings(by: who, [written, marker, .auditEntry("mail", who.name, "", "on")])
     }

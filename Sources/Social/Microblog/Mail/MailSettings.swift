@@ -84,8 +84,8 @@ struct MailSeal {
     /// One for each version of the secret, the newest first.
     private let keys: [[UInt8]]
 
-    init(_ database: BlogDatabase) async throws {
-        keys = try await database.allSecrets().map {
+    init(secrets: [[UInt8]]) {
+        keys = secrets.map {
             SHA256.authenticationCode(of: Array("starling mail 1".utf8), key: $0)
         }
     }

@@ -71,4 +71,7 @@ package struct Mailbox: Equatable, Sendable {
             .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
         ])
     }
+
+    /// The page of a person's e-mail settings.
+    static let settingsPath = "/account/email"
 }

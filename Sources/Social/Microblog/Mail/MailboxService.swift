@@ -7,8 +7,6 @@ package struct MailboxService: BlogService {
     let database: BlogDatabase
     let sessions: SessionService
 
-    /// The page of these settings.
-    package static let path = "/account/email"
     static let linkMilliseconds: UInt64 = 86_400_000
 
     private var queue: MailQueue { MailQueue(database: database) }
@@ -49,7 +47,7 @@ package struct MailboxService: BlogService {
                     "Open this link within a day to confirm your address. If this is not your account, ignore this mail."
                 )
             ],
-            path: "\(Self.path)/confirm?code=\(code.text)")
+            path: "\(Mailbox.settingsPath)/confirm?code=\(code.text)")
         steps += [
             proof.step, .remove(credential: Mailbox.unconfirmed(of: user.name)),
             .write(
@@ -107,7 +105,7 @@ package struct MailboxService: BlogService {
     {
         let steps: [Transaction.Step] = [
             .remove(credential: Mailbox.template(of: name)), .remove(credential: Mailbox.unconfirmed(of: name)),
-            PasswordResets.endLink(of: name), .auditEntry("mail address", who, name),
+            PasswordLink.removal(mailedTo: name), .auditEntry("mail address", who, name),
         ]
         guard let former = try await queue.mailbox(Mailbox.template(of: name)), former.address != new,
             try await queue.storedSettings() != nil

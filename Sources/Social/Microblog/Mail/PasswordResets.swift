@@ -20,7 +20,7 @@ package struct PasswordResets: BlogService {
             log.record(MailProblem.queueFull.error, failingTo: "accept a request for a password link")
             throw MailProblem.queueFull.error
         }
-        let sealed = try await MailSeal(database).close(
+        let sealed = try await database.mailSeal().close(
             String(text.trimmed.unicodeScalars.prefix(MailAddress.maximumLength)))
         let step = Transaction.Step.write(
             PasswordRequest.layout.fields(sealed), to: BlogSpaces.credentials,
@@ -33,7 +33,7 @@ package struct PasswordResets: BlogService {
         for request in try await queue.read(Self.requests, .local) {
             var steps: [Transaction.Step] = [.take(space: BlogSpaces.credentials, .init(exactly: request))]
             for mailbox in try await mailboxes(
-                for: MailSeal(database).open(PasswordRequest.layout.row(request)?[.sealed]) ?? "")
+                for: database.mailSeal().open(PasswordRequest.layout.row(request)?[.sealed]) ?? "")
             {
                 steps += try await self.steps(toSendLinkTo: mailbox)
             }
@@ -72,7 +72,7 @@ package struct PasswordResets: BlogService {
             path: "/new-password?code=\(placeholder ?? code.text)", placeholder: placeholder)
         let link: [Transaction.Step] = [
             .read(space: BlogSpaces.credentials, .init(Mailbox.template(of: name, address: mailbox.address))),
-            Self.endLink(of: name),
+            PasswordLink.removal(mailedTo: name),
             .write(
                 PasswordLink.layout.fields(.string(code.digest.text), .name(name), .name(name)),
                 to: BlogSpaces.credentials,
@@ -89,10 +89,5 @@ package struct PasswordResets: BlogService {
         try await database.submit(
             BlogTransaction(if: .read(space: BlogSpaces.credentials, .init(link)), [.replace(.guard, with: fields)]))
         return code.text
-    }
-
-    /// Ends a mailed link, which names its owner as its maker. An admin's link stays, so that strangers cannot end it by asking for a mail.
-    static func endLink(of name: AccountName) -> Transaction.Step {
-        .remove(credential: PasswordLink.layout.template([.user: .name(name), .maker: .name(name)]))
     }
 }

@@ -4,22 +4,14 @@ import TupleSpace
 
 package struct Report: Sendable, Identifiable {
     enum Column: CaseIterable { case user, reporter, category, comment, posts }
-    static let layout: RecordLayout<Column> = RecordLayout(
+    static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .atMost(BlogLimits.reportsPerPerson, per: "reporter")),
-        onAccountDeletion: .custom("stays until it is resolved; `reporter` becomes a pseudonym") {
-            try await $1.hideReporter($0, in: Report.layout, .reporter)
-        }, afterRestore: .fromBackup)
+        onAccountDeletion: .custom(.openReports), afterRestore: .fromBackup)
     enum ResolvedColumn: CaseIterable { case user, reporter, category, comment, posts, id }
-    static let resolvedLayout: RecordLayout<ResolvedColumn> = RecordLayout(
-        nil, in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: withUser,
+    static let resolvedLayout = RecordLayout<ResolvedColumn>(
+        nil, in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: .custom(.resolvedReports),
         afterRestore: .fromBackup)
-    private static let withUser = DeletionRule<ResolvedColumn>.custom(
-        "goes with `user`; `reporter` becomes a pseudonym"
-    ) { name, accounts in
-        try await accounts.hideReporter(name, in: Report.resolvedLayout, .reporter)
-        try await accounts.database.takeAll(Report.resolvedLayout.template([.user: .name(name)]), BlogSpaces.reports)
-    }
 
     /// The id of the report's first tuple.
     package var id: TupleID

@@ -3,12 +3,10 @@ import TupleSpace
 /// A copy of a reported post: `(reported user, reporter, id, map)` in `BlogSpaces.reports`. Moderators can read it even if the post is deleted.
 struct ReportedPost: Sendable {
     enum Column: CaseIterable { case user, reporter, post, map }
-    static let layout: RecordLayout<Column> = RecordLayout(
+    static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .onePer("reported post")),
-        onAccountDeletion: .custom("stays with its report; `reporter` becomes a pseudonym") {
-            try await $1.hideReporter($0, in: ReportedPost.layout, .reporter)
-        }, afterRestore: .fromBackup)
+        onAccountDeletion: .custom(.reportedPosts), afterRestore: .fromBackup)
 
     /// The id of the copy's own tuple, which tells when the copy was made.
     var tuple = TupleID(0)

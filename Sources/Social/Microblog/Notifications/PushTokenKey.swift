@@ -6,12 +6,8 @@ import TupleSpace
 /// The key's tuple has only copies that are sealed for each server, like the shared certificate. Backups lack the servers' own keys, so they
 /// reveal no token. For the same reason a restored site makes a new key, and has to learn the tokens again from the apps.
 package final class PushTokenKey: BlogService {
-    enum Column: CaseIterable { case purpose, map }
-    static let layout = RecordLayout<Column>(
-        "sealed key", in: BlogSpaces.settings, limits: .servers(.small, .onePer("purpose")),
-        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
     private static let purpose = Value.string("push tokens")
-    static let template = layout.template([.purpose: purpose])
+    static let template = SealedKey.layout.template([.purpose: purpose])
 
     let database: BlogDatabase
     private let own: SharedCertificate.Keys?
@@ -77,10 +73,10 @@ package final class PushTokenKey: BlogService {
     }
 
     private static func copies(_ stored: StoredTuple) -> SharedCertificate? {
-        layout.row(stored).flatMap { SharedCertificate(map: $0[.map]) }
+        SealedKey.layout.row(stored).flatMap { SharedCertificate(map: $0[.map]) }
     }
 
-    private static func fields(of copies: SharedCertificate) -> [Value] { layout.fields(purpose, copies.map) }
+    private static func fields(of copies: SharedCertificate) -> [Value] { SealedKey.layout.fields(purpose, copies.map) }
 }
 
 extension NotificationService {

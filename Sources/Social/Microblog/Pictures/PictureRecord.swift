@@ -75,6 +75,9 @@ package struct PictureRecord: Equatable, Sendable {
             content ?? files?.value ?? .null,
         ]
     }
+
+    /// Stands as the owner of custom emoji. No account can have this name.
+    static let emojiOwner = AccountName(":emoji:")
 }
 
 extension PictureRecord.Files {

@@ -6,7 +6,6 @@ import TupleSpace
 
 /// The site's custom emoji. Each is a picture of no user, whose description is its code.
 extension PictureService {
-    static let emojiOwner = AccountName(":emoji:")
     package static let emojiLimit = 2_000
     /// Mastodon shows no larger ones.
     package static let emojiBytes = 256 << 10
@@ -44,7 +43,7 @@ extension PictureService {
             throw BlogError(
                 .invalid, "A site has at most \(Self.emojiLimit) emoji, each of at most \(Self.emojiBytes >> 10) KB.")
         }
-        record.owner = Self.emojiOwner
+        record.owner = PictureRecord.emojiOwner
         record.description = code
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.media, Self.template(ofEmoji: code)),
@@ -66,7 +65,7 @@ extension PictureService {
     }
 
     private static func template(ofEmoji code: String) -> Transaction.TemplateExpression {
-        .init(PictureRecord.layout.template([.owner: .name(emojiOwner), .description: .string(code)]))
+        .init(PictureRecord.layout.template([.owner: .name(PictureRecord.emojiOwner), .description: .string(code)]))
     }
 }
 

@@ -26,7 +26,7 @@ package struct PictureUsage: Equatable, Sendable {
 
 extension AccountName {
     fileprivate var isPerson: Bool {
-        ![PreviewCard.owner, PictureService.emojiOwner, SitePicture.owner].contains(self)
+        ![PreviewCard.owner, PictureRecord.emojiOwner, SitePicture.owner].contains(self)
     }
 }
 

@@ -4,22 +4,10 @@ import TupleSpace
 /// writes this record instead. It stays while the deletion can be undone.
 struct PostRemains: Sendable {
     enum Column: CaseIterable { case post, author, pictures }
-    static let layout: RecordLayout<Column> = RecordLayout<Column>(
+    static let layout = RecordLayout<Column>(
         "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
-        onAccountDeletion: withFacts,
+        onAccountDeletion: .custom(.postRemains),
         afterRestore: .fromBackup)
-
-    private static let withFacts = DeletionRule<Column>.custom("goes with `author`, as do the tuples about its post") {
-        name, accounts in
-        let own = layout.template([.author: .name(name)])
-        for remains in try await accounts.database.readAll(own, from: BlogSpaces.settings).compactMap(PostRemains.init)
-        {
-            for (template, space) in OwnedLayout.templates(about: remains.post) {
-                try await accounts.database.takeAll(template, space)
-            }
-        }
-        try await accounts.database.takeAll(own, BlogSpaces.settings)
-    }
 
     let post: TupleID
     let author: AccountName

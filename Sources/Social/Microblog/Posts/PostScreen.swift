@@ -180,7 +180,7 @@ extension StateMachine {
     /// The same test as `BlogDatabase.isSetUp`. Until a site has accounts, anybody can write its settings.
     fileprivate var isSetUp: Bool {
         guard case .policy(_?) = answer(.policy(space: BlogSpaces.settings), as: .operator) else { return false }
-        return has(AccountService.mark, in: BlogSpaces.settings)
+        return has(SetupMark.template, in: BlogSpaces.settings)
     }
 
     func has(_ template: Template, in space: String) -> Bool {

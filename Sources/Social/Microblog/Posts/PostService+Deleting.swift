@@ -60,7 +60,7 @@ extension PostService {
             if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
             // Otherwise, the post would be fetched again with its thread.
             if let uri = post.limited?.remote?.uri {
-                steps += InboxService.steps(
+                steps += FederationMark.steps(
                     toMarkDeleted: uri, for: FederationLimits.moderatedPostMilliseconds)
             }
         }

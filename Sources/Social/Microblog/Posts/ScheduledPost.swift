@@ -45,23 +45,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     var template: Template { record(by: by).template }
 }
 
-extension ScheduledPost: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.scheduled
-
-    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
-        let times = index.read { $0.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
-        guard times.count < BlogLimits.scheduledPosts else {
-            throw BlogError(
-                .invalid, "You already have \(BlogLimits.scheduledPosts) scheduled posts, the most you can.")
-        }
-        let day = time / BlogIndex.State.day
-        guard times.count(where: { $0 / BlogIndex.State.day == day }) < BlogLimits.scheduledPostsPerDay else {
-            throw BlogError(
-                .invalid,
-                "You already have \(BlogLimits.scheduledPostsPerDay) scheduled posts on that day, the most you can.")
-        }
-    }
-
+extension ScheduledPost {
     /// Returns nil also for a record that is no valid post.
     init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .scheduled, record.isWellFormed, let time = record[.time].id,
@@ -131,5 +115,23 @@ extension BlogIndex.State {
     /// Whether a scheduled post of this user shows the image.
     func isScheduled(picture image: TupleID, by name: AccountName) -> Bool {
         scheduled(by: name).contains { $0.draft.details.images.contains { $0.id == image } }
+    }
+}
+
+extension ScheduledPost: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.scheduled
+
+    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
+        let times = index.read { $0.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
+        guard times.count < BlogLimits.scheduledPosts else {
+            throw BlogError(
+                .invalid, "You already have \(BlogLimits.scheduledPosts) scheduled posts, the most you can.")
+        }
+        let day = time / BlogIndex.State.day
+        guard times.count(where: { $0 / BlogIndex.State.day == day }) < BlogLimits.scheduledPostsPerDay else {
+            throw BlogError(
+                .invalid,
+                "You already have \(BlogLimits.scheduledPostsPerDay) scheduled posts on that day, the most you can.")
+        }
     }
 }

@@ -101,4 +101,7 @@ package struct PreviewCard: Equatable, Sendable {
         let entries = (record.files?.value.entries ?? []) + [Value.MapEntry(key: "preview", value: preview)]
         return record.fields(.map(entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }))
     }
+
+    /// After this time, a page is fetched again if somebody posts the link again.
+    static let refreshMilliseconds: UInt64 = 14 * 86_400_000
 }

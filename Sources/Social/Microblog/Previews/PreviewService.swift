@@ -5,8 +5,6 @@ import TupleSpace
 
 /// Previews of the pages to which posts link. Servers fetch the pages (`PreviewFetcher`). Here are the rules, and what all servers share.
 package struct PreviewService: BlogService {
-    /// After this time, a page is fetched again if somebody posts the link again.
-    static let refreshMilliseconds: UInt64 = 14 * 86_400_000
     /// The time for which no server asks again for a page without a preview.
     private static let emptyMilliseconds: UInt64 = 86_400_000
     /// New previews stay for this time, even if no post has the link: somebody may undo the deletion of the post.

@@ -22,6 +22,6 @@ extension BlogTransaction {
     mutating func endFollow(of followed: AccountName, by follower: AccountName) {
         let follow = Fact.follow(by: follower, followed)
         add(.takeIfAny(space: follow.space, .init(follow.template)))
-        add(InboxService.endOfFollow(of: followed, by: follower))
+        add(RemoteFollow.removal(of: followed, by: follower))
     }
 }

@@ -36,11 +36,7 @@ package struct PeopleCollection: Equatable, Sendable, Identifiable {
     }
 }
 
-extension PeopleCollection: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.collection
-
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
-
+extension PeopleCollection {
     init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .collection, record.isWellFormed, let name = record[.name].text,
             let entries = record[.map].entries
@@ -71,4 +67,10 @@ package struct ShownCollection: Sendable {
     package var owner: Account
     /// The people in the order in which they were added, each with the id of the tuple that adds them.
     package var people: [(id: TupleID, account: Account)]
+}
+
+extension PeopleCollection: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.collection
+
+    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
 }

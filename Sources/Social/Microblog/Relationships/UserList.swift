@@ -36,11 +36,7 @@ package struct UserList: Equatable, Sendable, Identifiable {
     }
 }
 
-extension UserList: ChangeableRecord {
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
-
-    static let kind = PersonalRecord.Kind.list
-
+extension UserList {
     init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .list, record.isWellFormed, let title = record[.title].text,
             let entries = record[.map].entries
@@ -65,4 +61,10 @@ extension PersonalRecord {
     static func member(_ name: AccountName, of list: TupleID, by owner: AccountName) -> PersonalRecord {
         PersonalRecord(.listMember, by: owner, [.id(list.rawValue), .name(name)])
     }
+}
+
+extension UserList: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.list
+
+    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
 }

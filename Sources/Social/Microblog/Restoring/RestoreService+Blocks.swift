@@ -21,7 +21,7 @@ extension RestoreService {
             }
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
-        latest.rules = try await database.readAll(FederationAdmin.anyRule, from: FederationSpaces.rules)
+        latest.rules = try await database.readAll(HostRule.anyRule, from: FederationSpaces.rules)
             .compactMap { HostRule($0.tuple.fields) }.filter { [.block, .limit].contains($0.kind) }
         let named = latest.blocks.all.compactMap { $0.fields.last?.name } + latest.rules.map { AccountName($0.host) }
         let names = Set(named.filter(\.isRemote))
@@ -46,7 +46,7 @@ extension RestoreService {
         for actor in Set(later.actors).subtracting(now.actors) { try await addIfUnknown(actor, writer) }
         let rules = Set(later.rules).subtracting(now.rules)
         try await writer.write(rules.map { .init(space: FederationSpaces.rules, fields: $0.fields) }) { rule in
-            let former = FederationAdmin.template(for: HostRule(rule.fields)?.host ?? "")
+            let former = HostRule.template(for: HostRule(rule.fields)?.host ?? "")
             return [.takeIfAny(space: rule.space, .init(former)), .write(rule.fields, to: rule.space)]
         }
     }

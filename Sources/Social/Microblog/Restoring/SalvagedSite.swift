@@ -14,7 +14,7 @@ package struct SalvagedSite {
             guard case .found(let stored, _) = machine.answer(query, as: .user(BlogSpaces.server)) else { return nil }
             return stored.tuple.fields
         }
-        hasAccounts = setting(AccountService.mark) != nil
+        hasAccounts = setting(SetupMark.template) != nil
         origin = setting(SiteOrigin.template).flatMap { SiteOrigin($0) }
     }
 

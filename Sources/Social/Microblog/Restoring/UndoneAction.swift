@@ -3,9 +3,9 @@ import TupleSpace
 /// Something that people did after the backup from which the site was restored, so that the restore undid it. Kept as `("undone", map)` in the
 /// settings.
 package struct UndoneAction: Equatable, Sendable, Identifiable {
-    static let layout: RecordLayout<MapColumn> = RecordLayout<MapColumn>(
+    static let layout = RecordLayout<MapColumn>(
         "undone", in: BlogSpaces.settings, limits: .servers(.full, .atMost(2 * BlogLimits.undoneActions, per: "site")),
-        onAccountDeletion: withAccount,
+        onAccountDeletion: .custom(.undoneActions),
         afterRestore: .custom("replaced by the actions that this restore undid"))
 
     package enum Kind: String, Sendable, CaseIterable {
@@ -78,15 +78,6 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     }
 
     static let template = layout.template(last: .map)
-
-    /// An action may hold the hash of a password, or the text of a post.
-    private static let withAccount: DeletionRule<MapColumn> = .custom("goes with the account that it concerns") {
-        name, accounts in
-        for stored in try await accounts.database.readAll(UndoneAction.template, from: BlogSpaces.settings)
-        where UndoneAction(stored)?.name == name {
-            _ = try await accounts.server.take(stored.id, from: BlogSpaces.settings)
-        }
-    }
 
     var fields: [Value] {
         let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0.rawValue) })

@@ -19,7 +19,10 @@ extension SecondFactorService {
             SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
         return origin.tuple.flatMap { SiteOrigin($0.tuple.fields) }?.restored == restoredAt ? .done : .notBegun
     }
+}
 
+/// The part of a restore that replaces the second factors.
+extension SecondFactorService {
     /// The factors of all accounts, by account key.
     func all(_ consistency: Consistency) async throws -> [String: SecondFactors] {
         let stored = try await server.readAllPages(

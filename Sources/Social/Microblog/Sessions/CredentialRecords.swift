@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The `PasswordHash` of an account's password.
 enum PasswordRecord {
     enum Column: CaseIterable { case key, rounds, blockSize, parallelism, salt, hash }
@@ -14,6 +16,11 @@ enum PasswordLink {
         "choose", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
+
+    /// Ends a mailed link, which names its owner as its maker. An admin's link stays, so that strangers cannot end it by asking for a mail.
+    static func removal(mailedTo name: AccountName) -> Transaction.Step {
+        .remove(credential: layout.template([.user: .name(name), .maker: .name(name)]))
+    }
 }
 
 /// Lets an operator download a person's data.

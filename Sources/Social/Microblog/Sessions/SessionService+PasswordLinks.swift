@@ -19,7 +19,7 @@ extension SessionService {
             BlogTransaction(
                 for: user, atLeast: .admin,
                 [
-                    PasswordResets.endLink(of: account.name),
+                    PasswordLink.removal(mailedTo: account.name),
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
                         PasswordLink.layout.fields(.string(code.digest.text), .name(account.name), .name(user.name)),

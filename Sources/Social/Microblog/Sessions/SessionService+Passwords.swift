@@ -89,7 +89,7 @@ extension SessionService {
         return [
             .write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials),
             // End open links, so that nobody can use one that they find later in the user's mail.
-            PasswordResets.endLink(of: name),
+            PasswordLink.removal(mailedTo: name),
             .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: name))),
             .auditEntry("password", who, name),
         ] + notice

@@ -101,18 +101,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     }
 }
 
-extension PostFilter: ChangeableRecord {
-    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
-        try check()
-        let others = index.read { $0.personal[name]?.filters ?? [:] }.values.filter { $0.id != id }
-        guard others.reduce(words.count, { $0 + $1.words.count }) <= BlogLimits.filterWords else {
-            throw BlogError(
-                .tooMany, "All your filters together can have \(BlogLimits.filterWords) words and phrases.")
-        }
-    }
-
-    static let kind = PersonalRecord.Kind.filter
-
+extension PostFilter {
     /// Reads a filter from a record. Any program may write such records, so everything beyond the limits is ignored.
     init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .filter, record.isWellFormed, let title = record[.title].text,
@@ -211,5 +200,18 @@ extension Status {
         let text = FilterText(
             [post.details.warning, post.ownText, topic] + further + post.details.images.map(\.description))
         return changed { $0.filters = filters.matches(text, [id, self.id]) }
+    }
+}
+
+extension PostFilter: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.filter
+
+    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
+        try check()
+        let others = index.read { $0.personal[name]?.filters ?? [:] }.values.filter { $0.id != id }
+        guard others.reduce(words.count, { $0 + $1.words.count }) <= BlogLimits.filterWords else {
+            throw BlogError(
+                .tooMany, "All your filters together can have \(BlogLimits.filterWords) words and phrases.")
+        }
     }
 }

@@ -123,7 +123,7 @@ struct RecordTests {
         case .keep(let reason): "stays: \(reason)"
         case .remove(let columns): "goes with " + columns.map { "`\($0)`" }.joined(separator: " or ")
         case .removeByKey(let column): "goes with `\(column)`"
-        case .custom(let description, _): description
+        case .custom(let deletion): deletion.rawValue
         }
     }
 

@@ -16,7 +16,7 @@ enum FactKind: String, OwnedKind {
         case .quote: OwnedLayout(shared, [.post, .quoted], .withOwner, .fromBackup)
         case .withdrawnQuote: OwnedLayout(shared, [.post, .quoted], .withOwner, .addedFromLatestState)
         case .quotePolicy: OwnedLayout(shared, [.post, .policy], .withOwner, .replacedFromLatestState)
-        case .bookmark: OwnedLayout(own, [.post], Self.withBookmarkedPost, .fromBackup)
+        case .bookmark: OwnedLayout(own, [.post], .custom(.bookmarks), .fromBackup)
         case .mute, .block: OwnedLayout(own, [.user], .withOwner(or: .user), .fromLatestState)
         case .topic: OwnedLayout(own, [.topic], .withOwner, .fromBackup)
         case .cleared, .dismissed: OwnedLayout(own, [.notification], .withOwner, .fromBackup)
@@ -31,22 +31,5 @@ enum FactKind: String, OwnedKind {
         case .cleared, .topic, .follow: .owner(.tiny, .perOwner(20_000))
         case .mute, .block, .dismissed: .owner(.tiny, .perOwner(100_000))
         }
-    }
-
-    /// A bookmark does not name the post's author, so the index must find it.
-    private static let withBookmarkedPost = DeletionRule<String>.custom("goes with `owner`, or the post's author") {
-        name, accounts in
-        let posts = accounts.index.read { state in
-            var posts: [UInt64] = []
-            state.person(name)?.posts.forEach(newestFirst: false) { post in
-                posts.append(post)
-                return true
-            }
-            return posts
-        }
-        let bookmarks = accounts.index.read(each: posts) { state, post in
-            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[Int($0)].name, post: post) }
-        }.joined()
-        for bookmark in bookmarks { try await accounts.database.takeAll(bookmark.template, bookmark.space) }
     }
 }

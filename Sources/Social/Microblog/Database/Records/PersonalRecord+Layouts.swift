@@ -5,7 +5,7 @@ extension PersonalRecord.Kind: OwnedKind {
         let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
         return switch self {
         case .pin: OwnedLayout(shared, [.post], .withOwner, .fromBackup)
-        case .vote: OwnedLayout(shared, [.post, .choices, .question], Self.withPoll, .fromBackup)
+        case .vote: OwnedLayout(shared, [.post, .choices, .question], .custom(.votes), .fromBackup)
         case .featuredTopic: OwnedLayout(shared, [.hashtag], .withOwner, .fromBackup)
         case .endorsement: OwnedLayout(shared, [.user], .withOwner(or: .user), .fromBackup)
         case .collection: OwnedLayout(shared, [.name, .map], .withOwner, .fromBackup)
@@ -65,14 +65,6 @@ extension PersonalRecord.Kind: OwnedKind {
         case .filter: .owner(.large, .perOwner(200))
         case .scheduled: .owner(.large, .perOwner(1_000))
         case .notificationNumbers: .owner(.large, .perOwner(20_000))
-        }
-    }
-
-    /// A vote does not name the poll's author, so the index must find it.
-    private static let withPoll = DeletionRule<String>.custom("goes with `owner`, or the poll's author") {
-        name, accounts in
-        for poll in accounts.index.read({ $0.polls(by: name) }) {
-            try await accounts.database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
         }
     }
 }

@@ -7,8 +7,8 @@ enum DeletionRule<Column: Sendable>: Sendable {
     case remove(whereNamedIn: [Column])
     /// The tuple goes if this column is the account's key, which is its name in lower case.
     case removeByKey(in: Column)
-    /// The function runs before any tuple is removed by another rule, so the index still has the account's posts.
-    case custom(String, @Sendable (AccountName, AccountService) async throws -> Void)
+    /// This runs before any tuple is removed by another rule, so the index still has the account's posts.
+    case custom(CustomDeletion)
 
     func map<Other>(_ convert: (Column) -> Other) -> DeletionRule<Other> {
         switch self {
@@ -16,9 +16,22 @@ enum DeletionRule<Column: Sendable>: Sendable {
         case .keep(let reason): .keep(because: reason)
         case .remove(let columns): .remove(whereNamedIn: columns.map(convert))
         case .removeByKey(let column): .removeByKey(in: convert(column))
-        case .custom(let description, let body): .custom(description, body)
+        case .custom(let deletion): .custom(deletion)
         }
     }
+}
+
+/// A deletion that no template can express. A record only names its case, and `AccountService` has the code, so
+/// records depend on no service. The raw value describes the rule in the manual.
+enum CustomDeletion: String, Sendable {
+    case bookmarks = "goes with `owner`, or the post's author"
+    case votes = "goes with `owner`, or the poll's author"
+    case postRemains = "goes with `author`, as do the tuples about its post"
+    case signIns = "sign-ins go; other entries stay for their year"
+    case openReports = "stays until it is resolved; `reporter` becomes a pseudonym"
+    case resolvedReports = "goes with `user`; `reporter` becomes a pseudonym"
+    case reportedPosts = "stays with its report; `reporter` becomes a pseudonym"
+    case undoneActions = "goes with the account that it concerns"
 }
 
 /// What a restore from a backup does to a kind of tuple.

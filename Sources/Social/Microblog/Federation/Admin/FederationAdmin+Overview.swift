@@ -40,7 +40,7 @@ extension FederationAdmin {
         )
         overview.refused = try await refusals()
         overview.rules = Int(
-            clamping: try await server.count(Self.anyRule, in: FederationSpaces.rules, consistency: .local).count)
+            clamping: try await server.count(HostRule.anyRule, in: FederationSpaces.rules, consistency: .local).count)
         return overview
     }
 

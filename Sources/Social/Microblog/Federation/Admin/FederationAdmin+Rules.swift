@@ -79,7 +79,7 @@ extension FederationAdmin {
                 transaction.replace(
                     Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
             } else {
-                transaction.add(.absent(space: FederationSpaces.rules, .init(Self.template(for: host))))
+                transaction.add(.absent(space: FederationSpaces.rules, .init(HostRule.template(for: host))))
                 transaction.add(.write(rule.fields, to: FederationSpaces.rules))
             }
             transaction.add(.auditEntry("federation", administrator.name, host, rule.kind.rawValue))
@@ -112,7 +112,7 @@ extension FederationAdmin {
                 "This rule comes from a shared blocklist. An admin can change the rule, or unsubscribe from the list.")
         }
         let steps: [Transaction.Step] = [
-            .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
+            .takeIfAny(space: FederationSpaces.rules, .init(HostRule.template(for: host))),
             .auditEntry("federation", administrator.name, host.clipped(to: 255), "unblock"),
         ]
         try await database.commit(
@@ -149,12 +149,10 @@ extension FederationAdmin {
         }
     }
 
-    static func template(for host: String) -> Template { HostRule.layout.template([.target: .string(host)]) }
-
     /// The rule for exactly this instance or person, as the cluster has it.
     package func rule(for host: String) async throws -> StoredRule? {
         let found = try await server.read(
-            Self.template(for: host), from: FederationSpaces.rules, timeout: .none, consistency: .linearizable)
+            HostRule.template(for: host), from: FederationSpaces.rules, timeout: .none, consistency: .linearizable)
         return found.tuple.flatMap { stored in HostRule(stored.tuple.fields).map { .init(id: stored.id, rule: $0) } }
     }
 
@@ -175,7 +173,7 @@ extension FederationAdmin {
 
     /// - Throws: `tooMany` if so many new rules would exceed the limit.
     func checkRoom(for new: Int) async throws {
-        let found = try await server.count(Self.anyRule, in: FederationSpaces.rules, consistency: .local)
+        let found = try await server.count(HostRule.anyRule, in: FederationSpaces.rules, consistency: .local)
         let count = Int(clamping: found.count)
         guard count + new > FederationLimits.rules else { return }
         guard new > 1 else {
@@ -184,8 +182,6 @@ extension FederationAdmin {
         throw BlogError(
             .tooMany, "There can be \(FederationLimits.rules) rules. There are \(count), and this would add \(new).")
     }
-
-    static let anyRule = HostRule.layout.template()
 
 }
 
@@ -228,7 +224,7 @@ extension FederationAdmin {
 
     /// All rules in alphabetical order, as the cluster has them. The program need not have an index.
     package func storedRules() async throws -> [StoredRule] {
-        try await database.readAll(Self.anyRule, from: FederationSpaces.rules).compactMap { stored in
+        try await database.readAll(HostRule.anyRule, from: FederationSpaces.rules).compactMap { stored in
             HostRule(stored.tuple.fields).map { .init(id: stored.id, rule: $0) }
         }.sorted { $0.rule.host < $1.rule.host }
     }

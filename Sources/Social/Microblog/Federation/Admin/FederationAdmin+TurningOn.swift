@@ -47,7 +47,7 @@ extension FederationAdmin {
         }
         // The cluster stays, so that a restored copy does not tell the followers of the real site.
         setting.state = .off
-        return Self.steps(to: setting, by: name)
+        return FederationSetting.steps(to: setting, by: name)
     }
 
     /// Changes what admins can choose while federation is on. The setting keeps its id, which tells since when it is on.
@@ -78,15 +78,6 @@ extension FederationAdmin {
         throw BlogError.justChanged
     }
 
-    /// The setting gets a new tuple, because the tuple's id tells since when it holds.
-    static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
-        [
-            .takeIfAny(space: BlogSpaces.settings, .init(FederationSetting.template)),
-            .write(new.fields, to: BlogSpaces.settings),
-            .auditEntry("federation", name, new.address, new.state.rawValue),
-        ]
-    }
-
     private func stepsToTurnOn(
         by name: AccountName, at address: String?, among servers: [String]?, _ isOnlyForAllowed: Bool?,
         _ accountDomain: String? = nil
@@ -111,7 +102,7 @@ extension FederationAdmin {
         setting.cluster = nil
         setting.isOnlyForAllowed = isOnlyForAllowed ?? setting.isOnlyForAllowed
         if former == nil, domain != setting.site?.host { setting.accountDomain = domain }
-        return [whileOpen] + Self.steps(to: setting, by: name)
+        return [whileOpen] + FederationSetting.steps(to: setting, by: name)
     }
 
     private static func checked(accountDomain text: String, _ former: FederationSetting?) throws(BlogError) -> String {

@@ -213,7 +213,7 @@ extension FederationAdmin {
             let exact = Template(part.tuple.fields.prefix(4).map { .literal($0) } + [.any])
             let steps = RuleImport.rules(inPart: part.tuple.fields).flatMap { rule -> [Transaction.Step] in
                 [
-                    .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: rule.host))),
+                    .takeIfAny(space: FederationSpaces.rules, .init(HostRule.template(for: rule.host))),
                     .write(rule.fields, to: FederationSpaces.rules),
                 ]
             }

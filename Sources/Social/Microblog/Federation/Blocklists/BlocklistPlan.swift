@@ -59,7 +59,7 @@ package struct BlocklistPlan: Sendable {
         return changes.map { old, new -> [Transaction.Step] in
             let check: Transaction.Step =
                 old.map { .take(space: space, .init(exactly: $0.fields)) }
-                ?? .absent(space: space, .init(FederationAdmin.template(for: new?.host ?? "")))
+                ?? .absent(space: space, .init(HostRule.template(for: new?.host ?? "")))
             return new.map { [check, .write($0.fields, to: space)] } ?? [check]
         }.joined(upTo: 800)
     }

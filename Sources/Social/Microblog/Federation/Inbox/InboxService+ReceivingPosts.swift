@@ -150,7 +150,7 @@ extension InboxService {
             let facts = try await database.facts(about: known.id)
             try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
         }
-        transaction.add(contentsOf: Self.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
+        transaction.add(contentsOf: FederationMark.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
     }
 }
 

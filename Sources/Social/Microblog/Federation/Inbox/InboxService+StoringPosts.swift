@@ -92,7 +92,7 @@ extension InboxService {
 
     func presence(of uri: String) async throws(Failure) -> Presence {
         if let id = index.read({ $0.federation.post(uri: uri) }) { return .stored(id) }
-        let mark = FederationMark.template(Self.mark(of: uri))
+        let mark = FederationMark.template(FederationMark.digest(ofPost: uri))
         let found = try await server.read(mark, from: FederationSpaces.marks, timeout: .none, consistency: .local)
         guard found.tuple != nil else { return .unknown }
         // Another server may have stored the post a moment ago.
@@ -101,19 +101,6 @@ extension InboxService {
     }
 
     // MARK: - Seen posts
-
-    /// The digest that records a post that was received or deleted before. The digest of an activity is not enough,
-    /// because instances send a post again in another activity.
-    private static func mark(of uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
-
-    /// The steps that keep a deleted post from being stored again for some time.
-    static func steps(toMarkDeleted uri: String, for lease: UInt64) -> [Transaction.Step] {
-        let mark = [Value.bytes(mark(of: uri))]
-        return [
-            .takeIfAny(space: FederationSpaces.marks, .init(exactly: mark)),
-            .write(mark, to: FederationSpaces.marks, lease: .milliseconds(lease)),
-        ]
-    }
 
     /// A reply to a missing post is announced for a minute: `(SHA-256, answer)` in `FederationSpaces.marks`. After
     /// that, all servers know it.
@@ -182,7 +169,7 @@ extension InboxService {
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
             transaction.add(Self.link(.value(.id(answer.id)), by: answer.author, to: idField, of: post.user))
         }
-        transaction.add(contentsOf: SeenActivity.steps(for: Self.mark(of: note.id)))
+        transaction.add(contentsOf: SeenActivity.steps(for: FederationMark.digest(ofPost: note.id)))
         return true
     }
 
@@ -201,7 +188,7 @@ extension InboxService {
             case .stored: found = federation.post(uri: uri)
             case .gone: break
             case .unknown:
-                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(Self.mark(of: uri))])))
+                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(FederationMark.digest(ofPost: uri))])))
             }
         }
         // A reply would reveal the topic of a post that the reply's author may not read.

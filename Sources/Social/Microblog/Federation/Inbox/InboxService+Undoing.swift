@@ -50,7 +50,7 @@ extension InboxService {
         var records: [PersonalRecord] = []
         switch fact {
         case .follow(let name, let followed):
-            more.append(Self.endOfFollow(of: followed, by: name))
+            more.append(RemoteFollow.removal(of: followed, by: name))
             records = [.approvedFollower, .heldFollower].map { PersonalRecord($0, by: followed, [.name(name)]) }
             let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
             more.append(.write(end, to: FederationSpaces.marks, lease: .milliseconds(Self.lateMilliseconds)))

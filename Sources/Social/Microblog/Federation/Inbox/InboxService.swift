@@ -264,11 +264,6 @@ package struct InboxService: BlogService {
         return true
     }
 
-    static func endOfFollow(of followed: AccountName, by follower: AccountName) -> Transaction.Step {
-        .takeIfAny(
-            space: FederationSpaces.people, .init(RemoteFollow.template(of: followed.text, by: follower.text)))
-    }
-
     // MARK: - Likes and boosts
 
     /// - Returns: false if the person did this before.
