@@ -89,7 +89,7 @@ let social = folder(
             "openapi.json", "sample-people.json", "sample-posts.json"),
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"),
         module("WebPush", imports: "OutgoingHTTP", "Sodium", "StarlingCrypto"),
-        module("RichText", imports: "CMD4C", "WebBasics"),
+        module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
         module("Federation", imports: "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebBasics"),
         module(
             "Microblog", imports: "Blobs", "ByteCoding", "Federation", "InputFiles", "Localization", "Pictures",
@@ -109,8 +109,8 @@ let web = folder(
             "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto", "StarlingSockets",
             "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
         module(
-            "MicroblogHTTP", imports: "Blobs", "ClusterStatus", "Federation", "HTTPMessages", "HTTPServer",
-            "InputFiles", "Localization", "Microblog", "Pictures", "RichText", "Semaphores", "Sodium",
+            "MicroblogHTTP", imports: "Blobs", "ClusterStatus", "Federation", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures", "RichText", "Semaphores", "Sodium",
             "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
             "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
@@ -121,13 +121,13 @@ let web = folder(
             "Queues", "Raft", "RichText", "SMTP", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON",
             "TupleSpace", "WebBasics"),
         module(
-            "MastodonAPI", imports: "CVersion", "Federation", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
-            "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium", "StarlingCollections",
-            "TupleJSON", "TupleSpace", "WebBasics", "WebPush"),
+            "MastodonAPI", imports: "CVersion", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer",
+            "Localization", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging",
+            "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "WebPush"),
         module(
-            "FederationHTTP", imports: "CVersion", "Federation", "HTTPMessages", "HTTPServer", "Microblog",
-            "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium", "StarlingCollections",
-            "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "FederationHTTP", imports: "CVersion", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer",
+            "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium",
+            "StarlingCollections", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         module(
             "LegacyClients", imports: "CStarlingExpat", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
             "ServerLogging", "StarlingSockets", "Timeouts", "TupleJSON", "TupleSpace"),
@@ -261,16 +261,16 @@ let socialTests = folder(
         tests(
             "PicturesTests", imports: "ByteCoding", "InputFiles", "Pictures", "Repository", "Zlib",
             needs: "picture-trial", "service-filter", exclude: "Samples"),
-        tests("RichTextTests", imports: "RichText"),
+        tests("RichTextTests", imports: "HTMLTemplates", "RichText"),
         tests("WebPushTests", imports: "OutgoingHTTP", "StarlingCrypto", "TestReceiver", "WebPush"),
         tests(
             "AccountArchivesTests", imports: "AccountArchives", "Federation", "Localization", "Microblog", "RichText",
             "TupleJSON", "WebBasics"),
         tests(
-            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "InputFiles",
-            "Localization", "Microblog", "Pictures", "Repository", "RichText", "Semaphores", "Simulation", "Sodium",
-            "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan", "Timeouts", "TupleJSON",
-            "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
+            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "HTMLTemplates",
+            "InputFiles", "Localization", "Microblog", "Pictures", "Repository", "RichText", "Semaphores", "Simulation",
+            "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan", "Timeouts",
+            "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),
@@ -296,9 +296,9 @@ let webTests = folder(
             "TupleAPITests", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Sodium", "TestGateway",
             "TupleAPI", "TupleJSON", "TupleSpace"),
         tests(
-            "WebPagesTests", imports: "Blobs", "ClusterStatus", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
-            "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium", "TestGateway", "TestPlan",
-            "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
+            "WebPagesTests", imports: "Blobs", "ClusterStatus", "Federation", "Gateways", "HTMLTemplates",
+            "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium",
+            "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
         tests(
             "MastodonAPITests", imports: "ByteCoding", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
             "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace",
@@ -331,10 +331,10 @@ let verificationTests = folder(
         tests("SanitizerTests", imports: "CStarlingSockets"),
         tests(
             "FuzzingTests", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
-            "CStarlingSockets", "Federation", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews",
-            "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "Repository", "RichText",
-            "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics",
-            "WriteAheadLog", "YAMLNodes", "ZeroMQ"),
+            "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients",
+            "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "Repository",
+            "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace",
+            "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ"),
     ])
 
 let otherTests: [Target] = [
@@ -380,8 +380,8 @@ if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
         module(
             "Fuzzing", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster", "CStarlingSockets",
-            "Federation", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP",
-            "PeerTransport", "Pictures", "Raft", "Replica", "RichText", "Simulation", "StarlingClient",
+            "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews", "Microblog",
+            "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "RichText", "Simulation", "StarlingClient",
             "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes",
             "ZeroMQ", path: "Tests/Verification/FuzzingTests/Targets"),
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),

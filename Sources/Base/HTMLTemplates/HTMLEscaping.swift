@@ -1,7 +1,7 @@
-/// Writes the values of views into a page.
+/// Escapes text, for templates and for `HTML`.
 ///
-/// In every value, `\r\n` and `\r` become `\n`, and other control characters except tabs become U+FFFD. Escaping also replaces the
-/// characters that end a text or a quoted attribute, and U+FFFE and U+FFFF, which XML does not allow.
+/// Control characters except tabs and newlines become U+FFFD, but templates turn `\r\n` and `\r` into `\n`. Escaping
+/// also replaces the characters that end a text or a quoted attribute, and U+FFFE and U+FFFF, which XML does not allow.
 ///
 /// This works on bytes. Swift's `Character` would hide a quotation mark that carries an accent.
 enum HTMLEscaping {
@@ -18,7 +18,18 @@ enum HTMLEscaping {
         }
     }
 
-    static func append(_ value: String, isEscaped: Bool, to output: inout [UInt8]) {
+    /// Escapes a text for `HTML`.
+    static func escaped(_ text: String) -> String {
+        var text = text
+        // Most texts need no change.
+        guard text.withUTF8({ nextSuspect(in: $0, from: 0, inText) != nil }) else { return text }
+        var output: [UInt8] = []
+        output.reserveCapacity(text.utf8.count + 32)
+        append(text, isEscaped: true, convertsLineEnds: false, to: &output)
+        return String(decoding: output, as: UTF8.self)
+    }
+
+    static func append(_ value: String, isEscaped: Bool, convertsLineEnds: Bool = true, to output: inout [UInt8]) {
         var value = value
         let kind = isEscaped ? inText : inHTML
         value.withUTF8 { bytes in
@@ -26,7 +37,7 @@ enum HTMLEscaping {
             var (copied, index) = (0, 0)
             while let suspect = nextSuspect(in: bytes, from: index, kind) {
                 index = suspect + 1
-                guard let (text, length) = replacement(at: suspect, in: bytes) else { continue }
+                guard let (text, length) = replacement(at: suspect, in: bytes, convertsLineEnds) else { continue }
                 output.append(contentsOf: bytes.extracting(copied..<suspect))
                 output.append(contentsOf: text.utf8)
                 index = suspect + length
@@ -49,7 +60,8 @@ enum HTMLEscaping {
 
     /// Returns the text that replaces a suspect character, and the number of bytes that it replaces. A `String` is valid UTF-8, so each
     /// character has all its bytes.
-    private static func replacement(at index: Int, in bytes: UnsafeBufferPointer<UInt8>) -> (text: String, length: Int)?
+    private static func replacement(at index: Int, in bytes: UnsafeBufferPointer<UInt8>, _ convertsLineEnds: Bool)
+        -> (text: String, length: Int)?
     {
         switch Unicode.Scalar(bytes[index]) {
         case "&": ("&amp;", 1)
@@ -57,7 +69,8 @@ enum HTMLEscaping {
         case ">": ("&gt;", 1)
         case "\"": ("&quot;", 1)
         case "'": ("&#39;", 1)
-        case "\r": ("\n", index + 1 < bytes.count && bytes[index + 1] == UInt8(ascii: "\n") ? 2 : 1)
+        case "\r" where convertsLineEnds:
+            ("\n", index + 1 < bytes.count && bytes[index + 1] == UInt8(ascii: "\n") ? 2 : 1)
         // U+0080 to U+009F are C2 80 to C2 9F.
         case "\u{C2}": bytes[index + 1] <= 0x9F ? ("\u{FFFD}", 2) : nil
         // U+FFFE and U+FFFF are EF BF BE and EF BF BF.

@@ -3,7 +3,7 @@
 /// | tag | output |
 /// | --- | --- |
 /// | `{{name}}`, `{{name.part}}` | a field of the view, escaped |
-/// | `{{{name}}}` | a field that is already HTML |
+/// | `{{{name}}}` | a field of the type `HTML`, as it is. A `String` is escaped here, too |
 /// | `{{.}}` | the value of the innermost section |
 /// | `{{#name}}…{{/name}}` | the content, once for each element of a list, and once for any other value except nil and false |
 /// | `{{^name}}…{{/name}}` | the content, if the same section would have no output |
@@ -29,8 +29,13 @@ package struct TemplateLibrary: Sendable {
     }
 
     /// Returns the template's output as UTF-8.
-    /// - Parameter view: a struct of texts, numbers, truth values, optionals, arrays and further structs.
-    package func render(_ view: some Encodable, with name: String) throws(TemplateError) -> [UInt8] {
+    /// - Parameters:
+    ///   - view: a struct of texts, `HTML`, numbers, truth values, optionals, arrays and further structs.
+    ///   - onMismatch: gets the name in each raw tag whose value is a text, and in each escaping tag whose value is
+    ///     `HTML`. Both values are escaped, so the page is safe, but readers may see its markup.
+    package func render(
+        _ view: some Encodable, with name: String, onMismatch: (String) -> Void = { _ in }
+    ) throws(TemplateError) -> [UInt8] {
         guard let instructions = templates[name] else { throw TemplateError(name, "it does not exist") }
         let value: ViewValue?
         do {
@@ -40,6 +45,7 @@ package struct TemplateLibrary: Sendable {
         }
         var renderer = TemplateRenderer(view: value ?? .fields([]))
         renderer.run(instructions)
+        for path in renderer.mismatches { onMismatch(path.isEmpty ? "." : path.joined(separator: ".")) }
         return renderer.output
     }
 }

@@ -1,6 +1,8 @@
 /// Fills `output` by following instructions, and looks up their fields in the view. Each page needs a new renderer.
 struct TemplateRenderer {
     private(set) var output: [UInt8] = []
+    /// The raw tags that got a text, and the escaping tags that got `HTML`.
+    private(set) var mismatches: [FieldPath] = []
     /// The view, followed by the values of the open sections.
     private var scopes: [ViewValue]
 
@@ -13,7 +15,12 @@ struct TemplateRenderer {
                 output.append(contentsOf: bytes)
             case .value(let path, let isEscaped):
                 switch value(at: path) {
-                case .text(let text): HTMLEscaping.append(text, isEscaped: isEscaped, to: &output)
+                case .text(let text):
+                    if !isEscaped { mismatches.append(path) }
+                    HTMLEscaping.append(text, isEscaped: true, to: &output)
+                case .html(let html):
+                    if isEscaped { mismatches.append(path) }
+                    HTMLEscaping.append(html.markup, isEscaped: isEscaped, to: &output)
                 case .truth(let isTrue): output.append(contentsOf: String(isTrue).utf8)
                 case .list, .fields, nil: break
                 }
@@ -33,7 +40,7 @@ struct TemplateRenderer {
         // A truth value is no scope, so `{{.}}` keeps its meaning inside a condition.
         case .truth: run(content)
         case .list(let elements): for element in elements { run(content, in: element) }
-        case .text, .fields: run(content, in: value)
+        case .text, .html, .fields: run(content, in: value)
         }
     }
 

@@ -18,6 +18,8 @@ final class ViewEncoder: Encoder {
 
     /// Converts a view to the form that tags read. The result is nil if the view is nil, or if its `encode(to:)` writes nothing.
     static func value<View: Encodable>(of view: View) throws -> ViewValue? {
+        // Comparing the types first spares all other values a slow cast.
+        if View.self == HTML.self, let html = view as? HTML { return .html(html) }
         let encoder = ViewEncoder()
         try view.encode(to: encoder)
         switch encoder.shape {

@@ -3,6 +3,7 @@ enum ViewValue {
     case truth(Bool)
     /// A string or a number.
     case text(String)
+    case html(HTML)
     case list([ViewValue])
     case fields([Field])
 
@@ -16,7 +17,7 @@ enum ViewValue {
         switch self {
         case .truth(let isTrue): !isTrue
         case .list(let elements): elements.isEmpty
-        case .text, .fields: false
+        case .text, .html, .fields: false
         }
     }
 

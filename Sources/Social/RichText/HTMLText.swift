@@ -1,6 +1,6 @@
 import WebBasics
 
-/// Converts between plain text and its form in HTML.
+/// Reads plain text out of foreign HTML.
 package enum HTMLText {
     /// The words of a piece of HTML, for readers of plain text.
     package static func text(of html: String) -> String { FormattedText(html: html).text }
@@ -9,37 +9,6 @@ package enum HTMLText {
         guard let scheme = address.firstRange(of: "://") else { return nil }
         let host = address[scheme.upperBound...].prefix { !"/?#".contains($0) }
         return host.isEmpty ? nil : host
-    }
-
-    /// Escapes text for elements and for quoted attributes. Control characters become U+FFFD, because some have a meaning in HTML.
-    package static func escaped(_ text: some StringProtocol) -> String {
-        // Other modules call this function unspecialized, where each byte of `text` would cost several calls.
-        var text = String(text)
-        // Most texts need no change.
-        if text.withUTF8({ $0.allSatisfy(isPlain) }) { return text }
-        var escaped = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": escaped += "&amp;"
-            case "<": escaped += "&lt;"
-            case ">": escaped += "&gt;"
-            case "\"": escaped += "&quot;"
-            case "'": escaped += "&#39;"
-            case "\n", "\t": escaped.unicodeScalars.append(scalar)
-            // XML does not allow these two.
-            case "\u{fffe}", "\u{ffff}": escaped += "\u{fffd}"
-            case _ where scalar.properties.generalCategory == .control: escaped += "\u{fffd}"
-            default: escaped.unicodeScalars.append(scalar)
-            }
-        }
-        return escaped
-    }
-
-    private static func isPlain(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "&"), UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "\""), UInt8(ascii: "'"): false
-        default: byte >= 0x20 && byte < 0x7f
-        }
     }
 
     /// Replaces entities such as `&amp;` by their characters.

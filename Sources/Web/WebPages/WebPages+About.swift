@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import ClusterStatus
 import HTTPServer
@@ -40,7 +41,7 @@ extension WebPages {
         let viewer = try await viewer(context)
         let (say, site) = (viewer.say, microblog.site.current)
         let description = await siteDescription(say)
-        let usual = await survivesFailure() ? [MessageHTML.escape(About.more(say))] : []
+        let usual = await survivesFailure() ? [HTML(text: About.more(say))] : []
         var frame = await frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
         let admins = viewer.user == nil && viewer.access == .closed ? [] : microblog.accounts.admins
@@ -79,7 +80,7 @@ extension WebPages {
     func renderer(of text: String) -> TextHTML { TextHTML(people: microblog.accounts.people(mentionedIn: text)) }
 
     /// The text's paragraphs as HTML, with links.
-    private func paragraphs(_ text: String) -> [String] {
+    private func paragraphs(_ text: String) -> [HTML] {
         text.split(separator: "\n", omittingEmptySubsequences: false).split(whereSeparator: \.isEmpty).map {
             $0.map { withLinks(String($0)) }.joined(separator: "<br>")
         }
@@ -143,13 +144,12 @@ struct AboutView: FramedView {
     var frame: Frame
     var name: String
     var description: String
-    /// Paragraphs as HTML.
-    var about: [String]
+    /// The paragraphs.
+    var about: [HTML]
     /// The HTML of the texts in Markdown.
-    var formattedAbout, ownPrivacy: String?
+    var formattedAbout, ownPrivacy: HTML?
     var hasRules: Bool
-    /// HTML.
-    var rules: [String]
+    var rules: [HTML]
     var contact: ContactView?
     var hasAdmins: Bool
     var admins: [Admin]

@@ -1,4 +1,5 @@
 import ClusterStatus
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -136,7 +137,7 @@ package struct WebPages: Sendable {
     }
 
     /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.
-    func withLinks(_ text: String) -> String {
+    func withLinks(_ text: String) -> HTML {
         TextHTML(people: microblog.accounts.people(mentionedIn: text)).html(ofPlain: text)
     }
 

@@ -16,9 +16,12 @@ import Testing
     @Test(
         "Line ends become newlines and control characters are replaced, in HTML too", arguments: ["{{.}}", "{{{.}}}"])
     func controls(source: String) throws {
-        #expect(try render(source, "a\r\nb\rc\n\td\r") == "a\nb\nc\n\td\n")
+        func written(_ text: String) throws -> String {
+            try source == "{{.}}" ? render(source, text) : render(source, HTML(trusted: text))
+        }
+        #expect(try written("a\r\nb\rc\n\td\r") == "a\nb\nc\n\td\n")
         #expect(
-            try render(source, "\0\u{1B}\u{7F}\u{80}\u{9F}\u{A0}") == String(repeating: "\u{FFFD}", count: 5) + "\u{A0}"
+            try written("\0\u{1B}\u{7F}\u{80}\u{9F}\u{A0}") == String(repeating: "\u{FFFD}", count: 5) + "\u{A0}"
         )
     }
 
@@ -47,7 +50,9 @@ import Testing
                 ranges.randomElement(using: &random).flatMap { Unicode.Scalar(UInt32(random.next(in: $0))) }
             }
             let text = String(String.UnicodeScalarView(scalars))
-            try #require(try library.render(text, with: "page") == Array(model(text, isEscaped: isEscaped).utf8))
+            let page =
+                try isEscaped ? library.render(text, with: "page") : library.render(HTML(trusted: text), with: "page")
+            try #require(page == Array(model(text, isEscaped: isEscaped).utf8))
         }
     }
 }

@@ -16,6 +16,7 @@ import Testing
 
     private struct View: Encodable {
         var title = "A & B"
+        var markup: HTML = "A & B"
         var note = "outer"
         var empty = ""
         var zero = 0
@@ -36,7 +37,7 @@ import Testing
     @Test(
         "A tag writes a field",
         arguments: [
-            ("{{title}}", "A &amp; B"), ("{{{title}}}", "A & B"), ("{{owner.name}}", "Ada"), ("{{colour}}", "dark red"),
+            ("{{title}}", "A &amp; B"), ("{{{title}}}", "A &amp; B"), ("{{{markup}}}", "A & B"), ("{{owner.name}}", "Ada"), ("{{colour}}", "dark red"),
             ("{{zero}} {{large}} {{share}}", "0 18446744073709551615 0.5"), ("{{yes}} {{no}}", "true false"),
             ("[{{missing}}{{unknown}}{{owner.unknown}}{{title.unknown}}{{hidden}}{{owner}}{{people}}]", "[]"),
             ("a { b } c }} ü {", "a { b } c }} ü {"), ("{{zero}}}", "0}"), ("", ""),
@@ -77,6 +78,7 @@ import Testing
 
     @Test("A value is never read as a template") func noInjection() throws {
         #expect(try render("{{title}}{{{title}}}", View(title: "{{note}}")) == "{{note}}{{note}}")
+        #expect(try render("{{{markup}}}", View(markup: "{{note}}")) == "{{note}}")
     }
 
     @Test("A partial sees the scopes around it") func partials() throws {

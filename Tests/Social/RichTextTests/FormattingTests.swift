@@ -1,10 +1,11 @@
+import HTMLTemplates
 import RichText
 import Testing
 
 @Suite("Formatted text")
 struct FormattingTests {
     private func html(_ text: FormattedText) -> String {
-        HTMLRenderer(.paragraphs).html(of: text).replacing(" rel=\"nofollow noopener noreferrer\"", with: "")
+        HTMLRenderer(.paragraphs).html(of: text).markup.replacing(" rel=\"nofollow noopener noreferrer\"", with: "")
     }
 
     private func markdown(_ source: String) -> FormattedText { FormattedText(markdown: source) }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Testing
 import TupleSpace
 
@@ -61,10 +62,10 @@ struct FirstVisitTests {
     @Test("the drawn avatars are small, and there is one for each name")
     func drawings() {
         for name in ["alice", "_", "8", "é", ""] {
-            let drawing = Avatar.inline(for: name)
+            let drawing = Avatar.inline(for: name).markup
             #expect(drawing.utf8.count < 700 && drawing.hasSuffix("</svg>") && !drawing.contains("nan"), "\(name)")
         }
-        #expect(Avatar.inline(for: "alice") != Avatar.inline(for: "alicf"))
-        #expect(Avatar.inline(for: "o").contains("A4.6 4.6 0 0 1"))
+        #expect(Avatar.inline(for: "alice").markup != Avatar.inline(for: "alicf").markup)
+        #expect(Avatar.inline(for: "o").markup.contains("A4.6 4.6 0 0 1"))
     }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Gateways
+import HTMLTemplates
 import Localization
 import Testing
 import TupleSpace
@@ -146,7 +147,7 @@ struct RenderedPostTests {
             for number in 1...40 {
                 var other = status.changed { $0.message = String(repeating: "x", count: number == 30 ? 9_000 : 10) }
                 other.id = TupleID(UInt64(number))
-                #expect(cache.html(of: source(other, 1), fields).contains("id=\"post-\(number)\""))
+                #expect(cache.html(of: source(other, 1), fields).markup.contains("id=\"post-\(number)\""))
                 #expect((1...50_000).contains(cache.size.bytes))
             }
         }

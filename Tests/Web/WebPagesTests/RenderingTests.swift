@@ -1,4 +1,5 @@
 import Foundation
+import HTMLTemplates
 import Repository
 import Microblog
 import Testing
@@ -18,11 +19,11 @@ struct RenderingTests {
 
     @Test("http and https addresses become links, without the punctuation around them")
     func links() {
-        #expect(TextHTML().html(ofPlain: "see https://a.example/x.") == "see \(link("https://a.example/x")).")
-        #expect(TextHTML().html(ofPlain: "(http://a.example/b_(c))") == "(\(link("http://a.example/b_(c)")))")
-        #expect(TextHTML().html(ofPlain: "https://a.example/?x=1&y=2") == link("https://a.example/?x=1&amp;y=2"))
+        #expect(TextHTML().html(ofPlain: "see https://a.example/x.").markup == "see \(link("https://a.example/x")).")
+        #expect(TextHTML().html(ofPlain: "(http://a.example/b_(c))").markup == "(\(link("http://a.example/b_(c)")))")
+        #expect(TextHTML().html(ofPlain: "https://a.example/?x=1&y=2").markup == link("https://a.example/?x=1&amp;y=2"))
         #expect(
-            TextHTML().html(ofPlain: "http://a.example\nhttps://b.example")
+            TextHTML().html(ofPlain: "http://a.example\nhttps://b.example").markup
                 == "\(link("http://a.example"))\n\(link("https://b.example"))")
     }
 
@@ -32,25 +33,25 @@ struct RenderingTests {
             "javascript:alert(1)", "http://", "https:// x", "xhttp://a.example", "ftp://a.example", "http:/a",
             "https://...",
         ] {
-            #expect(!TextHTML().html(ofPlain: text).contains("<a"), "\(text)")
+            #expect(!TextHTML().html(ofPlain: text).markup.contains("<a"), "\(text)")
         }
         #expect(
-            TextHTML().html(ofPlain: #"http://a.example/"onmouseover="x"#)
+            TextHTML().html(ofPlain: #"http://a.example/"onmouseover="x"#).markup
                 == link("http://a.example/") + "&quot;onmouseover=&quot;x")
     }
 
     @Test("names lead to those who have them, local or remote")
     func names() {
         let bob = Account(id: TupleID(1), name: "bob")
-        #expect(TextHTML(people: [bob]).html(ofPlain: "@Bob") == "<a href=\"/@bob\">@Bob</a>")
+        #expect(TextHTML(people: [bob]).html(ofPlain: "@Bob").markup == "<a href=\"/@bob\">@Bob</a>")
         // There is no eve.
-        #expect(TextHTML(people: [bob]).html(ofPlain: "@Eve") == "@Eve")
+        #expect(TextHTML(people: [bob]).html(ofPlain: "@Eve").markup == "@Eve")
         #expect(
-            TextHTML(people: [bob]).html(ofPlain: "@bob@b.example")
+            TextHTML(people: [bob]).html(ofPlain: "@bob@b.example").markup
                 == "<a href=\"https://b.example/@bob\" rel=\"nofollow noopener noreferrer\">@bob@b.example</a>")
         let text = "\n@BOB\n\n\n\n@eve\nc"
         #expect(
-            TextHTML(origin: "http://x", people: [bob]).html(ofPlain: text)
+            TextHTML(origin: "http://x", people: [bob]).html(ofPlain: text).markup
                 == "<p><span class=\"h-card\"><a href=\"http://x/@bob\" class=\"u-url mention\">@<span>BOB</span></a></span></p><p>@eve<br />c</p>"
         )
     }
@@ -76,7 +77,7 @@ struct RenderingTests {
 
     @Test("text is escaped, and control characters become the replacement character")
     func escaping() {
-        #expect(MessageHTML.escape("<&>\"'\u{0}\t\n") == "&lt;&amp;&gt;&quot;&#39;\u{fffd}\t\n")
+        #expect(HTML(text: "<&>\"'\u{0}\t\n").markup == "&lt;&amp;&gt;&quot;&#39;\u{fffd}\t\n")
     }
 
     @Test("a quotation mark in a name ends no attribute, also if it carries an accent")
@@ -96,8 +97,8 @@ struct RenderingTests {
 
     @Test("drawings keep their columns; prose with an indented author does not count as one")
     func verbatim() {
-        #expect(MessageHTML.isVerbatim("a     b\nc     d\ne     f"))
-        #expect(!MessageHTML.isVerbatim("To be or not to be.\nThat is it.\n\t\t-- William"))
+        #expect(TextHTML.isVerbatim("a     b\nc     d\ne     f"))
+        #expect(!TextHTML.isVerbatim("To be or not to be.\nThat is it.\n\t\t-- William"))
     }
 
     @Test("dates are those of the calendar")
@@ -132,8 +133,8 @@ struct RenderingTests {
     @Test("a user's avatar is the same every time and differs between users")
     func avatars() {
         #expect(
-            Avatar.svg(for: "alice") == Avatar.svg(for: "alice") && Avatar.svg(for: "alice") != Avatar.svg(for: "alicf")
+            Avatar.svg(for: "alice").markup == Avatar.svg(for: "alice").markup && Avatar.svg(for: "alice").markup != Avatar.svg(for: "alicf").markup
         )
-        #expect(Avatar.svg(for: "<").contains("&lt;") && !Avatar.svg(for: "").contains("nil"))
+        #expect(Avatar.svg(for: "<").markup.contains("&lt;") && !Avatar.svg(for: "").markup.contains("nil"))
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Microblog
 import Testing
 
@@ -16,7 +17,7 @@ struct SearchHighlightTests {
             ("a amp", "<a href=\"/a\">\u{301}x &amp; a</a>", "<a href=\"/a\">\u{301}x &amp; <mark>a</mark></a>"),
         ])
     func marking(query: String, html: String, marked: String) {
-        #expect(SearchHighlight(PostQuery(query)).marked(html) == marked)
+        #expect(SearchHighlight(PostQuery(query)).marked(HTML(trusted: html)).markup == marked)
     }
 
     @Test("are marked on the search page only; links there have no https://")

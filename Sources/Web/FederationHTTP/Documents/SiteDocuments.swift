@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import Federation
 import HTTPServer
@@ -26,11 +27,11 @@ struct SiteDocuments: Sendable {
         let texts = [profile.note] + profile.fields.map(\.value)
         let people = texts.flatMap(microblog.accounts.people(mentionedIn:))
         person.displayName = account.displayName ?? ""
-        person.note = TextHTML(origin: origin, people: people).html(of: account.bio)
+        person.note = TextHTML(origin: origin, people: people).html(of: account.bio).markup
         person.emoji = absolute(microblog.pictures.emoji(of: account))
         person.properties = profile.fields.map { field in
             let value = TextHTML(origin: origin, people: people).line(FormattedText(plain: field.value))
-            return RemotePerson.Property(name: field.name, value: value)
+            return RemotePerson.Property(name: field.name, value: value.markup)
         }
         person.url = origin + (PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name))
         let descriptions = microblog.pictures.descriptions(ofProfile: account)
@@ -78,7 +79,7 @@ struct SiteDocuments: Sendable {
         let html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
             id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id),
-            audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html)
+            audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html.markup)
         // Earlier releases kept such posts from remote followers. A mentioned user's instance would show them to its followers.
         if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
         note.updated = post.edited.map(microblog.clock.time(of:))

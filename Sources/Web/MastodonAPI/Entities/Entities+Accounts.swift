@@ -1,4 +1,5 @@
 import Federation
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import Microblog
@@ -50,7 +51,7 @@ extension Entities {
         let note = renderer.html(of: account.bio)
         let fields: [JSON] = account.formattedFields.map { name, value, verified in
             [
-                "name": .string(name), "value": .string(renderer.line(value)),
+                "name": .string(name), "value": .string(renderer.line(value).markup),
                 "verified_at": .text(verified.map(Timestamp.precise)),
             ]
         }
@@ -64,7 +65,7 @@ extension Entities {
             "indexable": .bool(preferences.isIndexable), "group": .bool(account.remote?.isGroup ?? false),
             "noindex": false,
             "hide_collections": .bool(preferences.hidesFollows), "created_at": .string(created(account)),
-            "note": .string(note), "url": .string(url(account)),
+            "note": .string(note.markup), "url": .string(url(account)),
             "uri": .string(account.remoteID ?? origin + PagePath.id(ofPerson: account.name)),
             "avatar": .string(avatar),
             "avatar_static": .string(avatar), "header": .string(header), "header_static": .string(header),

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Microblog
 import MicroblogHTTP
 import RichText
@@ -23,7 +24,7 @@ extension Entities {
         }
         let entity: JSON = [
             "id": .string(announcement.id.description),
-            "content": .string(TextHTML(origin: origin, people: people).html(ofMarkdown: announcement.text)),
+            "content": .string(TextHTML(origin: origin, people: people).html(ofMarkdown: announcement.text).markup),
             "starts_at": nil, "ends_at": time(announcement.end), "all_day": false, "published": true,
             "published_at": time(published), "updated_at": time(max(published, announcement.updated)),
             "mentions": .array(mentions), "statuses": [], "tags": .array(tags),

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import Microblog
 import MicroblogHTTP
@@ -11,7 +12,7 @@ extension Entities {
             "id": .string(collection.id.description), "account_id": .string(shown.owner.id.description),
             "uri": .string("\(origin)/collections/\(collection.id)"),
             "url": .string("\(origin)/collections/\(collection.id)"), "name": .string(collection.name),
-            "description": .string(MessageHTML.escape(collection.description)), "language": .text(collection.language),
+            "description": .string(HTML(text: collection.description).markup), "language": .text(collection.language),
             "local": true, "sensitive": .bool(collection.isSensitive), "discoverable": .bool(collection.isDiscoverable),
             "tag": collection.topic.map { ["name": .string($0), "url": .string(tagURL($0))] } ?? .null,
             "item_count": .count(shown.people.count),

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import MicroblogHTTP
 import Microblog
@@ -65,7 +66,7 @@ extension Entities {
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
             "favourites_count": .count(post.favourites), "quotes_count": .count(post.quotes),
             "content": .string(
-                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin)),
+                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin).markup),
             "application": post.remote == nil
                 ? ["name": .string(details.application ?? "Starling"), "website": nil] : .null,
             "mentions": .array(
@@ -149,7 +150,7 @@ extension Entities {
         let words = details.ownText(of: message)
         let people = microblog.accounts.people(mentionedIn: words)
         return [
-            "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words))),
+            "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words)).markup),
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,

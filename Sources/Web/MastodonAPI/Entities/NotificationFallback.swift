@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -16,10 +17,11 @@ struct NotificationFallback: Sendable {
     {
         guard kind.traits.contains(.needsFallback), !known.contains(kind.apiName) else { return nil }
         let name = account?.displayName ?? account?.handle.text ?? ""
-        let link = MessageHTML.escape(say("This app cannot show it. Open it on the web page."))
+        let label = say("This app cannot show it. Open it on the web page.")
+        let link: HTML = "<a href=\"\(page)\">\(label)</a>"
         return [
-            "title": .string(MessageHTML.escape(say(notice ?? kind.title(from: name)))),
-            "summary": .string("<a href=\"\(MessageHTML.escape(page))\">\(link)</a>"), "description": nil,
+            "title": .string(HTML(text: say(notice ?? kind.title(from: name))).markup),
+            "summary": .string(link.markup), "description": nil,
         ]
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -12,8 +13,8 @@ extension MastodonAPI {
             guard file.hasSuffix(".png") else {
                 // Earlier versions had SVG files at addresses without `.png`. Some clients have kept these.
                 let svg = Avatar.svg(for: file)
-                    .replacing("<svg ", with: "<svg xmlns=\"http://www.w3.org/2000/svg\" ", maxReplacements: 1)
-                return Self.face(Array(svg.utf8), "image/svg+xml")
+                    .replacing("<svg ", with: "<svg xmlns=\"http://www.w3.org/2000/svg\" ")
+                return Self.face(Array(svg.markup.utf8), "image/svg+xml")
             }
             return Self.face(avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
         }

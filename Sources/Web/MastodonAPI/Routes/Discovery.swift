@@ -1,4 +1,5 @@
 import Federation
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -25,13 +26,13 @@ extension MastodonAPI {
             routes.on(.get, "/nodeinfo/\(version)", options) { _ in try await nodeInfo(version) }
         }
         routes.on(.get, "/.well-known/host-meta", .discovery) { context in
-            let template = MessageHTML.escape("\(context.origin.baseURL)/.well-known/webfinger?resource={uri}")
-            return .text(
-                """
+            let template = "\(context.origin.baseURL)/.well-known/webfinger?resource={uri}"
+            let document: HTML = """
                 <?xml version="1.0" encoding="UTF-8"?>
                 <XRD xmlns="http://docs.oasis-open.org/ns/xri/xrd-1.0"><Link rel="lrdd" template="\(template)"/></XRD>
 
-                """, type: "application/xrd+xml; charset=utf-8")
+                """
+            return .text(document.markup, type: "application/xrd+xml; charset=utf-8")
         }
         routes.on(.get, "/.well-known/webfinger", .discovery) { try await webFinger($0) }
     }

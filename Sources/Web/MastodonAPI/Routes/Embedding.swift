@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -24,7 +25,7 @@ extension MastodonAPI {
                 "type": "rich", "version": "1.0", "author_name": .string(author.displayName ?? author.handle.text),
                 "author_url": .string(call.entities.url(author)),
                 "provider_name": .string(microblog.site.current.name),
-                "provider_url": .string("\(call.entities.origin)/"), "cache_age": 86_400, "html": .string(frame.html),
+                "provider_url": .string("\(call.entities.origin)/"), "cache_age": 86_400, "html": .string(frame.html.markup),
                 "width": .count(frame.width), "height": .count(frame.height),
             ])
         }

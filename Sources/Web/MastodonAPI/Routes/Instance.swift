@@ -1,4 +1,5 @@
 import CVersion
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -29,7 +30,7 @@ extension MastodonAPI {
                     ? renderer.html(ofMarkdown: site.about, headingLevel: 2) : renderer.html(ofPlain: site.about)
             return call.respond([
                 "updated_at": .string(microblog.site.siteChanged.map(Timestamp.precise) ?? About.privacyDate),
-                "content": .string(text),
+                "content": .string(text.markup),
             ])
         }
         on("v1/instance/rules") { $0.respond(rules) }
@@ -37,12 +38,12 @@ extension MastodonAPI {
             guard let (text, changed) = microblog.site.privacy else {
                 return call.respond([
                     "updated_at": .string(About.privacyDate),
-                    "content": .string(About.html(About.privacy(isClosed: microblog.access.isClosed))),
+                    "content": .string(About.html(About.privacy(isClosed: microblog.access.isClosed)).markup),
                 ])
             }
             return call.respond([
                 "updated_at": .string(Timestamp.precise(milliseconds: changed)),
-                "content": .string(renderer(of: text, call).html(ofMarkdown: text, headingLevel: 2)),
+                "content": .string(renderer(of: text, call).html(ofMarkdown: text, headingLevel: 2).markup),
             ])
         }
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
@@ -170,7 +171,7 @@ extension MastodonAPI {
             "registrations": [
                 "enabled": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
                 "reason_required": false,
-                "message": .text(Self.message(rule)), "min_age": nil, "url": .string("\(origin)/signup"),
+                "message": .text(Self.message(rule)?.markup), "min_age": nil, "url": .string("\(origin)/signup"),
             ], "contact": ["email": email, "account": contactAccount(call)], "rules": rules,
             "api_versions": ["mastodon": 10],
         ])
@@ -185,8 +186,8 @@ extension MastodonAPI {
     /// The BlurHash of the file in `WebResources` (blurha.sh).
     private static let thumbnailBlurHash = "LLR:A{t7~pt7%2ayayoe_2ay4.j["
 
-    /// Says as HTML why people cannot sign up by themselves.
-    private static func message(_ rule: SignUpRule) -> String? {
+    /// Says why people cannot sign up by themselves.
+    private static func message(_ rule: SignUpRule) -> HTML? {
         switch rule {
         case .open, .approval: nil
         case .invitation: "<p>You need an invitation to sign up here.</p>"

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 
 /// The text about this site, for its page `/about` and for apps: a description if the admins have written none, and facts that hold at every site.
@@ -45,7 +46,7 @@ package enum About {
     package static let english = Language(
         code: "en", name: "English", separator: ",", plural: PluralForm.single, texts: [:])
 
-    package static func html(_ paragraphs: [String]) -> String {
-        paragraphs.map { "<p>\(MessageHTML.escape($0))</p>" }.joined()
+    package static func html(_ paragraphs: [String]) -> HTML {
+        paragraphs.map { "<p>\($0)</p>" }.joined()
     }
 }

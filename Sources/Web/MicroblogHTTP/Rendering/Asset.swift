@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Sodium
@@ -69,11 +70,11 @@ package struct Asset: Sendable {
     package static let styleDigest = Base64.encode(SHA256.hash(Array(style.utf8)))
 
     /// The icons of buttons and links, for `<use>` by their ids. Every page contains them, too.
-    package static let symbols = String(decoding: Resource.bytes("icons.svg"), as: UTF8.self)
+    package static let symbols = HTML(trusted: String(decoding: Resource.bytes("icons.svg"), as: UTF8.self))
 
     /// The bird as a part of a page, where the stylesheet sets its colour.
-    package static let inlineBird = String(decoding: bird.bytes, as: UTF8.self)
-        .replacing("<svg ", with: "<svg aria-hidden=\"true\" focusable=\"false\" ", maxReplacements: 1)
+    package static let inlineBird = HTML(trusted: String(decoding: bird.bytes, as: UTF8.self))
+        .replacing("<svg ", with: "<svg aria-hidden=\"true\" focusable=\"false\" ")
 
     package func response(to context: RequestContext) throws -> Response {
         let version = try context.query(allowing: "v")["v"]

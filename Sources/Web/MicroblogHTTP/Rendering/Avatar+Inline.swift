@@ -1,8 +1,9 @@
 import Glibc
+import HTMLTemplates
 
 extension Avatar {
     /// The same picture as `png`, as a part of a page. A visitor's first page needs no further requests for it.
-    package static func inline(for name: String) -> String {
+    package static func inline(for name: String) -> HTML {
         let look = Look(of: name)
         let dots = look.speckles.filter { speckle in
             // The letter and the edge of the circle leave no space for the other speckles.

@@ -1,3 +1,5 @@
+import HTMLTemplates
+
 /// The avatar of people who chose none: speckles that depend only on the name, and the name's first character.
 package enum Avatar {
     /// The properties that differ from name to name. The picture is 40 units high.
@@ -27,12 +29,12 @@ package enum Avatar {
     }
 
     /// The picture as SVG within a page.
-    package static func svg(for name: String) -> String {
+    package static func svg(for name: String) -> HTML {
         let look = Look(of: name)
-        let speckles = look.speckles.map {
+        let speckles: [HTML] = look.speckles.map {
             "<circle cx=\"\($0.x)\" cy=\"\($0.y)\" r=\"\($0.radius / 10).\($0.radius % 10)\"/>"
         }
-        let letter = MessageHTML.escape(String(name.prefix(1)).uppercased())
+        let letter = String(name.prefix(1)).uppercased()
         return """
             <svg class="avatar" viewBox="0 0 40 40" aria-hidden="true" focusable="false">\
             <circle cx="20" cy="20" r="20" fill="hsl(\(look.hue),38%,27%)"/>\

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import Microblog
 
@@ -8,7 +9,7 @@ package struct EmbeddedPost: Sendable {
     package var width: Int
     package var height: Int
     /// The HTML for the other page.
-    package var html: String
+    package var html: HTML
 
     /// - Parameters:
     ///   - origin: the beginning of this site's addresses.
@@ -32,6 +33,6 @@ package struct EmbeddedPost: Sendable {
             ("height", "\(self.height)"), ("frameborder", "0"), ("loading", "lazy"),
             ("sandbox", "allow-popups allow-popups-to-escape-sandbox"),
         ]
-        html = "<iframe\(attributes.map { " \($0)=\"\(MessageHTML.escape($1))\"" }.joined())></iframe>"
+        html = "<iframe\(attributes.map { " \($0)=\"\($1)\"" }.joined())></iframe>"
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Microblog
 import RichText
 
@@ -16,7 +17,7 @@ package struct TextHTML {
     /// - Parameters:
     ///   - emoji: those that become pictures.
     ///   - showsQuote: whether the reader gets the quoted post, or the reason why not.
-    package func html(of text: FormattedText, emoji: [CustomEmoji] = [], showsQuote: Bool = false) -> String {
+    package func html(of text: FormattedText, emoji: [CustomEmoji] = [], showsQuote: Bool = false) -> HTML {
         // Between blocks, an empty line would make a wider gap than their margins do.
         var renderer = renderer(origin == nil && !text.hasBlocks ? .preserved : .paragraphs)
         renderer.emoji = emoji
@@ -24,10 +25,10 @@ package struct TextHTML {
         return renderer.html(of: text)
     }
 
-    package func html(ofPlain text: String) -> String { html(of: FormattedText(plain: text)) }
+    package func html(ofPlain text: String) -> HTML { html(of: FormattedText(plain: text)) }
 
     /// A text that admins wrote in Markdown, in paragraphs.
-    package func html(ofMarkdown text: String, headingLevel: Int? = nil, emoji: [CustomEmoji] = []) -> String {
+    package func html(ofMarkdown text: String, headingLevel: Int? = nil, emoji: [CustomEmoji] = []) -> HTML {
         var renderer = renderer(.paragraphs)
         renderer.headingLevel = headingLevel
         renderer.emoji = emoji
@@ -35,7 +36,7 @@ package struct TextHTML {
     }
 
     /// The text without a paragraph around it, as apps expect it in the fields of a profile.
-    package func line(_ text: FormattedText) -> String { renderer(.preserved).html(of: text) }
+    package func line(_ text: FormattedText) -> HTML { renderer(.preserved).html(of: text) }
 
     private func renderer(_ layout: HTMLRenderer.Layout) -> HTMLRenderer {
         var renderer = HTMLRenderer(layout) { span, words in
@@ -47,14 +48,14 @@ package struct TextHTML {
         return renderer
     }
 
-    package func hashtag(_ word: String) -> String {
-        let (path, text) = (PagePath.topic(word) ?? PagePath.id(ofTopic: word), HTMLText.escaped(word))
-        guard let origin else { return "<a href=\"\(path)\">#\(text)</a>" }
-        return "<a href=\"\(origin)\(path)\" class=\"mention hashtag\" rel=\"tag\">#<span>\(text)</span></a>"
+    package func hashtag(_ word: String) -> HTML {
+        let path = PagePath.topic(word) ?? PagePath.id(ofTopic: word)
+        guard let origin else { return "<a href=\"\(path)\">#\(word)</a>" }
+        return "<a href=\"\(origin)\(path)\" class=\"mention hashtag\" rel=\"tag\">#<span>\(word)</span></a>"
     }
 
     /// - Parameter id: the actor's id; empty in local posts.
-    private func mention(_ name: String, id: String) -> String? {
+    private func mention(_ name: String, id: String) -> HTML? {
         let parts = name.split { $0 == "@" || $0 == "\u{FF20}" }
         guard let user = parts.first else { return nil }
         let handle = parts.joined(separator: "@")
@@ -63,16 +64,16 @@ package struct TextHTML {
             return parts.count < 2
                 ? nil
                 : renderer(.preserved).link(
-                    to: id.isEmpty ? "https://\(parts[1])/@\(user)" : id, "@\(HTMLText.escaped(handle))")
+                    to: id.isEmpty ? "https://\(parts[1])/@\(user)" : id, "@\(handle)")
         }
         let path = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
         // A remote post may give a person any name.
         guard let origin else {
-            return "<a href=\"\(path)\">@\(HTMLText.escaped(id.isEmpty ? handle : account.handle.text))</a>"
+            return "<a href=\"\(path)\">@\(id.isEmpty ? handle : account.handle.text)</a>"
         }
         // Apps and other instances recognize a person by the address that the person's own instance gives.
-        let address = account.remotePage.map { HTMLText.escaped($0) } ?? origin + path
-        let shown = HTMLText.escaped(id.isEmpty ? String(user) : account.shortName)
+        let address = account.remotePage ?? origin + path
+        let shown = id.isEmpty ? String(user) : account.shortName
         return "<span class=\"h-card\"><a href=\"\(address)\" class=\"u-url mention\">@<span>\(shown)</span></a></span>"
     }
 
@@ -95,18 +96,30 @@ extension TextHTML {
     /// - Parameter quotedPage: the page of the quoted post, if that is on another instance.
     package static func content(
         of post: PostContent, _ body: FormattedText, isReply: Bool, quotedPage: String? = nil, origin: String
-    ) -> String {
+    ) -> HTML {
         let renderer = TextHTML(origin: origin, people: post.mentioned)
         var html = renderer.html(of: body, showsQuote: post.quote != nil)
         // Readers who know quotes hide this paragraph.
         if post.remote == nil, let quote = post.quote, quote.isReadable || quotedPage != nil {
             let address = quotedPage ?? origin + PagePath.post(quote.post, by: quote.author)
             if !body.text.contains(address) {
-                html = "<p class=\"quote-inline\">\(renderer.line(.quoteLink(to: address)))</p>" + html
+                html = "<p class=\"quote-inline\">\(renderer.line(.quoteLink(to: address)))</p>\(html)"
             }
         }
         guard !isReply, let topic = post.namedTopic, !body.hashtags.map(Spelling.key).contains(Spelling.key(topic))
         else { return html }
-        return html + "<p>\(renderer.hashtag(topic))</p>"
+        return "\(html)<p>\(renderer.hashtag(topic))</p>"
+    }
+
+    /// Whether the message is laid out in columns, as drawings and tables are: several lines contain runs of spaces.
+    package static func isVerbatim(_ message: String) -> Bool {
+        // Nearly no message has so many lines.
+        guard message.utf8.count(where: { $0 == UInt8(ascii: "\n") }) >= 2 else { return false }
+        let lines = message.split(separator: "\n")
+        let drawn = lines.filter { line in
+            let inner = line.drop { $0 == " " || $0 == "\t" }
+            return !inner.hasPrefix("--") && (inner.contains("    ") || (inner.contains("\t") && !inner.hasPrefix("—")))
+        }
+        return lines.count >= 3 && drawn.count * 2 >= lines.count
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -32,7 +33,7 @@ struct FormPage: FramedView {
     /// An answer that the page hides until the viewer opens its question.
     struct Help: Encodable, Sendable {
         var question: String
-        var html: String
+        var html: HTML
     }
 
     struct Hidden: Encodable, Sendable {

@@ -1,4 +1,5 @@
 import AccountArchives
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -75,7 +76,7 @@ extension SettingsPages {
             person: { origin + PagePath.id(ofPerson: $0) },
             post: { origin + PagePath.id(ofPost: TupleID(UInt64($0) ?? 0)) },
             topic: { origin + (PagePath.topic($0) ?? PagePath.id(ofTopic: $0)) },
-            html: { TextHTML(origin: origin).html(of: $0) })
+            html: { TextHTML(origin: origin).html(of: $0).markup })
     }
 
     /// Sends the archive piece by piece, as fast as the client reads it.

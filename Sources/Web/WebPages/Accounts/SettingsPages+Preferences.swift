@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -93,10 +94,9 @@ enum PostLanguage {
     }
 
     /// The same languages as HTML. Every page with a post form has them, so they are no part of its template.
-    static func options(chosen: String) -> String {
+    static func options(chosen: String) -> HTML {
         known(chosen).map { code, name in
-            let code = MessageHTML.escape(code)
-            return "<option value=\"\(code)\"\(code == chosen ? " selected" : "")>\(MessageHTML.escape(name))</option>"
+            "<option value=\"\(code)\"\(code == chosen ? " selected" : "")>\(name)</option>"
         }.joined()
     }
 

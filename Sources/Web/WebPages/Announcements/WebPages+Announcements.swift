@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -79,7 +80,9 @@ struct AnnouncementView: Encodable, Sendable {
         var picture: String?
     }
 
-    var id, source, html, date: String
+    var id, source: String
+    var html: HTML
+    var date: String
     var end: String?
     var isRead: Bool
     var reactions: [Reaction]

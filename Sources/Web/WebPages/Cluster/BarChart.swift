@@ -1,3 +1,4 @@
+import HTMLTemplates
 import MicroblogHTTP
 
 /// A bar chart of durations in milliseconds as SVG, and the same figures for the table beside it.
@@ -9,7 +10,7 @@ struct BarChart: Encodable, Sendable {
 
     let title: String
     let firstColumn: String
-    let svg: String
+    let svg: HTML
     let rows: [Row]
 
     private static let width = 300.0
@@ -28,16 +29,15 @@ struct BarChart: Encodable, Sendable {
             Self.bar(at: Double(index) * Self.rowHeight, value.name, value.milliseconds, maximum: maximum)
         }
         let height = Double(values.count) * Self.rowHeight
-        let label = MessageHTML.escape("\(title): " + rows.map { "\($0.name) \($0.value) ms" }.joined(separator: ", "))
+        let label = "\(title): " + rows.map { "\($0.name) \($0.value) ms" }.joined(separator: ", ")
         svg = "<svg viewBox=\"0 0 \(Self.width) \(height)\" role=\"img\" aria-label=\"\(label)\">\(bars.joined())</svg>"
     }
 
-    private static func bar(at top: Double, _ name: String, _ milliseconds: Double, maximum: Double) -> String {
+    private static func bar(at top: Double, _ name: String, _ milliseconds: Double, maximum: Double) -> HTML {
         let share = maximum > 0 && milliseconds.isFinite ? max(0, milliseconds / maximum) : 0
         let length = (max(2, share * barWidth) * 10).rounded() / 10
-        let name = MessageHTML.escape(name.prefix(8))
         return """
-            <text x="0" y="\(top + 17)">\(name)</text>\
+            <text x="0" y="\(top + 17)">\(name.prefix(8))</text>\
             <rect class="track" x="\(barStart)" y="\(top + 8)" width="\(barWidth)" height="10" rx="5"/>\
             <rect class="value" x="\(barStart)" y="\(top + 8)" width="\(length)" height="10" rx="\(min(5, length / 2))"/>\
             <text x="\(width)" y="\(top + 17)" text-anchor="end">\(Figures.milliseconds(milliseconds))</text>

@@ -1,4 +1,5 @@
 import ClusterStatus
+import HTMLTemplates
 import MicroblogHTTP
 import Localization
 
@@ -9,13 +10,13 @@ enum ClusterMap {
     private static let distance = 150
     private static let radius = 34
 
-    static func svg(_ status: ClusterStatus, _ say: Language) -> String {
+    static func svg(_ status: ClusterStatus, _ say: Language) -> HTML {
         let others = status.members.filter { $0.name != status.server }
         let here = status.members.first { $0.name == status.server }
         let links = others.enumerated().map { index, member in
             link(to: member, angle: 90 + index * 360 / others.count, say)
         }
-        let label = MessageHTML.escape(labelText(others, of: status, say))
+        let label = labelText(others, of: status, say)
         // One or two other servers stand at the sides, so the map needs no space above and below.
         let (top, height) = others.count <= 2 ? (-40, 80) : (-190, 380)
         return """
@@ -24,11 +25,11 @@ enum ClusterMap {
             """
     }
 
-    private static func link(to member: MemberStatus, angle: Int, _ say: Language) -> String {
+    private static func link(to member: MemberStatus, angle: Int, _ say: Language) -> HTML {
         let trip =
             member.isReachable
             ? member.roundTripMilliseconds.map { "\(Figures.milliseconds($0)) ms" } ?? ""
-            : MessageHTML.escape(say("no answer"))
+            : say("no answer")
         let kind = member.isReachable ? "link" : "link down"
         return """
             <g transform="rotate(\(angle))"><line class="\(kind)" y1="-\(radius)" y2="\(radius - distance)"/>\
@@ -37,7 +38,7 @@ enum ClusterMap {
             """
     }
 
-    private static func node(_ member: MemberStatus, isHere: Bool, _ say: Language) -> String {
+    private static func node(_ member: MemberStatus, isHere: Bool, _ say: Language) -> HTML {
         let kind = member.isReachable ? member.role.rawValue : "down"
         let role =
             switch (member.isReachable, member.role) {
@@ -46,8 +47,8 @@ enum ClusterMap {
             default: isHere ? say("here") : ""
             }
         return """
-            <g class="node \(kind)\(isHere ? " here" : "")"><circle r="\(radius)"/><text y="\(role.isEmpty ? 5 : -1)">\(MessageHTML.escape(member.name.prefix(8)))</text>\
-            <text class="role" y="15">\(MessageHTML.escape(role))</text></g>
+            <g class="node \(kind)\(isHere ? " here" : "")"><circle r="\(radius)"/><text y="\(role.isEmpty ? 5 : -1)">\(member.name.prefix(8))</text>\
+            <text class="role" y="15">\(role)</text></g>
             """
     }
 

@@ -1,4 +1,5 @@
 import ClusterStatus
+import HTMLTemplates
 import HTTPServer
 import Localization
 import Raft
@@ -68,7 +69,7 @@ struct ClusterPageView: FramedView {
     var certificates: [ExpiringCertificateView] = []
     var pushProblems: [PushProblemView] = []
     var pictureStore: PictureStoreView?
-    var map: String
+    var map: HTML
     var members: [Member]
     var hasJoiners: Bool
     var joiners: [Joiner]

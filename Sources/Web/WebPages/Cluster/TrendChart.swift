@@ -1,3 +1,4 @@
+import HTMLTemplates
 import MicroblogHTTP
 import Localization
 
@@ -5,7 +6,7 @@ import Localization
 struct TrendChart: Encodable, Sendable {
     let title: String
     let unit: String
-    let svg: String
+    let svg: HTML
     let rows: [BarChart.Row]
 
     private static let width = 300.0
@@ -36,7 +37,7 @@ struct TrendChart: Encodable, Sendable {
         }
         let path = lines.filter { !$0.isEmpty }.map { "M" + $0.joined(separator: "L") + ($0.count == 1 ? "h0" : "") }
         let figures = rows.map { "\($0.name) \($0.value) \(unit)" }.joined(separator: ", ")
-        let label = MessageHTML.escape(say("\(title), the last \(values.count) seconds: \(figures)"))
+        let label = say("\(title), the last \(values.count) seconds: \(figures)")
         svg = """
             <svg viewBox="-3 0 \(Int(Self.width) + 6) \(Int(Self.height))" role="img" aria-label="\(label)">\
             <path class="track" d="M0 \(Int(Self.height) - 3)H\(Int(Self.width))"/><path class="trend" d="\(path.joined())"/></svg>

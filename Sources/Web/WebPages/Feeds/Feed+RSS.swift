@@ -1,3 +1,4 @@
+import HTMLTemplates
 import MicroblogHTTP
 import Microblog
 import TupleSpace
@@ -5,10 +6,10 @@ import WebBasics
 
 extension Feed {
     /// The feed as RSS 2.0. Posts have no titles, as in Mastodon's feeds.
-    var rss: String {
+    var rss: HTML {
         """
         <?xml version="1.0" encoding="utf-8"?>
-        <rss version="2.0" xmlns:atom="http://www.w3.org/2005/Atom"><channel><title>\(MessageHTML.escape(title))</title>\
+        <rss version="2.0" xmlns:atom="http://www.w3.org/2005/Atom"><channel><title>\(title)</title>\
         <link>\(page)</link><description>The newest posts</description>\
         <atom:link rel="self" type="\(FeedKind.rss.mediaType)" href="\(address(.rss))"/>\
         <lastBuildDate>\(date(lastChange))</lastBuildDate>
@@ -18,11 +19,11 @@ extension Feed {
         """
     }
 
-    private func item(_ status: Status) -> String {
+    private func item(_ status: Status) -> HTML {
         """
         <item><guid isPermaLink="false">\(id(of: status))</guid><link>\(Self.address(of: status, origin))</link>\
         <pubDate>\(date(status.original.id))</pubDate>\
-        <description>\(Self.warning(of: status) ?? html(of: status))</description></item>
+        <description>\(Self.warning(of: status) ?? html(of: status).markup)</description></item>
         """
     }
 

@@ -1,4 +1,5 @@
 import Federation
+import HTMLTemplates
 import RichText
 import ClusterStatus
 import HTTPServer
@@ -39,10 +40,10 @@ struct Feed: Sendable {
         }
     }
 
-    var page: String { MessageHTML.escape(origin + (timeline.path ?? "/") + tab.rawValue) }
+    var page: String { origin + (timeline.path ?? "/") + tab.rawValue }
 
     func address(_ kind: FeedKind) -> String {
-        MessageHTML.escape(origin + (Self.path(of: timeline, tab, kind) ?? "/"))
+        origin + (Self.path(of: timeline, tab, kind) ?? "/")
     }
 
     /// The feed's own id.
@@ -57,48 +58,48 @@ struct Feed: Sendable {
     func id(of status: Status) -> String { id(PagePath.id(ofPost: status.original.id)) }
 
     private func id(_ path: String) -> String {
-        "urn:starling:\(site)\(MessageHTML.escape(path.replacing("/", with: ":")))"
+        "urn:starling:\(site)\(path.replacing("/", with: ":"))"
     }
 
     // MARK: - Parts that both formats share
 
     static func address(of status: Status, _ origin: String) -> String {
-        MessageHTML.escape(origin + PagePath.post(status.original.id, by: status.original.account.name))
+        origin + PagePath.post(status.original.id, by: status.original.account.name)
     }
 
     /// The content warning, which replaces the post's content. Feed readers show entries at once, so the content can be opened only on the post's
     /// page.
     static func warning(of status: Status) -> String? {
         let warning = status.original.post.details.warning
-        return warning.isEmpty ? nil : MessageHTML.escape(warning)
+        return warning.isEmpty ? nil : warning
     }
 
     /// An attribute with the language of a post, or an empty text if it is unknown.
-    static func language(of status: Status, _ name: String) -> String {
-        status.original.post.details.language.map { " \(name)=\"\(MessageHTML.escape($0))\"" } ?? ""
+    static func language(of status: Status, _ name: HTML) -> HTML {
+        status.original.post.details.language.map { " \(name)=\"\($0)\"" } ?? ""
     }
 
-    func html(of status: Status) -> String {
+    /// Both formats carry this as text, so they escape its markup once more.
+    func html(of status: Status) -> HTML {
         let post = status.original.post
         let body = post.details.body(of: post.message).shortened(toBytes: PostRules.messageBytes)
         let text = TextHTML(origin: origin, people: post.mentioned).html(of: body)
             .replacing("<p>", with: "<p dir=\"auto\"\(Self.language(of: status, "lang"))>")
         // Feed readers would show sensitive pictures at once, too.
         let pictures = post.details.isSensitive ? [] : post.pictures
-        return MessageHTML.escape(text + pictures.map(html).joined())
+        return "\(text)\(pictures.map(html).joined())"
     }
 
-    private func html(of picture: ShownPicture) -> String {
-        let (url, description) = (MessageHTML.escape(origin + picture.address), picture.image.description)
+    private func html(of picture: ShownPicture) -> HTML {
+        let (url, description) = (origin + picture.address, picture.image.description)
         guard picture.kind == .image else {
             // Feed readers without a player show the link.
-            let (tag, label) = (
-                picture.kind == .audio ? "audio" : "video", description.isEmpty ? url : MessageHTML.escape(description)
-            )
+            let tag: HTML = picture.kind == .audio ? "audio" : "video"
+            let label = description.isEmpty ? url : description
             return
                 "<p><\(tag) src=\"\(url)\" controls preload=\"none\"></\(tag)><br><a href=\"\(url)\">\(label)</a></p>"
         }
-        return "<p><img src=\"\(url)\" alt=\"\(MessageHTML.escape(description))\"></p>"
+        return "<p><img src=\"\(url)\" alt=\"\(description)\"></p>"
     }
 
     static func lastChange(_ status: Status) -> TupleID { status.original.post.edited ?? status.original.id }
@@ -110,7 +111,7 @@ struct Feed: Sendable {
     /// Responds with `notModified` if the feed reader has this version already, because feed readers ask again and
     /// again.
     func response(_ kind: FeedKind, to context: RequestContext) -> Response {
-        let text = kind == .atom ? atom : rss
+        let text = (kind == .atom ? atom : rss).markup
         let tag = "\"\(Asset.digest(of: Array(text.utf8)))\""
         let date = Timestamp.http(seconds: clock.time(of: lastChange) / 1_000)
         let headers: HTTPFields = [

@@ -1,15 +1,16 @@
+import HTMLTemplates
 import Microblog
 
 extension Frame {
     /// The site's own colours. The page contains them, so that the first paint needs no further request.
     struct Colours: Encodable, Sendable {
-        var style: String
+        var style: HTML
         var digest: String
         /// The backgrounds, for the browser's own bars.
         var light, dark: String
 
         init(_ theme: Theme) {
-            style = theme.style
+            style = HTML(trusted: theme.style)
             digest = theme.digest
             light = theme.light.paper.text
             dark = theme.dark.paper.text

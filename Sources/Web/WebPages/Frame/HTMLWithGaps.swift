@@ -1,4 +1,5 @@
 import Glibc
+import HTMLTemplates
 import MicroblogHTTP
 
 /// HTML that is rendered once, with gaps for the values that differ in each response.
@@ -16,16 +17,16 @@ struct HTMLWithGaps: Sendable {
     private static let mark = "~" + PostFormView.newKey()
 
     /// Each piece with the gap that follows it.
-    private var pieces: [(html: String, gap: Gap?)] = []
+    private var pieces: [(html: HTML, gap: Gap?)] = []
     let byteCount: Int
 
-    /// - Parameter html: UTF-8 with placeholders.
+    /// - Parameter html: the UTF-8 of `HTML` or of a rendered template, with placeholders.
     init(_ html: [UInt8]) {
         byteCount = html.count
         let mark = Array(Self.mark.utf8)
         html.withUnsafeBytes { html in
-            func text(_ range: Range<Int>) -> String {
-                String(decoding: UnsafeRawBufferPointer(rebasing: html[range]), as: UTF8.self)
+            func text(_ range: Range<Int>) -> HTML {
+                HTML(trusted: String(decoding: UnsafeRawBufferPointer(rebasing: html[range]), as: UTF8.self))
             }
             var (start, offset) = (0, 0)
             while let base = html.baseAddress, html.count - offset > mark.count,
@@ -43,12 +44,12 @@ struct HTMLWithGaps: Sendable {
     }
 
     /// - Parameter value: the text for a gap, which is then escaped.
-    func filled(_ value: (Gap) -> String) -> String {
-        var html = ""
+    func filled(_ value: (Gap) -> String) -> HTML {
+        var html: HTML = ""
         html.reserveCapacity(byteCount + 128 * pieces.count)
         for (piece, gap) in pieces {
             html += piece
-            if let gap { html += MessageHTML.escape(value(gap)) }
+            if let gap { html += HTML(text: value(gap)) }
         }
         return html
     }

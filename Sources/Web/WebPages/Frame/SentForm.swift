@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import Microblog
 import MicroblogHTTP
@@ -42,7 +43,7 @@ struct SentForm: Encodable, Sendable {
 
     /// Several forms of a page may be sent to the same path. Their hidden fields tell them apart.
     private func form(in tags: [String]) -> Range<Int>? {
-        let target = "action=\"\(MessageHTML.escape(action))\""
+        let target: HTML = "action=\"\(action)\""
         var (forms, begin): ([Range<Int>], Int?) = ([], nil)
         for (index, tag) in tags.enumerated() {
             if tag.hasPrefix("form") { begin = index }
@@ -58,7 +59,7 @@ struct SentForm: Encodable, Sendable {
         }
         // A page may also have a search form with the same address.
         let sent = forms.filter { form in
-            !tags[form.lowerBound].contains("method=\"get\"") && tags[form].contains { $0.contains(target) }
+            !tags[form.lowerBound].contains("method=\"get\"") && tags[form].contains { $0.contains(target.markup) }
         }
         return sent.min { differences($0) < differences($1) }
     }
@@ -73,14 +74,14 @@ struct SentForm: Encodable, Sendable {
             case "hidden" where name != "back", "password", "file": return tag
             default:
                 guard let value = self[name] else { return tag }
-                let attribute = " value=\"\(MessageHTML.escape(value))\""
+                let attribute: HTML = " value=\"\(value)\""
                 return tag.contains(" value=\"")
-                    ? tag.replacing(#/ value="[^"]*"/#, with: attribute)
-                    : "input\(attribute)\(tag.dropFirst("input".count))"
+                    ? tag.replacing(#/ value="[^"]*"/#, with: attribute.markup)
+                    : "input\(attribute.markup)\(tag.dropFirst("input".count))"
             }
         case "textarea":
             guard let value = self[name], let end = tag.firstIndex(of: ">") else { return tag }
-            return "\(tag[...end])\n\(MessageHTML.escape(PostRules.plain(message: value)))"
+            return "\(tag[...end])\n\(HTML(text: PostRules.plain(message: value)).markup)"
         case "option" where self[list] != nil:
             return Self.set("selected", has(list, Self.attribute("value", of: tag)), in: tag)
         default: return tag
@@ -89,7 +90,7 @@ struct SentForm: Encodable, Sendable {
 
     /// - Parameter value: as it is in the page.
     private func has(_ name: String, _ value: String?) -> Bool {
-        values.contains { $0.name == name && MessageHTML.escape($0.value) == value ?? "" }
+        values.contains { $0.name == name && HTML(text: $0.value).markup == value ?? "" }
     }
 
     private static func attribute(_ name: String, of tag: String) -> String? {

@@ -17,7 +17,10 @@ final class Templates: Sendable {
     /// Returns the HTML as UTF-8. Templates and views are parts of the program, so a mistake in them is a bug that any test would notice.
     func render(_ view: some Encodable, _ name: String, in language: Language) -> [UInt8] {
         do {
-            return try library(language).render(view, with: name)
+            return try library(language).render(view, with: name) { field in
+                // The compiler cannot see templates, so every test that renders a page checks this.
+                assertionFailure("template \(name): '\(field)' needs {{{…}}} if it is HTML, and {{…}} otherwise")
+            }
         } catch {
             preconditionFailure("\(error), in the language \(language.code)")
         }
@@ -44,30 +47,30 @@ final class Templates: Sendable {
                 let halves = part.split(separator: "]]", maxSplits: 1, omittingEmptySubsequences: false)
                 let (name, rest) = (String(halves[0]), halves.count > 1 ? String(halves[1]) : "")
                 guard name.hasPrefix("@") else {
-                    return MessageHTML.escape(language(Phrase(stringLiteral: name))) + rest
+                    return HTML(text: language(Phrase(stringLiteral: name))).markup + rest
                 }
-                return constant(String(name.dropFirst()), in: language) + rest
+                return constant(String(name.dropFirst()), in: language).markup + rest
             }.joined()
     }
 
-    private static func constant(_ name: String, in language: Language) -> String {
+    private static func constant(_ name: String, in language: Language) -> HTML {
         switch name {
-        case "language": language.code
+        case "language": HTML(text: language.code)
         case "direction": language.isRightToLeft ? "rtl" : "ltr"
         case "languages":
             Languages.all.map { other in
                 "<option value=\"\(other.code)\" lang=\"\(other.code)\"\(other.code == language.code ? " selected" : "")>\(other.name)</option>"
             }.joined()
-        case "style": Asset.style
-        case "style file": Asset.styleFile.url
-        case "composer style": Asset.composerStyle
+        case "style": HTML(trusted: Asset.style)
+        case "style file": HTML(text: Asset.styleFile.url)
+        case "composer style": HTML(trusted: Asset.composerStyle)
         case "composer": PostFormView.script(in: language)
-        case "settings style": PageStyle.settings
-        case "script": Asset.script.url
-        case "script texts": MessageHTML.escape(ScriptTexts.json(in: language))
+        case "settings style": HTML(trusted: PageStyle.settings)
+        case "script": HTML(text: Asset.script.url)
+        case "script texts": HTML(text: ScriptTexts.json(in: language))
         case "icons": Asset.symbols
-        case "icon": Asset.bird.url
-        case "phone icon": Asset.icon.url
+        case "icon": HTML(text: Asset.bird.url)
+        case "phone icon": HTML(text: Asset.icon.url)
         case "manifest": "/manifest.webmanifest"
         case "bird": Asset.inlineBird
         default: preconditionFailure("no template has [[@\(name)]]")

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -48,8 +49,8 @@ extension SignInPages {
     }
 
     /// The HTML that leads from the sign-in page to this one; nothing if the site sends no mail.
-    func linkToPasswordMail(_ say: Language) -> [String] {
+    func linkToPasswordMail(_ say: Language) -> [HTML] {
         guard microblog.mail.isOn else { return [] }
-        return [PostView.anchor("/forgot-password", "", MessageHTML.escape(say("Get a link by e-mail")))]
+        return [PostView.anchor("/forgot-password", "", HTML(text: say("Get a link by e-mail")))]
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -78,8 +79,8 @@ struct ConversationView: FramedView {
     var names: String
     /// Everybody who can read the messages, except the reader.
     var people: [Person]
-    /// Each message as HTML, the oldest first.
-    var posts: [String] = []
+    /// The messages, the oldest first.
+    var posts: [HTML] = []
     /// A notice that the reader should see before they write.
     var notice: String?
     var form: PostFormView?

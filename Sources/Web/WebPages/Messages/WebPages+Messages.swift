@@ -147,7 +147,7 @@ extension WebPages {
             }
             if people.isEmpty || !reachable.isEmpty {
                 view.form = messageForm(to: reachable, back: path, viewer)
-                view.form?.answers = found.first.description
+                view.form?.inReplyTo = found.first.description
             }
         } else {
             view.newestURL = path

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -52,7 +53,7 @@ extension ModerationPages {
         let (frame, head) = await pages.settingsPages.settings(.moderation, viewer, outcome)
         let contact = ContactView(microblog.site.moderationContact)
         let link =
-            contact.url.map { PostView.anchor($0, "", MessageHTML.escape(contact.text)) }
+            contact.url.map { PostView.anchor($0, "", HTML(text: contact.text)) }
             ?? pages.withLinks(contact.text)
         let view = OwnDecisionsView(
             frame: frame, settings: head,
@@ -112,5 +113,5 @@ struct OwnDecisionsView: FramedView {
     var frame: Frame
     var settings: SettingsHead
     var decisions: [DecisionView]
-    var contactHTML: String
+    var contactHTML: HTML
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -285,7 +286,7 @@ struct ModerationView: FramedView {
 
     struct ReportedPost: Encodable, Sendable {
         var id: String
-        var html: String
+        var html: HTML
         /// A sentence that says what happened to the post since it was reported.
         var change: String?
         var canDelete: Bool

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -18,7 +19,7 @@ struct NotificationSummary: Encodable, Sendable {
 
     var icon: String
     var people: [Person] = []
-    var sentenceHTML: String
+    var sentenceHTML: HTML
     /// The number of people whose faces are not shown, with a link to the whole list.
     var others: PostView.Link?
     /// Whether only some people may read the post.
@@ -46,12 +47,12 @@ struct NotificationSummary: Encodable, Sendable {
             group.status?.excerpt(in: .notifications, say)
             ?? group.report.map { "@\($0.name) \($0.comment.prefix(200))" }
         if let notice = microblog.notifications.accountNotice(group.latest) {
-            sentenceHTML = MessageHTML.escape(say(notice.phrase))
+            sentenceHTML = HTML(text: say(notice.phrase))
             return
         }
         if let decision = microblog.decisions.decision(of: group.latest) {
             sentenceHTML = PostView.anchor(
-                SettingsPage.moderation.rawValue, "", MessageHTML.escape(say(decision.phrase)))
+                SettingsPage.moderation.rawValue, "", HTML(text: say(decision.phrase)))
             postURL = SettingsPage.moderation.rawValue
             excerpt = say("Read the details")
             return
@@ -90,9 +91,9 @@ extension ShownNotificationGroup {
     }
 
     /// The line above a whole post. A reply needs none, because it names its parent.
-    func cause(_ say: Language) -> (icon: String, html: String)? {
+    func cause(_ say: Language) -> (icon: String, html: HTML)? {
         if latest.kind == .mention, isReply, !isMessage { return nil }
-        let sentence = "\(PostView.name(account.plainName)) \(MessageHTML.escape(action(say)))"
+        let sentence: HTML = "\(PostView.name(account.plainName)) \(action(say))"
         return isMessage ? ("message", PostView.anchor(url, "", sentence)) : (latest.kind.icon, sentence)
     }
 
@@ -108,7 +109,7 @@ extension ShownNotificationGroup {
             ?? report.map { _ in "/moderation" }
     }
 
-    fileprivate func sentenceHTML(_ say: Language) -> String {
+    fileprivate func sentenceHTML(_ say: Language) -> HTML {
         let link = PostView.link(to: account)
         let others = peopleCount - 1
         let hole = PostView.hole
@@ -116,7 +117,7 @@ extension ShownNotificationGroup {
         var html = PostView.anchor(hasProfiles ? link.url : nil, "", PostView.name(name))
         // A remote user may have the same display name as a local user.
         if account.name.isRemote, account.displayName != nil {
-            html += " <bdi class=\"quiet\">@\(MessageHTML.escape(account.handle.text))</bdi>"
+            html += " <bdi class=\"quiet\">@\(account.handle.text)</bdi>"
         }
         let sentence =
             switch latest.kind {

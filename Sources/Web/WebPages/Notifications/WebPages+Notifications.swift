@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -146,7 +147,7 @@ extension WebPages {
             var post = PostView(reply, microblog.clock, back: back, viewer: viewer, in: nil)
             post.isBelowParent = true
             post.topic = nil
-            rows[place].post?.append(post.html)
+            rows[place].post? += post.html
         }
     }
 
@@ -161,8 +162,7 @@ struct NotificationsView: FramedView {
         /// Whether the notification came after the reader's last visit.
         var isNew: Bool
         var summary: NotificationSummary?
-        /// The post as HTML.
-        var post: String?
+        var post: HTML?
         var form: PostFormView?
     }
 

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import HTTPServer
 import MicroblogHTTP
@@ -31,35 +32,35 @@ struct PollView {
         form = mayVote ? fields.map { ("/posts/\(post)/vote", $0.token, $0.back) } : nil
     }
 
-    var html: String {
+    var html: HTML {
         form.map(choices)
             ?? "<div class=\"poll\"\(attribute(say.code))>\(standing)<p class=\"quiet\">\(figures)</p></div>\n"
     }
 
-    private func choices(_ form: (action: String, token: String, back: String)) -> String {
+    private func choices(_ form: (action: String, token: String, back: String)) -> HTML {
         let poll = results.poll
-        let kind = poll.isMultiple ? "type=\"checkbox\"" : "type=\"radio\" required"
-        let options = poll.options.enumerated().map { number, option in
+        let kind: HTML = poll.isMultiple ? "type=\"checkbox\"" : "type=\"radio\" required"
+        let options: [HTML] = poll.options.enumerated().map { number, option in
             "<label><input \(kind) name=\"choice\" value=\"\(number)\"> \(name(option))</label>"
         }
-        let hidden = [("token", form.token), ("back", form.back)].map { name, value in
-            "<input type=\"hidden\" name=\"\(name)\" value=\"\(MessageHTML.escape(value))\">"
+        let hidden: [HTML] = [("token", form.token), ("back", form.back)].map { name, value in
+            "<input type=\"hidden\" name=\"\(name)\" value=\"\(value)\">"
         }
         return """
             <form class="poll"\(attribute(say.code)) method="post" action="\(form.action)"><fieldset>\
-            <legend class="quiet">\(text(poll.isMultiple ? say("Choose one or more") : say("Choose one")))</legend>\(options.joined())\
-            </fieldset>\(hidden.joined())<button class="button small plain" type="submit">\(text(say("Vote")))</button>\
+            <legend class="quiet">\(poll.isMultiple ? say("Choose one or more") : say("Choose one"))</legend>\(options.joined())\
+            </fieldset>\(hidden.joined())<button class="button small plain" type="submit">\(say("Vote"))</button>\
             <p class="quiet">\(figures)</p></form>
 
             """
     }
 
-    private var standing: String {
+    private var standing: HTML {
         let votes = results.votes(at: now)
         let people = max(results.voters, 1)
-        return results.poll.options.enumerated().map { number, option in
-            let own =
-                results.ownChoices.contains(number) ? " <span class=\"count\">\(text(say("your vote")))</span>" : ""
+        return results.poll.options.enumerated().map { number, option -> HTML in
+            let own: HTML =
+                results.ownChoices.contains(number) ? " <span class=\"count\">\(say("your vote"))</span>" : ""
             guard let votes else { return "<p>\(name(option))\(own)</p>" }
             let percent = (votes[number] * 100 + people / 2) / people
             return """
@@ -69,18 +70,18 @@ struct PollView {
         }.joined()
     }
 
-    private var figures: String {
+    private var figures: HTML {
         let isSecret = results.votes(at: now) == nil
         let parts = [
-            text(say("\(results.voters) voters")), results.poll.hasEnd ? end : nil,
-            isSecret ? text(say("results are shown at the end")) : nil,
+            HTML(text: say("\(results.voters) voters")), results.poll.hasEnd ? end : nil,
+            isSecret ? HTML(text: say("results are shown at the end")) : nil,
         ]
         return parts.compactMap { $0 }.joined(separator: " · ")
     }
 
-    private var end: String {
+    private var end: HTML {
         let end = results.poll.end
-        guard !results.isOver(at: now) else { return text(say("ended")) }
+        guard !results.isOver(at: now) else { return HTML(text: say("ended")) }
         let left = (end - now) / 60_000
         let words: String =
             switch left {
@@ -88,15 +89,13 @@ struct PollView {
             case ..<2_880: say("\(left / 60) h left")
             default: say("\(left / 1_440) d left")
             }
-        return "<span title=\"\(Timestamp.readable(milliseconds: end))\">\(text(words))</span>"
+        return "<span title=\"\(Timestamp.readable(milliseconds: end))\">\(words)</span>"
     }
 
-    private func text(_ text: String) -> String { MessageHTML.escape(text) }
-
-    private func name(_ option: String) -> String {
+    private func name(_ option: String) -> HTML {
         "<bdi\(attribute(language ?? ""))>\(HTMLRenderer.html(of: option, with: emoji))</bdi>"
     }
 
     /// The language of a part, if the options are in another one than the page.
-    private func attribute(_ code: String) -> String { language == nil ? "" : " lang=\"\(text(code))\"" }
+    private func attribute(_ code: String) -> HTML { language == nil ? "" : " lang=\"\(code)\"" }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import WebBasics
@@ -25,8 +26,8 @@ struct EnteredTime: Encodable, Sendable {
         return UInt64(moment)
     }
 
-    /// The options of the time zone, as HTML.
-    var zoneOptions: String {
+    /// The options of the time zone.
+    var zoneOptions: HTML {
         Self.zones.map { "<option\($0.name == zone ? " selected" : "")>\($0.name)</option>" }.joined()
     }
 

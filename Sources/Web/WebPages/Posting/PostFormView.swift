@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import Localization
 import Microblog
@@ -42,7 +43,7 @@ struct PostFormView: Encodable, Sendable {
     var user = ""
     var topic = ""
     /// The id of the post that this one replies to.
-    var answers: String?
+    var inReplyTo: String?
     /// The id of the post that the form changes; nil for a new post.
     var edited: String?
     /// Nil if the post is no private message.
@@ -53,7 +54,7 @@ struct PostFormView: Encodable, Sendable {
     /// A notice that the user should see before they write.
     var notice: String?
     /// The avatar of the signed-in user.
-    var face: String?
+    var avatarURL: String?
     /// Whether all fields are visible at once. Otherwise, only the text field is, until the user writes.
     var isOpen = false
     /// Whether people can write at once when the page opens.
@@ -68,8 +69,8 @@ struct PostFormView: Encodable, Sendable {
     var messageProblem = false
     var warning = ""
     var audiences: [Choice]
-    /// The options of the post's language, as HTML.
-    var languages = ""
+    /// The options of the post's language.
+    var languages: HTML = ""
     /// The post that this one quotes.
     var quoted: QuotedView?
     var quotePolicies: [Choice]
@@ -84,7 +85,7 @@ struct PostFormView: Encodable, Sendable {
     var hasTime = false
     var parts = Part.all([])
     var time = ""
-    /// The options of the time zone, as HTML.
+    /// The options of the time zone.
     var zones = EnteredTime().zoneOptions
     var hasQuotePolicy = true
     /// Whether the form has the rest of a thread whose beginning is posted.
@@ -118,9 +119,9 @@ struct PostFormView: Encodable, Sendable {
     /// Whether the form asks for the author's name.
     var asksForName = true
 
-    /// The script that only pages with this form need, as HTML.
-    static func script(in language: Language) -> String {
-        let texts = MessageHTML.escape(ScriptTexts.json(of: .composerScript, in: language))
+    /// The script that only pages with this form need.
+    static func script(in language: Language) -> HTML {
+        let texts = ScriptTexts.json(of: .composerScript, in: language)
         return "<script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
     }
 
@@ -134,7 +135,7 @@ struct PostFormView: Encodable, Sendable {
     init(back: String, viewer: Viewer) {
         question = viewer.say("What’s on your mind?")
         poll = PollFormView(PollDraft(), viewer.say)
-        face = viewer.user.map { Avatar.url(of: $0.account) }
+        avatarURL = viewer.user.map { Avatar.url(of: $0.account) }
         attachmentTypes = viewer.attachmentTypes
         pictureFormats = viewer.pictureFormats
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes

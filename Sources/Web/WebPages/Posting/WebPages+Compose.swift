@@ -39,7 +39,7 @@ extension WebPages {
                 do {
                     let status = try await microblog.timelines.status(id, for: viewer.user?.reader)
                     let answered = status.original
-                    form.answers = id.description
+                    form.inReplyTo = id.description
                     heading = viewer.say("Reply to \(answered.account.plainName)")
                     audience = audience ?? PostAudience(answering: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct

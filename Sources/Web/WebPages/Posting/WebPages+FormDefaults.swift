@@ -14,7 +14,7 @@ extension WebPages {
         let mayPost = microblog.site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
         var form = PostFormView(back: back, viewer: viewer)
         // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
-        form.answers = id.description
+        form.inReplyTo = id.description
         form.topic = mayPost && !post.visibility.isClosed ? post.topic : ""
         form.audiences = PostAudience(answering: post, by: viewer).choices(
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -93,7 +94,7 @@ extension WebPages {
         form.user = entered.user
         form.topic = entered.topic
         form.message = entered.message
-        form.answers = entered.answers?.description
+        form.inReplyTo = entered.answers?.description
         form.warning = entered.warning
         form.audiences = entered.audience.choices(
             isPrivate: entered.answers.map(microblog.timelines.isDirect) ?? false, viewer)

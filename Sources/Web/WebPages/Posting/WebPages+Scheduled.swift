@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -79,7 +80,7 @@ struct ScheduledView: FramedView {
         var audience: String
         var isPrivate: Bool
         var warning: String?
-        var html: String
+        var html: HTML
         /// The beginning of the text, by which screen readers tell the buttons apart.
         var beginning: String
         var pictures: [PictureView]

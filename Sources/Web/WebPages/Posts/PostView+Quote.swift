@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import Localization
@@ -13,7 +14,7 @@ extension PostView {
             // In lists, only the menu has this link. Visitors have no menu.
             if case .own = place, let quotesLink {
                 quote +=
-                    "<p class=\"quiet\"><a href=\"\(quotesLink.path)\">\(MessageHTML.escape(quotesLink.text))</a></p>"
+                    "<p class=\"quiet\"><a href=\"\(quotesLink.path)\">\(quotesLink.text)</a></p>"
             }
         }
         guard let quoted = post.quote else { return }
@@ -27,11 +28,11 @@ extension PostView {
 
     /// The quoted post as HTML, or a sentence that says why it is not shown.
     /// - Parameter source: that of the quoted post, to which the reader's filters apply, too.
-    static func html(of quote: Quote, _ source: PostSource?, _ say: Language) -> String {
-        func note(_ sentence: String) -> String { "<p class=\"quoted quiet\">\(MessageHTML.escape(sentence))</p>" }
-        func link(_ text: String) -> String {
+    static func html(of quote: Quote, _ source: PostSource?, _ say: Language) -> HTML {
+        func note(_ sentence: String) -> HTML { "<p class=\"quoted quiet\">\(sentence)</p>" }
+        func link(_ text: String) -> HTML {
             let path = PagePath.post(quote.post, by: quote.author)
-            return "<p class=\"quoted quiet\"><a href=\"\(path)\">\(MessageHTML.escape(text))</a></p>"
+            return "<p class=\"quoted quiet\"><a href=\"\(path)\">\(text)</a></p>"
         }
         switch quote.state {
         case .revoked, .rejected: return note(say("The author of the quoted post has withdrawn it."))
@@ -52,23 +53,23 @@ extension PostView {
     }
 
     /// The post as a card within the one that quotes it.
-    private var quotedHTML: String {
-        let name = Self.anchor(author.url, "user name", nameHTML) + handleHTML
-        let time = "<time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time>"
-        var html =
-            "<blockquote class=\"quoted\"><p class=\"by\">\(faceHTML)\(name)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"
-        html += "<div\(language.map { " lang=\"\(MessageHTML.escape($0))\"" } ?? "")>"
+    private var quotedHTML: HTML {
+        let name = Self.anchor(author.url, "user name", nameHTML)
+        let time: HTML = "<time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time>"
+        var html: HTML =
+            "<blockquote class=\"quoted\"><p class=\"by\">\(faceHTML)\(name)\(handleHTML)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"
+        html += "<div\(language.map { " lang=\"\($0)\"" } ?? "")>"
         let cover = [filtered, warning].compactMap { $0 }.joined(separator: " · ")
         if !cover.isEmpty {
-            html += "<details class=\"warned\"><summary><bdi>\(MessageHTML.escape(cover))</bdi></summary>"
+            html += "<details class=\"warned\"><summary><bdi>\(cover)</bdi></summary>"
         }
         html += message
         // People vote on the post's own page.
         if poll != nil {
-            let label = MessageHTML.escape(say("Poll"))
+            let label = say("Poll")
             html += "<p class=\"quiet\">\(Self.icon("poll"))<a href=\"\(path)\">\(label)</a></p>"
         }
-        return html + gallery + quote + (cover.isEmpty ? "" : "</details>") + "</div></blockquote>"
+        return "\(html)\(gallery)\(quote)\(cover.isEmpty ? "" : "</details>")</div></blockquote>"
     }
 
     /// The link to the posts that quote this one, if there are any.

@@ -1,4 +1,5 @@
 import Federation
+import HTMLTemplates
 import RichText
 import HTTPServer
 import MicroblogHTTP
@@ -15,7 +16,7 @@ struct PostView: Sendable {
         /// The pictures for the codes in a person's name.
         var emoji: [CustomEmoji] = []
 
-        var nameHTML: String { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
+        var nameHTML: HTML { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
 
         func shown(to reader: PostSource.Reader) -> Link { Link(name: name, url: url, emoji: reader.shown(emoji)) }
     }
@@ -98,11 +99,11 @@ struct PostView: Sendable {
     var original: String?
     var author: Link
     var user: String
-    /// The author's avatar as HTML.
-    var faceHTML: String
+    /// The author's avatar.
+    var faceHTML: HTML
     /// Nil if the post has no topic, or if its text names the topic.
     var topic: Link?
-    var messageHTML: String
+    var messageHTML: HTML
     /// Whether the message has quotations or lists, which no paragraph may contain.
     var hasBlocks: Bool
     /// Whether the post is a remote article, video or event.
@@ -110,7 +111,7 @@ struct PostView: Sendable {
     /// The hashtags of a remote post that are not in its text.
     var hashtags: [String] = []
     var emoji: [CustomEmoji]
-    var nameHTML: String { author.nameHTML }
+    var nameHTML: HTML { author.nameHTML }
     var mayReply: Bool
     var isVerbatim: Bool
     var isShortened: Bool
@@ -137,10 +138,9 @@ struct PostView: Sendable {
     /// Says who does not get the post.
     var notice: String?
     var awaitsApproval: Bool
-    /// The poll as HTML.
-    var poll: String?
-    /// The quoted post as HTML.
-    var quote = ""
+    var poll: HTML?
+    /// The quoted post.
+    var quote: HTML = ""
     /// The number of posts that quote this one.
     var quotes = 0
     var mayQuote = false
@@ -162,7 +162,7 @@ struct PostView: Sendable {
     /// Whether the post comes first because its author pinned it.
     var isPinned = false
     /// The line that says why the post is among the reader's notifications.
-    var cause: (icon: String, html: String)?
+    var cause: (icon: String, html: HTML)?
     /// The page with the form for a reply, if that is not the post's own page.
     var replyURL: String?
     var replies: Int
@@ -224,7 +224,7 @@ struct PostView: Sendable {
         hasBlocks = body.hasBlocks
         emoji = shownEmoji
         mayReply = post.mayReply
-        isVerbatim = !body.hasBlocks && MessageHTML.isVerbatim(shown)
+        isVerbatim = !body.hasBlocks && TextHTML.isVerbatim(shown)
         isShortened = post.isShortened
         if post.remote != nil {
             let named = Set((whole.hashtags + [post.topic]).map(Spelling.key))
@@ -332,10 +332,10 @@ struct PostView: Sendable {
 
     /// - Parameter isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in
     ///   know most avatars already.
-    private static func face(of account: Account, isInline: Bool) -> String {
+    private static func face(of account: Account, isInline: Bool) -> HTML {
         let isDrawn = account.shownProfile.avatar == nil && account.remoteAvatar == nil
         if isInline, isDrawn { return Avatar.inline(for: account.name.text) }
-        let url = MessageHTML.escape(Avatar.url(of: account))
+        let url = Avatar.url(of: account)
         return "<img class=\"avatar\" src=\"\(url)\" alt=\"\" width=\"44\" height=\"44\" loading=\"lazy\">"
     }
 

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Microblog
 import StarlingCollections
 import Synchronization
@@ -28,7 +29,7 @@ final class RenderedPosts: Sendable {
             typealias Gap = HTMLWithGaps.Gap
             let fields = PostFormFields(
                 token: Gap.token.placeholder, back: Gap.back.placeholder, next: hasNext ? Gap.next.placeholder : nil)
-            html = HTMLWithGaps(Array(PostView(source, fields).html.utf8))
+            html = HTMLWithGaps(Array(PostView(source, fields).html.markup.utf8))
             self.source = source
             // Lists show only the beginning of a long post.
             let posts = [source.status.original.post, source.quoted?.status.original.post, source.surroundings.parent]
@@ -44,7 +45,7 @@ final class RenderedPosts: Sendable {
     var size: (count: Int, bytes: Int) { entries.withLock { $0.size } }
 
     /// The same as `PostView(source, fields).html`.
-    func html(of source: PostSource, _ fields: PostFormFields) -> String {
+    func html(of source: PostSource, _ fields: PostFormFields) -> HTML {
         guard source.isLasting else { return PostView(source, fields).html }
         return entry(for: source, hasNext: fields.next != nil).html.filled { gap in
             gap == .token ? fields.token : gap == .back ? fields.back : fields.next ?? ""

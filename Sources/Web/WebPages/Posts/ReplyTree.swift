@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import TupleSpace
@@ -23,18 +24,20 @@ struct ReplyTree {
 
     /// The items of a list. Each has a chain of single replies, and then a list of branches that readers can fold.
     /// - Parameter render: returns the HTML of one reply. `isBelowParent` tells whether its position shows which post it replies to.
-    func html(_ say: Language, _ render: (Status, _ isBelowParent: Bool) -> String) -> String {
+    func html(_ say: Language, _ render: (Status, _ isBelowParent: Bool) -> HTML) -> HTML {
         items(below: root, level: 1, say, render).html
     }
 
     /// The recursion ends at the deepest level, however long the conversation is.
     private func items(
-        below parent: TupleID, level: Int, _ say: Language, _ render: (Status, Bool) -> String
-    ) -> (html: String, count: Int) {
-        var (html, count) = ("", 0)
+        below parent: TupleID, level: Int, _ say: Language, _ render: (Status, Bool) -> HTML
+    ) -> (html: HTML, count: Int) {
+        var html: HTML = ""
+        var count = 0
         var pending = Array(children[parent, default: []].reversed())
         while var reply = pending.popLast() {
-            html += "<li class=\"branch\">" + render(reply, reply.original.post.parent?.post == parent)
+            html += "<li class=\"branch\">"
+            html += render(reply, reply.original.post.parent?.post == parent)
             count += 1
             while let replies = children[reply.id], replies.count == 1 {
                 reply = replies[0]

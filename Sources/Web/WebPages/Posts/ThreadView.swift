@@ -1,3 +1,5 @@
+import HTMLTemplates
+
 /// The page of one post, with its ancestors above it and its replies below.
 struct ThreadView: FramedView {
     var frame: Frame
@@ -5,18 +7,17 @@ struct ThreadView: FramedView {
     var firstURL: String?
     /// The address of the page with the posts before those in `earlier`.
     var earlierURL: String?
-    /// The posts above the parent, as HTML. They are folded, so that the page's own post is in view at once.
-    var earlier: [String]
+    /// The posts above the parent. They are folded, so that the page's own post is in view at once.
+    var earlier: [HTML]
     /// Says how many these are; nil if there are none.
     var earlierLabel: String?
-    /// The parent post as HTML.
-    var parent: String?
-    var post: String
+    var parent: HTML?
+    var post: HTML
     var form: PostFormView?
     /// The address for signing in to reply, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?
     /// The replies as the items of a list.
-    var replies: String
+    var replies: HTML
     /// The address of the page with earlier replies.
     var earlierRepliesURL: String?
     /// The address of the page with the newest replies, or nil on that page.

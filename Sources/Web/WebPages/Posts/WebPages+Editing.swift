@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import HTTPServer
 import MicroblogHTTP
@@ -176,7 +177,7 @@ struct HistoryView: FramedView {
         var relative: String
         var warning: String?
         var language: String?
-        var html: String
+        var html: HTML
         var pictures: [PostView.Picture]
         /// The options of a poll.
         var options: [String]

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -15,7 +16,7 @@ extension WebPages {
             let heading = viewer.say("Embed this post")
             let view = EmbeddingView(
                 frame: await frame(heading, at: context.path, viewer), heading: heading,
-                code: EmbeddedPost(status, at: context.origin.baseURL).html, url: Self.path(of: status))
+                code: EmbeddedPost(status, at: context.origin.baseURL).html.markup, url: Self.path(of: status))
             return page(view, template: "embedding")
         }
     }
@@ -43,8 +44,8 @@ struct EmbedView: Encodable, Sendable {
     var colours: Frame.Colours?
     var site: String
     var url: String
-    /// The post as HTML; nil if it is gone, or not everybody may read it.
-    var post: String?
+    /// Nil if the post is gone, or not everybody may read it.
+    var post: HTML?
 }
 
 /// The page with the HTML that shows a post on another site.

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -47,7 +48,7 @@ extension WebPages {
 /// The quoted post in the form for a new one.
 struct QuotedView: Encodable, Sendable {
     var id: String
-    var html: String
+    var html: HTML
 }
 
 extension QuotePolicy {

@@ -1,4 +1,5 @@
 import Federation
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -71,7 +72,7 @@ extension WebPages {
         let replies = ReplyTree(thread.below, to: id).html(say) { status, isBelowParent in
             var view = postView(status, .thread)
             view.isBelowParent = isBelowParent
-            return view.html + (thread.cut.contains(status.id) ? Self.linkToMoreReplies(view, say) : "")
+            return thread.cut.contains(status.id) ? "\(view.html)\(Self.linkToMoreReplies(view, say))" : view.html
         }
         let (earlier, part) = (thread.above.dropLast(), before.map { "before=\($0)&" } ?? "")
         let page = ThreadView(
@@ -88,8 +89,8 @@ extension WebPages {
         return self.page(page, template: "thread")
     }
 
-    private static func linkToMoreReplies(_ view: PostView, _ say: Language) -> String {
-        let (label, name) = (MessageHTML.escape(say("More replies")), MessageHTML.escape(view.author.name))
+    private static func linkToMoreReplies(_ view: PostView, _ say: Language) -> HTML {
+        let (label, name) = (say("More replies"), view.author.name)
         return "<p class=\"pager\"><a href=\"\(view.path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
     }
 

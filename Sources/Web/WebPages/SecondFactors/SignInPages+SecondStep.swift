@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -100,7 +101,7 @@ extension SignInPages {
         }
         form.help = .init(
             question: say("Locked out?"),
-            html: MessageHTML.escape(say("An admin can remove your second factors. Ask: \(helpers(say))")))
+            html: HTML(text: say("An admin can remove your second factors. Ask: \(helpers(say))")))
         return form
     }
 

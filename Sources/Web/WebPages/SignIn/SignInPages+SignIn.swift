@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -106,10 +107,10 @@ extension SignInPages {
         if viewer.hasAccounts {
             let contact = ContactView(helpers(say))
             let link =
-                contact.url.map { PostView.anchor($0, "", MessageHTML.escape(contact.text)) }
+                contact.url.map { PostView.anchor($0, "", HTML(text: contact.text)) }
                 ?? pages.withLinks(contact.text)
             let request = PostView.filled(say("Ask for a new one: \(PostView.hole)"), link)
-            let html = (linkToPasswordMail(say) + [request] + howToAsk(say).map(MessageHTML.escape)).joined(
+            let html = (linkToPasswordMail(say) + [request] + howToAsk(say).map(HTML.init(text:))).joined(
                 separator: "<br>")
             form.help = .init(question: say("Forgot your password?"), html: html)
         }

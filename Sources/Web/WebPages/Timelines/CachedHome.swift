@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 
@@ -19,6 +20,6 @@ struct CachedHome: Sendable {
 
     func response(token: String) -> Response {
         let page = html.filled { $0 == .key ? PostFormView.newKey() : token }
-        return Response(status: .ok, headers: headers, body: ResponseBody(bytes: Array(page.utf8)))
+        return Response(status: .ok, headers: headers, body: ResponseBody(bytes: Array(page.markup.utf8)))
     }
 }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import TupleSpace
@@ -66,7 +67,7 @@ extension WebPages {
     /// Renders posts for a list, each group as HTML.
     func list(
         _ statuses: [Status], back: String, _ viewer: Viewer, in filters: PostFilter.Place?
-    ) async throws -> [String] {
+    ) async throws -> [HTML] {
         let groups = PostGroups(statuses)
         let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in

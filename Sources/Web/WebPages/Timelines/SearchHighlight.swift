@@ -1,4 +1,5 @@
 import Foundation
+import HTMLTemplates
 import Microblog
 
 /// Marks the words of a search in the HTML of a post's text.
@@ -34,17 +35,17 @@ struct SearchHighlight {
     }
 
     /// - Parameter html: from `HTMLRenderer`, which escapes `<`, `>` and `&` in texts and attributes.
-    func marked(_ html: String) -> String {
+    func marked(_ html: HTML) -> HTML {
         guard !words.isEmpty else { return html }
         // A combining mark would join a sign of the HTML into one character, so the signs are found among the bytes.
-        var (result, rest) = ("", html.utf8[...])
+        var (result, rest) = ("", html.markup.utf8[...])
         while let start = rest.firstIndex(where: { $0 == UInt8(ascii: "<") || $0 == UInt8(ascii: "&") }) {
             let closing = UInt8(ascii: rest[start] == UInt8(ascii: "<") ? ">" : ";")
             guard let end = rest[start...].firstIndex(of: closing) else { break }
             result += marked(text: Substring(rest[..<start])) + Substring(rest[start...end])
             rest = rest[rest.index(after: end)...]
         }
-        return result + marked(text: Substring(rest))
+        return HTML(trusted: result + marked(text: Substring(rest)))
     }
 
     private func marked(text: Substring) -> String {

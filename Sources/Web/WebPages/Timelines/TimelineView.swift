@@ -1,3 +1,5 @@
+import HTMLTemplates
+
 struct TimelineView: FramedView {
     struct Entry: Encodable, Sendable {
         var name: String
@@ -23,8 +25,8 @@ struct TimelineView: FramedView {
     /// The address that reports newer posts, or nil on older pages.
     var stream: String?
     var newestURL: String
-    /// Each group as HTML.
-    var posts: [String]
+    /// One element for each group of posts.
+    var posts: [HTML]
     /// The person whose page this is.
     var person: PersonView?
     /// The address of the same posts for feed readers.
@@ -54,7 +56,7 @@ struct TimelineView: FramedView {
     var hasUsers = false
 
     init(
-        frame: Frame, heading: String, emptyText: String, newestURL: String, posts: [String], newerURL: String?,
+        frame: Frame, heading: String, emptyText: String, newestURL: String, posts: [HTML], newerURL: String?,
         olderURL: String?
     ) {
         self.frame = frame

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -87,12 +88,11 @@ struct ExploreView: FramedView {
     /// Says how the list is ranked; nil if the viewer chooses one of `orders`.
     var lead: String?
     var orders: [PageTab] = []
-    /// Each post as HTML.
-    var posts: [String] = [] { didSet { hasPosts = !posts.isEmpty } }
+    var posts: [HTML] = [] { didSet { hasPosts = !posts.isEmpty } }
     var hasPosts = false
     var topics: [Suggestions.Topic] = []
-    /// Each link's preview as HTML.
-    var links: [String] = []
+    /// Each link's preview.
+    var links: [HTML] = []
     var people: [FollowsView.Person] = []
     var isEmpty = true
     var nextURL: String?

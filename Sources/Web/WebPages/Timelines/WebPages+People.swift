@@ -1,3 +1,4 @@
+import HTMLTemplates
 import RichText
 import HTTPServer
 import MicroblogHTTP
@@ -10,8 +11,8 @@ import WebBasics
 /// The head of a person's page, with the buttons for its reader.
 struct PersonView: Encodable, Sendable {
     struct Field: Encodable, Sendable {
-        var nameHTML: String
-        var html: String
+        var nameHTML: HTML
+        var html: HTML
         var isVerified: Bool
     }
 
@@ -21,14 +22,14 @@ struct PersonView: Encodable, Sendable {
         var url: String
     }
 
-    var nameHTML: String
+    var nameHTML: HTML
     var user: String
     var face: String
     /// Nil if the person has chosen none.
     var header: String?
     /// The role of moderators and admins. For a suspended person, it says that they are suspended.
     var role: String?
-    var noteHTML: String?
+    var noteHTML: HTML?
     var fields: [Field]
     let hasFields: Bool
     /// The address of the settings, on the viewer's own page.
@@ -181,7 +182,7 @@ extension WebPages {
         }
         let profile = account.shownProfile
         let emoji = viewer.shown(microblog.pictures.emoji(of: account))
-        func html(_ text: FormattedText) -> String {
+        func html(_ text: FormattedText) -> HTML {
             TextHTML(people: microblog.accounts.people(mentionedIn: text.text)).html(of: text, emoji: emoji)
         }
         var person = PersonView(

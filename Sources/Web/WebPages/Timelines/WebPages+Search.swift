@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -179,8 +180,7 @@ struct SearchView: FramedView {
     var topics: [Suggestions.Topic] = [] { didSet { hasTopics = !topics.isEmpty } }
     private(set) var hasTopics = false
     var moreTopicsURL: String?
-    /// Each post as HTML.
-    var posts: [String] = []
+    var posts: [HTML] = []
     var olderURL: String?
     /// Nil if the search found something.
     var emptyText: String?

@@ -1,4 +1,5 @@
 @testable import Microblog
+import HTMLTemplates
 import RichText
 import Testing
 import TupleSpace
@@ -20,9 +21,9 @@ struct LinearCostTests {
     private static let consumers: [String: @Sendable (String) -> Int] = [
         "filters": { words.found(in: FilterText([$0])).count },
         "message parts": { MessagePart.parts(of: $0, upTo: $0.utf8.count).count },
-        "plain text as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(plain: $0)).utf8.count },
-        "Markdown as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(markdown: $0)).utf8.count },
-        "remote HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(html: $0)).utf8.count },
+        "plain text as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(plain: $0)).markup.utf8.count },
+        "Markdown as HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(markdown: $0)).markup.utf8.count },
+        "remote HTML": { HTMLRenderer(.paragraphs).html(of: FormattedText(html: $0)).markup.utf8.count },
         "shortening": { FormattedText($0).shortened(toBytes: $0.utf8.count - 100).text.utf8.count },
         "cutting": { RemoteText.cut($0, toBytes: $0.utf8.count - 100).utf8.count },
         "cleaning up": { PostRules.plain(message: $0).utf8.count + PostRules.plain(title: $0).utf8.count },

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Microblog
 import RichText
 
@@ -49,7 +50,7 @@ extension FuzzTarget {
                     var renderer = HTMLRenderer(layout)
                     renderer.emoji = [CustomEmoji("fern", url: "/f")]
                     renderer.hidesQuoteLink = true
-                    try checkMarkup(tamper(Array(renderer.html(of: text).utf8)))
+                    try checkMarkup(tamper(Array(renderer.html(of: text).markup.utf8)))
                 }
                 return .accepted
             })
