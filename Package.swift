@@ -90,11 +90,14 @@ let social = folder(
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"),
         module("WebPush", imports: "OutgoingHTTP", "Sodium", "StarlingCrypto"),
         module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
-        module("Federation", imports: "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebBasics"),
+        module("RecordCoding", imports: "TupleSpace"),
+        module(
+            "Federation", imports: "RecordCoding", "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace",
+            "WebBasics"),
         module(
             "Microblog", imports: "Blobs", "ByteCoding", "Federation", "InputFiles", "Localization", "Pictures",
-            "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "Timeouts",
-            "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "WriteAheadLog"),
+            "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCollections", "StarlingCrypto",
+            "Storage", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "WriteAheadLog"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
             "RichText", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
@@ -268,8 +271,10 @@ let socialTests = folder(
             "TupleJSON", "WebBasics"),
         tests(
             "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "HTMLTemplates",
-            "InputFiles", "Localization", "Microblog", "Pictures", "Repository", "RichText", "Semaphores", "Simulation",
-            "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan", "Timeouts",
+            "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository", "RichText", "Semaphores",
+            "Simulation",
+            "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan",
+            "Timeouts",
             "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Prints each line of the microblog that counts a tuple's fields outside a record type, and exits 1 if there are any.
+"""Prints each line of the microblog that counts a tuple's fields, and exits 1 if there are any.
 
-A record type is a file that declares a `RecordLayout` or a `RecordShape`, or one of CODING. All other code names columns.
+Code names columns instead, also in the file that declares them.
 """
 
 import re
@@ -9,25 +9,28 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-POSITIONAL = re.compile(r"\b(fields|values)\[\d|\.strings\(|\b(tuple\.fields|record\.values)\.(first|last)\b")
-DECLARATION = re.compile(r"\bRecordLayout<|\bRecordShape\(")
+POSITIONAL = re.compile(
+    r"\b(fields|values)\[\d|\.strings\(|\b(tuple\.fields|record\.values)\.(first|last)\b|\bfields\.last\?"
+    r"|\bPersonalRecord\([\w.]+, by: [\w.]+, \[(?!\.\w+:)"
+)
+USES_TUPLES = re.compile(r"^import (TupleSpace|RecordCoding)$", re.MULTILINE)
 CHECKED = ("Sources/Social", "Sources/Web", "Sources/Command/Admin", "Sources/Command/Microblog")
 # Clients of the earlier designs define their own tuples.
 UNCHECKED = "Sources/Web/LegacyClients/"
-# The record types whose layout is declared in another file, and the file `latest-state`, which is a list of tuples.
-CODING = (
-    "Sources/Social/Federation/Tuples/",
-    "Sources/Social/Microblog/Database/Fact.swift",
-    "Sources/Social/Microblog/Database/PersonalRecord.swift",
-    "Sources/Social/Microblog/Restoring/CarriedFollows.swift",
-    "Sources/Social/Microblog/Restoring/CarriedRights.swift",
-    "Sources/Social/Microblog/Restoring/LatestState.swift",
-    "Sources/Social/Microblog/Sessions/PasswordHash.swift",
+EXEMPT = (
+    # Finds the tag and the owner of a tuple whose kind is not yet known.
+    "OwnedKind.swift",
+    # These read the entries of the file `latest-state`, which have no layouts.
+    "CarriedFollows.swift",
+    "CarriedRights.swift",
+    "LatestState.swift",
+    "RestoreService+Blocks.swift",
+    "RestoreService+Safeguards.swift",
 )
 
 
 def problems(path: str, text: str) -> Iterator[str]:
-    if path.startswith((UNCHECKED, *CODING)) or "import TupleSpace\n" not in text or DECLARATION.search(text):
+    if path.startswith(UNCHECKED) or Path(path).name in EXEMPT or not USES_TUPLES.search(text):
         return
     for number, line in enumerate(text.splitlines(), 1):
         if POSITIONAL.search(line):

@@ -48,7 +48,7 @@ struct NewIndexTests {
             try await replace(Template(exactly: fields), in: BlogSpaces.topics, by: isSet ? fields : nil, blog)
         case 38..<40:
             // Two tuples of one setting may exist at once, and either may go first.
-            let fields = Site.privacyLayout.fields(.name(other))
+            let fields = Site.privacyFields(text: .name(other))
             try await replace(Template(exactly: fields), in: BlogSpaces.settings, by: isSet ? fields : nil, blog)
         case 0..<4:
             var draft = Draft(message: message, answers: isSet ? post : nil)

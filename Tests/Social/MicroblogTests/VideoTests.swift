@@ -149,7 +149,7 @@ struct VideoTests {
             }
             try await eventually("the upload is indexed") { !pictures.index.read { $0.media.pending.isEmpty } }
             #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes - 1))
-            let claim = Claim(.conversion, .id(id.rawValue), of: pictures.database)
+            let claim = Claim(.conversion(video: id.rawValue), of: pictures.database)
             #expect(try await claim.take(for: .seconds(600)))
             #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes))
             try await claim.release()

@@ -1,4 +1,4 @@
-"""The check that only record types count the fields of tuples."""
+"""The check that code names columns instead of counting fields."""
 
 import unittest
 
@@ -17,14 +17,22 @@ class PositionalFieldTests(unittest.TestCase):
             "let user = stored.tuple.fields[7]",
             "let user = stored.tuple.fields.last",
             "let user = record.values[0]",
+            "let map = fields.last?.entries",
+            "let pin = PersonalRecord(.pin, by: user.name, [.id(post)])",
             "let user = record.values.first",
             'let template = Template.strings("code", nil)',
         ]:
             self.assertEqual(check(line), [f"{SERVICE}:2: name the column through its layout instead: {line}"])
 
-    def test_record_types_may(self):
-        self.assertEqual(check("static let layout = RecordLayout<Column>()\nlet user = fields[1]"), [])
-        self.assertEqual(check("let host = fields[0]", "Sources/Social/Federation/Tuples/HostRecord.swift"), [])
+    def test_nor_may_a_record_type(self):
+        self.assertEqual(len(check("static let layout = RecordLayout<Column>()\nlet user = fields[1]")), 1)
+        self.assertEqual(len(check("let host = fields[0]", "Sources/Social/Federation/Tuples/HostRecord.swift")), 1)
+
+    def test_named_columns_pass(self):
+        self.assertEqual(check("let record = PersonalRecord(kind, by: name, [.map: row[.map]])"), [])
+
+    def test_the_latest_state_has_no_layouts(self):
+        self.assertEqual(check("let kind = fields[0]", "Sources/Social/Microblog/Restoring/LatestState.swift"), [])
 
     def test_the_fields_of_forms_are_not_tuples(self):
         self.assertEqual(check('let text = fields["q"]'), [])

@@ -167,9 +167,8 @@ extension DeliveryScheduler {
             var deletion = OutboxEntry(.delete, by: entry.person, isByServer: true, object: entry.object)
             deletion.to = entry.to
             deletion.isForFollowers = entry.isForFollowers
-            let template = entry.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             writing.steps += [
-                .take(space: FederationSpaces.out, .init(Template(template))), deletion.step(),
+                .take(space: FederationSpaces.out, .init(entry.sameAction)), deletion.step(),
             ]
         }
         return writing

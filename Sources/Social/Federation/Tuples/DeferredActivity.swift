@@ -1,8 +1,12 @@
+import RecordCoding
 import TupleSpace
 
 /// An accepted activity that a third instance has not confirmed yet: `("deferred", sender's host, digest, map)` in
 /// `FederationSpaces.hosts`. It has only ids, so a post that is deleted meanwhile leaves no text behind.
 package struct DeferredActivity: Equatable, Sendable {
+    package enum Column: Int, CaseIterable { case sender, digest, map }
+    package static let format = RecordFormat<Column>("deferred")
+
     package var digest: [UInt8]
     /// The ids of the actor whose signature was verified, and of the post.
     package var signer: String
@@ -26,8 +30,8 @@ package struct DeferredActivity: Equatable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 4, case .bytes(let digest) = fields[2] else { return nil }
-        let map = fields[3].entries
+        guard let row = Self.format.row(fields), case .bytes(let digest) = row[.digest] else { return nil }
+        let map = row[.map].entries
         guard let signer = map["signer"]?.text, let object = map["object"]?.text, let tried = map["tried"]?.id else {
             return nil
         }
@@ -50,13 +54,19 @@ package struct DeferredActivity: Equatable, Sendable {
             "closed": isClosed ? .bool(true) : nil, "retries": .int(Int64(retries)), "tried": .id(tried),
             "version": version.map { .id($0) },
         ])
-        return [.string("deferred"), .string(sender), .bytes(digest), map]
+        return Self.format.fields {
+            switch $0 {
+            case .sender: .string(sender)
+            case .digest: .bytes(digest)
+            case .map: map
+            }
+        }
     }
 
     /// Finds this activity after any number of retries.
-    package var template: Template { Template(fields.dropLast().map { .literal($0) } + [.any]) }
+    package var template: Template { Self.format.template([.sender: .string(sender), .digest: .bytes(digest)]) }
 
     package static func template(from sender: String? = nil) -> Template {
-        Template([.literal(.string("deferred")), sender.map { .literal(.string($0)) } ?? .any, .any, .any])
+        format.template([.sender: sender.map { .string($0) }])
     }
 }

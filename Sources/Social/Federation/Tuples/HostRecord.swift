@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The delivery progress of one instance: `("host", host, sent, failures, next try, silent
@@ -5,6 +6,9 @@ import TupleSpace
 ///
 /// Most instances have everything, and need no record. One record without a host says up to which activity that is so.
 package struct HostRecord: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case host, sent, failures, nextTry, silentSince }
+    package static let format = RecordFormat<Column>("host")
+
     /// The host in the shared record of all instances that have no record of their own, or that wait for nothing
     /// (`nextTry` is 0).
     package static let others = ""
@@ -23,8 +27,8 @@ package struct HostRecord: Hashable, Sendable {
     package init(host: String) { self.host = host }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 6, fields[0].text == "host", let host = fields[1].text, let sent = fields[2].id,
-            let failures = fields[3].id, let nextTry = fields[4].id, let silentSince = fields[5].id
+        guard let row = Self.format.row(fields), let host = row[.host].text, let sent = row[.sent].id,
+            let failures = row[.failures].id, let nextTry = row[.nextTry].id, let silentSince = row[.silentSince].id
         else { return nil }
         self.init(host: host)
         self.sent = sent
@@ -34,19 +38,29 @@ package struct HostRecord: Hashable, Sendable {
     }
 
     package var fields: [Value] {
-        [.string("host"), .string(host), .id(sent), .id(UInt64(failures)), .id(nextTry), .id(silentSince)]
+        Self.format.fields {
+            switch $0 {
+            case .host: .string(host)
+            case .sent: .id(sent)
+            case .failures: .id(UInt64(failures))
+            case .nextTry: .id(nextTry)
+            case .silentSince: .id(silentSince)
+            }
+        }
     }
 
     /// - Parameter host: nil to find the records of all servers.
     package static func template(of host: String? = nil) -> Template {
-        Template(
-            [.literal(.string("host")), host.map { .literal(.string($0)) } ?? .any] + Array(repeating: .any, count: 4))
+        format.template([.host: host.map { .string($0) }])
     }
 }
 
 /// An activity that one instance refused for now, and that is retried separately: `("late", host, entry, failures, next
 /// try)` in `FederationSpaces.hosts`. Later activities about the same post wait for it, and all others do not.
 package struct LateRecord: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case host, entry, failures, nextTry }
+    package static let format = RecordFormat<Column>("late")
+
     package var host: String
     package var entry: UInt64
     package var failures: Int
@@ -61,27 +75,37 @@ package struct LateRecord: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 5, fields[0].text == "late", let host = fields[1].text, let entry = fields[2].id,
-            let failures = fields[3].id, let nextTry = fields[4].id
+        guard let row = Self.format.row(fields), let host = row[.host].text, let entry = row[.entry].id,
+            let failures = row[.failures].id, let nextTry = row[.nextTry].id
         else { return nil }
         self.init(host: host, entry: entry, failures: Int(clamping: failures), nextTry: nextTry)
     }
 
     package var fields: [Value] {
-        [.string("late"), .string(host), .id(entry), .id(UInt64(failures)), .id(nextTry)]
+        Self.format.fields {
+            switch $0 {
+            case .host: .string(host)
+            case .entry: .id(entry)
+            case .failures: .id(UInt64(failures))
+            case .nextTry: .id(nextTry)
+            }
+        }
     }
 
-    package static let template = Template([.literal(.string("late"))] + Array(repeating: .any, count: 4))
+    package static let template = format.template()
 
     /// Finds the record, whatever its next try.
     static func template(of host: String, _ entry: UInt64) -> Template {
-        Template([.literal(.string("late")), .literal(.string(host)), .literal(.id(entry)), .any, .any])
+        Self.format.template([.host: .string(host), .entry: .id(entry)])
     }
 }
 
 /// The end of the sender's last work: `("settled", entry, next try)` in `FederationSpaces.hosts`. While no activity is
 /// newer and the time has not come, no server needs to claim the work, and an idle cluster writes nothing.
 package struct SettledRecord: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case entry, nextTry }
+    package static let format = RecordFormat<Column>("settled")
+
     /// The id of the newest activity that the sender knew.
     package var entry: UInt64
     /// When an unreachable instance or a deletion is due, in milliseconds since 1970; 0 if nothing is.
@@ -93,38 +117,57 @@ package struct SettledRecord: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == "settled", let entry = fields[1].id, let nextTry = fields[2].id
+        guard let row = Self.format.row(fields), let entry = row[.entry].id, let nextTry = row[.nextTry].id
         else {
             return nil
         }
         self.init(entry: entry, nextTry: nextTry)
     }
 
-    package var fields: [Value] { [.string("settled"), .id(entry), .id(nextTry)] }
+    package var fields: [Value] {
+        Self.format.fields {
+            switch $0 {
+            case .entry: .id(entry)
+            case .nextTry: .id(nextTry)
+            }
+        }
+    }
 
-    package static let template = Template([.literal(.string("settled")), .any, .any])
+    package static let template = format.template()
 }
 
 /// Says that an unreachable instance has sent us something: `("heard", host)` in `FederationSpaces.hosts`. The
 /// deliveries may be made by another server of the cluster.
 package struct HeardRecord: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case host }
+    package static let format = RecordFormat<Column>("heard")
+
     package var host: String
 
     package init(host: String) { self.host = host }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 2, fields[0].text == "heard", let host = fields[1].text else { return nil }
+        guard let row = Self.format.row(fields), let host = row[.host].text else { return nil }
         self.init(host: host)
     }
 
-    package var fields: [Value] { [.string("heard"), .string(host)] }
+    package var fields: [Value] {
+        Self.format.fields {
+            switch $0 {
+            case .host: .string(host)
+            }
+        }
+    }
 
-    package static let template = Template([.literal(.string("heard")), .any])
+    package static let template = format.template()
 }
 
 /// A count of the activities that this instance refused from another one or did not send to it:
 /// `("refused", host, reason, count, latest)` in `FederationSpaces.hosts`, for a week.
 package struct RefusalRecord: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case host, reason, count, latest }
+    package static let format = RecordFormat<Column>("refused")
+
     package var host: String
     /// The raw value of a `RefusalReason`, such as `signature`. `FederationAdmin.sentence(for:)` has the words for
     /// people.
@@ -141,28 +184,35 @@ package struct RefusalRecord: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 5, fields[0].text == "refused", let host = fields[1].text, let reason = fields[2].text,
-            let count = fields[3].id, let latest = fields[4].id
+        guard let row = Self.format.row(fields), let host = row[.host].text, let reason = row[.reason].text,
+            let count = row[.count].id, let latest = row[.latest].id
         else { return nil }
         self.init(host: host, reason: reason, count: Int(clamping: count), latest: latest)
     }
 
     package var fields: [Value] {
-        [.string("refused"), .string(host), .string(reason), .id(UInt64(count)), .id(latest)]
+        Self.format.fields {
+            switch $0 {
+            case .host: .string(host)
+            case .reason: .string(reason)
+            case .count: .id(UInt64(count))
+            case .latest: .id(latest)
+            }
+        }
     }
 
     /// Matches any host or any reason if that argument is nil.
     package static func template(host: String? = nil, reason: String? = nil) -> Template {
-        Template(
-            [.literal(.string("refused"))] + [host, reason].map { $0.map { .literal(.string($0)) } ?? .any } + [
-                .any, .any,
-            ])
+        format.template([.host: host.map { .string($0) }, .reason: reason.map { .string($0) }])
     }
 }
 
 /// An admin's rule for another instance and its subdomains, or for one remote actor: `(host, rule, comment)` in
 /// `FederationSpaces.rules`.
 package struct HostRule: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case target, rule, comment }
+    package static let format = RecordFormat<Column>(nil)
+
     package enum Kind: String, Sendable, CaseIterable {
         /// Nothing passes in either direction.
         case block
@@ -199,8 +249,8 @@ package struct HostRule: Hashable, Sendable {
 
     /// Returns nil also for rules of later releases.
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, let host = fields[0].text, let words = fields[1].text?.split(separator: " "),
-            let kind = words.first.flatMap({ Kind(rawValue: String($0)) }), let comment = fields[2].text
+        guard let row = Self.format.row(fields), let host = row[.target].text, let words = row[.rule].text?.split(separator: " "),
+            let kind = words.first.flatMap({ Kind(rawValue: String($0)) }), let comment = row[.comment].text
         else { return nil }
         self.init(kind, host, comment: comment)
         refusesPictures = words.contains("no-pictures")
@@ -219,7 +269,13 @@ package struct HostRule: Hashable, Sendable {
             publicComment.isEmpty ? nil : "public-comment",
         ]
         let comments = publicComment.isEmpty ? comment : "\(comment)\n\(publicComment)"
-        return [.string(host), .string(words.compactMap { $0 }.joined(separator: " ")), .string(comments)]
+        return Self.format.fields {
+            switch $0 {
+            case .target: .string(host)
+            case .rule: .string(words.compactMap { $0 }.joined(separator: " "))
+            case .comment: .string(comments)
+            }
+        }
     }
 
     /// The host as the site publishes it. An obfuscated one keeps its dots, and a quarter at each end.

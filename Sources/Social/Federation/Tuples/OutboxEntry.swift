@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// An action of a local user that other instances must learn of: `(writer, action, object, post, map)` in
@@ -6,6 +7,9 @@ import TupleSpace
 /// The tuple is written in the same transaction as the action. It says only what happened. The activity is built from
 /// the current data when it is delivered.
 package struct OutboxEntry: Hashable, Sendable, Identifiable {
+    package enum Column: Int, CaseIterable { case writer, action, object, post, map }
+    package static let format = RecordFormat<Column>(nil)
+
     package enum Action: String, Sendable, CaseIterable {
         // The object is the post.
         case post, edit
@@ -99,9 +103,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
 
     /// Returns nil also for an entry that its writer may not write.
     package init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 5, let writer = fields[0].text, let action = fields[1].text.flatMap(Action.init),
-            let object = fields[2].id, let post = fields[3].id, case .map(let entries) = fields[4]
+        guard let row = Self.format.row(stored.tuple.fields), let writer = row[.writer].text, let action = row[.action].text.flatMap(Action.init),
+            let object = row[.object].id, let post = row[.post].id, case .map(let entries) = row[.map]
         else { return nil }
         let isByServer = writer == Credential.serverName
         guard let person = isByServer ? entries["by"]?.text : writer, isByServer || !action.isForServers else {
@@ -117,24 +120,36 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     }
 
     /// Finds all entries.
-    package static let template = Template(Array(repeating: .any, count: 5))
+    package static let template = format.template()
+
+    /// Finds the entries with the same writer, action and object.
+    package var sameAction: Template {
+        Self.format.template([.writer: .string(writer), .action: .string(action.rawValue), .object: .id(object)])
+    }
+
+    private var writer: String { isByServer ? Credential.serverName : person }
 
     package var fields: [Value] {
-        [
-            .string(isByServer ? Credential.serverName : person), .string(action.rawValue), .id(object), .id(post),
-            .map([
+        Self.format.fields {
+            switch $0 {
+            case .writer: .string(writer)
+            case .action: .string(action.rawValue)
+            case .object: .id(object)
+            case .post: .id(post)
+            case .map: .map([
                 "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
                 "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
                 "seal": seal.map { .id($0) }, "subject": subject.map { .string($0) },
-            ]),
-        ]
+            ])
+            }
+        }
     }
 
     /// Writes the entry.
     /// - Parameter object: the id of a post or tuple that an earlier step of the same transaction writes, finds or takes. If nil, `self.object` counts.
     package func step(object: Transaction.Field? = nil) -> Transaction.Step {
         var written = fields.map { Transaction.Field.value($0) }
-        if let object { written[2] = object }
+        if let object { written[Self.format.position(of: .object)] = object }
         let lease = action == .forward ? FederationLimits.forwardMilliseconds : FederationLimits.outboxMilliseconds
         return .write(space: FederationSpaces.out, .init(written), lease: .milliseconds(lease))
     }

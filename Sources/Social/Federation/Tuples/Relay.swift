@@ -1,8 +1,12 @@
+import RecordCoding
 import TupleJSON
 import TupleSpace
 
 /// A subscription to a relay, which passes on the public posts of its members: `("relay", inbox, map)` in the settings.
 package struct Relay: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case inbox, map }
+    package static let format = RecordFormat<Column>("relay")
+
     package enum State: String, Sendable {
         case pending, accepted, rejected
     }
@@ -54,10 +58,10 @@ package struct Relay: Hashable, Sendable {
 
     // MARK: - As a tuple
 
-    package var template: Template { Template([.literal(.string("relay")), .literal(.string(key)), .any]) }
+    package var template: Template { Self.format.template([.inbox: .string(key)]) }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == "relay", case .map(let entries) = fields[2],
+        guard let row = Self.format.row(fields), case .map(let entries) = row[.map],
             let inbox = entries["inbox"]?.text,
             let state = entries["state"]?.text.flatMap(State.init), let follow = entries["follow"]?.text,
             let object = entries["object"]?.text
@@ -65,7 +69,7 @@ package struct Relay: Hashable, Sendable {
         self.inbox = inbox
         actor = entries["actor"]?.text
         self.state = state
-        key = fields[1].text ?? ""
+        key = row[.inbox].text ?? ""
         self.follow = follow
         self.object = object
     }
@@ -76,6 +80,11 @@ package struct Relay: Hashable, Sendable {
             "follow": .string(follow),
             "object": .string(object),
         ])
-        return [.string("relay"), .string(key), map]
+        return Self.format.fields {
+            switch $0 {
+            case .inbox: .string(key)
+            case .map: map
+            }
+        }
     }
 }

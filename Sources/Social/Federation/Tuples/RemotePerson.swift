@@ -1,9 +1,13 @@
+import RecordCoding
 import RichText
 import Sodium
 import TupleSpace
 
 /// A remote actor: `(actor id, full name, map)` in `FederationSpaces.people`.
 package struct RemotePerson: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case id, name, map }
+    package static let format = RecordFormat<Column>(nil)
+
     /// A row of the profile, such as a link to the person's site.
     package struct Property: Hashable, Sendable {
         package var name: String
@@ -124,11 +128,11 @@ package struct RemotePerson: Hashable, Sendable {
 
     /// - Parameter id, name: nil for any.
     package static func template(id: String? = nil, name: String? = nil) -> Template {
-        Template([id, name].map { $0.map { .literal(.string($0)) } ?? .any } + [.any])
+        format.template([.id: id.map { .string($0) }, .name: name.map { .string($0) }])
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, let id = fields[0].text, let name = fields[1].text, case .map(let entries) = fields[2],
+        guard let row = Self.format.row(fields), let id = row[.id].text, let name = row[.name].text, case .map(let entries) = row[.map],
             let inbox = entries["inbox"]?.text
         else { return nil }
         self.init(id: id, name: name, inbox: inbox)
@@ -169,9 +173,11 @@ package struct RemotePerson: Hashable, Sendable {
     }
 
     package var fields: [Value] {
-        [
-            .string(id), .string(name),
-            .map([
+        Self.format.fields {
+            switch $0 {
+            case .id: .string(id)
+            case .name: .string(name)
+            case .map: .map([
                 "inbox": .string(inbox), "shared": sharedInbox.map { .string($0) }, "key id": .written(keyID),
                 "key": .written(key), "url": .written(url), "name": .written(displayName), "note": .written(note),
                 "properties": properties.isEmpty
@@ -193,8 +199,9 @@ package struct RemotePerson: Hashable, Sendable {
                 "surveyed": survey.map { .id($0.time) },
                 "totals": survey.map { .list($0.totals.map { .int(Int64($0)) }) },
                 "verified": survey.map { .list($0.verified.map(Value.string)) },
-            ]),
-        ]
+            ])
+            }
+        }
     }
 }
 
@@ -204,6 +211,9 @@ package struct RemotePerson: Hashable, Sendable {
 /// If the follower is remote, this is written with the follow: some instances recognize a `Reject` only by its id. If
 /// the follower is local, it is written when the remote actor has accepted. Until then, the follow does not count.
 package struct RemoteFollow: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case follower, followed, id }
+    package static let format = RecordFormat<Column>("follow", at: 3)
+
     package var follower: String
     package var followed: String
     package var id: String
@@ -215,16 +225,24 @@ package struct RemoteFollow: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 4, fields[3].text == "follow", let follower = fields[0].text,
-            let followed = fields[1].text, let id = fields[2].text
+        guard let row = Self.format.row(fields), let follower = row[.follower].text,
+            let followed = row[.followed].text, let id = row[.id].text
         else { return nil }
         self.init(of: followed, by: follower, id: id)
     }
 
-    package var fields: [Value] { [.string(follower), .string(followed), .string(id), .string("follow")] }
+    package var fields: [Value] {
+        Self.format.fields {
+            switch $0 {
+            case .follower: .string(follower)
+            case .followed: .string(followed)
+            case .id: .string(id)
+            }
+        }
+    }
 
     /// Finds the record, whatever its id.
     package static func template(of followed: String, by follower: String) -> Template {
-        Template([.literal(.string(follower)), .literal(.string(followed)), .any, .literal(.string("follow"))])
+        Self.format.template([.follower: .string(follower), .followed: .string(followed)])
     }
 }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// How much of the site visitors see: `("access", choice)` in the settings. A site without this tuple is open.
@@ -20,12 +21,12 @@ package enum SiteAccess: String, Sendable, CaseIterable {
     static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let choice = fields[1].text else { return nil }
+        guard let row = Self.layout.row(fields), let choice = row[.choice].text else { return nil }
         // A choice of a later release must not open the site.
         self = Self(rawValue: choice) ?? .closed
     }
 
-    var fields: [Value] { [Self.layout.tag, .string(rawValue)] }
+    var fields: [Value] { Self.layout.fields(choice: .string(rawValue)) }
 
     /// The steps that replace the former choice.
     var steps: [Transaction.Step] {

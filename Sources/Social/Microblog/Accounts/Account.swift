@@ -1,10 +1,11 @@
 import ByteCoding
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A user's account. Its id is the tuple's, and tells when the account was made.
 package struct Account: Equatable, Sendable, Identifiable {
-    enum Column: CaseIterable { case key, name, role, standing, profile }
+    enum Column: Int, CaseIterable { case key, name, role, standing, profile }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.accounts,
         limits: .servers(.full, .onePer("account")),
@@ -67,9 +68,8 @@ package struct Account: Equatable, Sendable, Identifiable {
     static let strangers: UInt64 = 1 << 62
 
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 5, let name = fields[1].name, let role = fields[2].text.flatMap(Role.init),
-            let standing = fields[3].text.flatMap(Standing.init), let profile = fields[4].entries
+        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.name].name, let role = row[.role].text.flatMap(Role.init),
+            let standing = row[.standing].text.flatMap(Standing.init), let profile = row[.profile].entries
         else { return nil }
         self.init(id: stored.id, name: name, role: role, standing: standing, profile: Profile(profile))
     }
@@ -91,9 +91,15 @@ package struct Account: Equatable, Sendable, Identifiable {
     ])
 
     var fields: [Value] {
-        [
-            .string(name.key), .name(name), .string(role.rawValue), .string(standing.rawValue), profile.value,
-        ]
+        Self.layout.fields {
+            switch $0 {
+            case .key: .string(name.key)
+            case .name: .name(name)
+            case .role: .string(role.rawValue)
+            case .standing: .string(standing.rawValue)
+            case .profile: profile.value
+            }
+        }
     }
 }
 

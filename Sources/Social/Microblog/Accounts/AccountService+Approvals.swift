@@ -85,7 +85,7 @@ extension AccountService {
         transaction.add(.take(space: BlogSpaces.credentials, .init(exactly: applicant.credential(hash))))
         transaction.add(.absent(space: BlogSpaces.accounts, .init(Account.template(named: account.name))))
         let written = transaction.add(.write(account.fields, to: BlogSpaces.accounts))
-        transaction.add(.write([.string(account.name.key)] + hash.fields, to: BlogSpaces.credentials))
+        transaction.add(.write(hash.fields(key: account.name.key), to: BlogSpaces.credentials))
         if let session = applicant.session {
             transaction.add(.write(session.fields, to: BlogSpaces.sessions, lease: session.lease))
         }

@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The deletion of an account. Its tuple stays, so that nobody else gets the name, but to everybody it looks as if there were none.

@@ -14,7 +14,7 @@ extension AccountService {
     // MARK: - Posts
 
     package func pin(_ id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
-        let pin = PersonalRecord(.pin, by: user.name, [.id(id.rawValue)])
+        let pin = PersonalRecord.pin(by: user.name, post: .id(id.rawValue))
         guard isSet else { return try await database.set(pin, false, as: user, federating: .pin(id, false)) }
         let status = try await timelines.status(id, for: user.reader)
         guard case .post(let post) = status.content else {
@@ -44,7 +44,7 @@ extension AccountService {
         try await database.commit(
             as: user,
             groups: gone.map { post in
-                let pin = PersonalRecord(.pin, by: user.name, [.id(post)])
+                let pin = PersonalRecord.pin(by: user.name, post: .id(post))
                 return [.takeIfAny(space: pin.kind.space, .init(pin.template))]
             })
         try await database.set(pin, true, as: user, federating: .pin(id, true))
@@ -93,7 +93,7 @@ extension AccountService {
                 "Validation failed: You have already featured the maximum number of hashtags, which is \(BlogLimits.featuredTopics)"
             )
         }
-        let id = try await database.add(PersonalRecord(.featuredTopic, by: user.name, [.string(topic)]), as: user)
+        let id = try await database.add(PersonalRecord.featuredTopic(by: user.name, hashtag: .string(topic)), as: user)
         return index.read { $0.featuredTopic(id.rawValue, TopicTable.key(topic), of: user.name) }
             ?? FeaturedTopic(id: id, name: topic)
     }
@@ -139,7 +139,7 @@ extension AccountService {
         guard !isSet || endorsed.count < BlogLimits.endorsements || endorsed[name] != nil else {
             throw BlogError(.tooMany, "You already recommend \(BlogLimits.endorsements) people, the most you can.")
         }
-        try await database.set(PersonalRecord(.endorsement, by: user.name, [.name(name)]), isSet, as: user)
+        try await database.set(PersonalRecord.endorsement(by: user.name, user: .name(name)), isSet, as: user)
     }
 
     package func accounts(

@@ -1,5 +1,6 @@
 import Foundation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The first account. Before it exists, anybody may write anything under any name. None of that may count afterwards.
@@ -31,9 +32,9 @@ extension AccountService {
             let steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
                     .absent(space: BlogSpaces.settings, .init(SetupMark.template)),
-                    .write(SetupMark.layout.fields(.name(name)), to: BlogSpaces.settings),
+                    .write(SetupMark.fields(founder: .name(name)), to: BlogSpaces.settings),
                     .write(
-                        SignUpSetting.layout.fields(.string(SignUpRule.invitation.rawValue)), to: BlogSpaces.settings),
+                        SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)), to: BlogSpaces.settings),
                 ]
             let founder = try await create(name, password, .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
@@ -69,7 +70,7 @@ extension AccountService {
         transaction.add(.absent(space: BlogSpaces.settings, .init(Self.turn)))
         let turn = transaction.add(
             .write(
-                SetupTurn.layout.fields(.string(""), .string("")), to: BlogSpaces.settings,
+                SetupTurn.fields(first: .string(""), second: .string("")), to: BlogSpaces.settings,
                 lease: .milliseconds(Self.turnMilliseconds)))
         do {
             return try await database.commit(transaction).id(of: turn)

@@ -61,10 +61,10 @@ extension AccountService {
     }
 
     private func addFolded(_ right: [Value]) async throws {
-        guard let name = right[1].text else { return }
+        guard let name = right[TopicRight.topicPosition].text else { return }
         let steps = Spelling.all(ofTopic: name).dropFirst().flatMap { spelling -> [Transaction.Step] in
             var folded = right
-            folded[1] = .string(spelling)
+            folded[TopicRight.topicPosition] = .string(spelling)
             return [
                 .takeIfAny(space: BlogSpaces.topics, .init(exactly: folded)),
                 .write(folded, to: BlogSpaces.topics),

@@ -17,7 +17,7 @@ extension AccountService {
         rest.approvesFollowers = new.approvesFollowers
         guard new != rest else { return }
         let steps = new.records(by: user.name).flatMap { record -> [Transaction.Step] in
-            [.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 1))), record.written]
+            [.takeIfAny(space: record.kind.space, .init(record.template(ignoring: .map))), record.written]
         }
         try await database.commit(BlogTransaction(as: user, steps))
     }

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 package enum SignUpRule: String, Sendable, CaseIterable {
@@ -111,7 +112,7 @@ extension AccountService {
         transaction.add(.absent(space: BlogSpaces.accounts, .init(taken)))
         transaction.add(.absent(space: BlogSpaces.reports, .init(Applicant.template(named: name))))
         let written = transaction.add(.write(account.fields, to: BlogSpaces.accounts))
-        transaction.add(.write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials))
+        transaction.add(.write(hash.fields(key: name.key), to: BlogSpaces.credentials))
         transaction.add(.auditEntry("sign-up", creator, name, role.rawValue))
         do {
             guard let receipt = try await database.commitIfMatched(transaction) else { return nil }
@@ -136,7 +137,7 @@ extension AccountService {
     private static func change(to rule: SignUpRule, by who: AccountName) -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(SignUpSetting.layout.template())),
-            .write(SignUpSetting.layout.fields(.string(rule.rawValue)), to: BlogSpaces.settings),
+            .write(SignUpSetting.layout.fields(choice: .string(rule.rawValue)), to: BlogSpaces.settings),
             .auditEntry("sign-up rule", who, rule.rawValue),
         ]
     }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Accounts: how people get one, change it and leave, and what they show on their profiles.

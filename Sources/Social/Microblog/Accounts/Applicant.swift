@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Somebody whose sign-up waits for approval: `("sign-up", key, map)` in `BlogSpaces.reports`. There is no account
@@ -24,12 +25,12 @@ package struct Applicant: Sendable, Identifiable {
         return account
     }
 
-    enum Column: CaseIterable { case key, map }
+    enum Column: Int, CaseIterable { case key, map }
     static let layout = RecordLayout<Column>(
         "sign-up", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.applicants, per: "site")),
         onAccountDeletion: .keep(because: "an applicant has no account yet"),
         afterRestore: .ifInLatestState)
-    enum PasswordColumn: CaseIterable { case key, hash }
+    enum PasswordColumn: Int, CaseIterable { case key, hash }
     static let passwordLayout = RecordLayout<PasswordColumn>(
         "sign-up", in: BlogSpaces.credentials, limits: .servers(.small, .atMost(BlogLimits.applicants, per: "site")),
         onAccountDeletion: .keep(because: "an applicant has no account yet"),
@@ -39,8 +40,7 @@ package struct Applicant: Sendable, Identifiable {
     static func template(named name: AccountName?) -> Template { layout.template([.key: name.map { .string($0.key) }]) }
 
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard Self.layout.matches(fields), let entries = fields[2].entries,
+        guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
             let name = entries["name"]?.name
         else { return nil }
         self.init(name: name, displayName: entries["display name"]?.text ?? "", reason: entries["reason"]?.text ?? "")
@@ -55,18 +55,30 @@ package struct Applicant: Sendable, Identifiable {
             "name": .name(name), "display name": .string(displayName), "reason": .string(reason),
             "session": session.map { .list($0.fields) },
         ])
-        return [Self.layout.tag, .string(name.key), map]
+        return Self.layout.fields {
+            switch $0 {
+            case .key: .string(name.key)
+            case .map: map
+            }
+        }
     }
 
-    func credential(_ hash: PasswordHash) -> [Value] { [Self.layout.tag, .string(name.key), .list(hash.fields)] }
+    func credential(_ hash: PasswordHash) -> [Value] {
+        Self.passwordLayout.fields {
+            switch $0 {
+            case .key: .string(name.key)
+            case .hash: .list(hash.fieldsAfterKey)
+            }
+        }
+    }
 }
 
 extension SessionService {
     func password(ofApplicant name: AccountName) async throws -> PasswordHash? {
         let found = try await server.read(
             Applicant.template(named: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable)
-        guard case .list(let fields)? = found.tuple?.tuple.fields.last else { return nil }
-        return PasswordHash(fields[...])
+        guard case .list(let fields)? = Applicant.passwordLayout.row(found.tuple)?[.hash] else { return nil }
+        return PasswordHash(fieldsAfterKey: fields)
     }
 
     /// The error for a name without an account. Only the right password tells what became of a sign-up.

@@ -1,14 +1,15 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// An invitation for sites where not everybody may sign up: a link for a number of people, until a date. `(digest, role, host, map)`. Earlier
 /// releases wrote no map: their invitations are for one person within a week.
 package struct Invitation: Equatable, Sendable, Identifiable {
-    enum Column: CaseIterable { case digest, role, host, map }
+    enum Column: Int, CaseIterable { case digest, role, host, map }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.invitations, limits: .servers(.large, .atMost(Invitation.limit, per: "host")),
         onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
-    enum FormerColumn: CaseIterable { case digest, role, host }
+    enum FormerColumn: Int, CaseIterable { case digest, role, host }
     static let formerLayout = RecordLayout<FormerColumn>(
         nil, in: BlogSpaces.invitations, limits: .servers(.tiny, .atMost(Invitation.limit, per: "host")),
         onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
@@ -45,19 +46,19 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     }
 
     init?(_ stored: StoredTuple, _ clock: ClusterClock) {
-        let fields = stored.tuple.fields
-        guard (3...4).contains(fields.count), let role = fields[1].text.flatMap(Account.Role.init),
-            let host = fields[2].name
+        let (row, former) = (Self.layout.row(stored), Self.formerLayout.row(stored))
+        guard let role = (row?[.role] ?? former?[.role])?.text.flatMap(Account.Role.init),
+            let host = (row?[.host] ?? former?[.host])?.name
         else { return nil }
         id = stored.id
         self.role = role
         self.host = host
-        digest = fields[0].text ?? ""
-        guard fields.count == 4 else {
+        digest = (row?[.digest] ?? former?[.digest])?.text ?? ""
+        guard let row else {
             end = clock.time(of: stored.id) + UInt64(Self.defaultDays) * Self.day
             return
         }
-        guard let entries = fields[3].entries else { return nil }
+        guard let entries = row[.map].entries else { return nil }
         code = entries["code"]?.text
         note = entries["note"]?.text ?? ""
         places = entries["places"]?.int ?? 1
@@ -69,19 +70,24 @@ package struct Invitation: Equatable, Sendable, Identifiable {
 
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
     static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
-        let fields = [digest, nil, host?.text].map { $0.map { TemplateField.literal(.string($0)) } ?? .any }
-        return Template(fields + (arity == 4 ? [.type(.map)] : []))
+        let (digest, host) = (digest.map(Value.string), host.map { Value.name($0) })
+        guard arity == 4 else { return formerLayout.template([.digest: digest, .host: host]) }
+        return layout.template([.digest: digest, .host: host], last: .map)
     }
 
     /// The fields of the invitation's tuple.
     var fields: [Value] {
-        [
-            .string(digest), .string(role.rawValue), .name(host),
-            .map([
+        Self.layout.fields {
+            switch $0 {
+            case .digest: .string(digest)
+            case .role: .string(role.rawValue)
+            case .host: .name(host)
+            case .map: .map([
                 "places": .int(Int64(places)), "used": .int(Int64(used)),
                 "note": note.isEmpty ? nil : .string(note), "end": .id(end),
-            ]),
-        ]
+            ])
+            }
+        }
     }
 
     func check(days: Int) throws(BlogError) {

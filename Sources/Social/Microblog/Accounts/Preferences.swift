@@ -144,7 +144,7 @@ package struct Preferences: Equatable, Sendable {
             let entries = (known + (unknownEntries[kind] ?? [])).sorted {
                 $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)
             }
-            return PersonalRecord(kind, by: name, [.map(entries)])
+            return PersonalRecord(kind, by: name, [.map: .map(entries)])
         }
     }
 

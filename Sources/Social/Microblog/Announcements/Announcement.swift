@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A message from the admins to all members. Kept as `("announcement", map)` in the settings, with a lease if it ends.
@@ -16,7 +17,7 @@ package struct Announcement: Equatable, Sendable {
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [Self.layout.tag, .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }])]
+        Self.layout.fields(map: .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }]))
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
@@ -25,8 +26,7 @@ package struct Announcement: Equatable, Sendable {
 
 extension Announcement {
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard Self.layout.matches(fields), let entries = fields[1].entries,
+        guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
             let text = entries["text"]?.text
         else { return nil }
         self.init(id: stored.id, text: text, updated: entries["updated"]?.id ?? 0, end: entries["end"]?.id)

@@ -43,7 +43,7 @@ package struct AnnouncementService: BlogService {
     }
 
     package func dismiss(_ id: TupleID, as user: SignedInUser) async throws {
-        let record = PersonalRecord(.announcementRead, by: user.name, [.id(id.rawValue)])
+        let record = PersonalRecord.announcementRead(by: user.name, announcement: .id(id.rawValue))
         try await set(record, true, about: try await existing(id).announcement, as: user)
     }
 
@@ -58,7 +58,7 @@ package struct AnnouncementService: BlogService {
                 "An announcement has at most \(BlogLimits.announcementReactions) different reactions. Choose one of them."
             )
         }
-        let record = PersonalRecord(.announcementReaction, by: user.name, [.id(id.rawValue), .string(name)])
+        let record = PersonalRecord.announcementReaction(by: user.name, announcement: .id(id.rawValue), emoji: .string(name))
         try await set(record, isSet, about: shown.announcement, as: user)
     }
 

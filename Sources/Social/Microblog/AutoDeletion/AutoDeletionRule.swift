@@ -43,7 +43,7 @@ struct ConfirmedRule: Sendable {
             "keep bookmarked": .bool(rule.keepsBookmarked), "keep direct": .bool(rule.keepsDirect),
             "restored": .id(restored),
         ])
-        return PersonalRecord(.autoDeletion, by: name, [map])
+        return PersonalRecord.autoDeletion(by: name, map: map)
     }
 }
 

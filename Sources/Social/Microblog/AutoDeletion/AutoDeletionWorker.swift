@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Deletes old posts in rounds. One server claims a round, and no server starts the next one until that claim has expired.
@@ -46,7 +47,7 @@ struct AutoDeletionWorker: BlogService {
             rememberedFor: .milliseconds(pause),
             [
                 .takeIfAny(space: BlogSpaces.settings, .init(Self.horizon)),
-                .write(AutoDeletionHorizon.layout.fields(.id(next)), to: BlogSpaces.settings),
+                .write(AutoDeletionHorizon.layout.fields(time: .id(next)), to: BlogSpaces.settings),
             ])
     }
 
@@ -82,7 +83,7 @@ struct AutoDeletionWorker: BlogService {
         guard let account = index.read({ $0.accounts[name.key] }), account.name == name else { return }
         var exceptions: [Fact] = []
         if confirmed.rule.keepsPinned {
-            exceptions.append(.record(PersonalRecord(.pin, by: name, [.id(post.rawValue)])))
+            exceptions.append(.record(PersonalRecord.pin(by: name, post: .id(post.rawValue))))
         }
         if confirmed.rule.keepsBookmarked { exceptions.append(.bookmark(by: name, post: post.rawValue)) }
         let session = SessionRecord(

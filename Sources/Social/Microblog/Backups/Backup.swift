@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The time and place of the last backup, kept as `("backup", map)` in the settings. If the backup is gone, the tuple becomes `("lost backup", map)`
@@ -43,7 +44,7 @@ package struct Backup: Equatable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard let entries = fields.last?.entries else { return nil }
+        guard let entries = (Self.layout.row(fields) ?? Self.lostLayout.row(fields))?[.map].entries else { return nil }
         file = entries["file"]?.text ?? ""
         machine = entries["machine"]?.text ?? ""
         time = entries["time"]?.id ?? 0
@@ -52,8 +53,8 @@ package struct Backup: Equatable, Sendable {
         keeper?.canCheck = entries["unchecked"] != .bool(true)
     }
 
-    var fields: [Value] { Self.layout.fields(map) }
-    fileprivate var lostFields: [Value] { Self.lostLayout.fields(map) }
+    var fields: [Value] { Self.layout.fields(map: map) }
+    fileprivate var lostFields: [Value] { Self.lostLayout.fields(map: map) }
 
     private var map: Value {
         let member = keeper?.member
@@ -135,14 +136,14 @@ extension SiteService {
     package func backupProblem() async throws -> BackupProblem? {
         let found = try await server.read(
             BackupProblem.template, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-        return (found.tuple?.tuple.fields.last?.entries?["text"]?.text).map(BackupProblem.init)
+        return (BackupProblem.layout.row(found.tuple)?[.map].entries?["text"]?.text).map(BackupProblem.init)
     }
 
     func remember(_ problem: BackupProblem) async throws {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(
-                BackupProblem.layout.fields(.map(["text": .string(problem.text.clipped(to: 500))])),
+                BackupProblem.layout.fields(map: .map(["text": .string(problem.text.clipped(to: 500))])),
                 to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))

@@ -1,4 +1,5 @@
 import Glibc
+import RecordCoding
 import TupleSpace
 
 /// How admins want the nightly backups. Kept as `("backup plan", map)` in the settings.
@@ -21,11 +22,11 @@ package struct BackupPlan: Equatable, Sendable {
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [Self.layout.tag, .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))])]
+        Self.layout.fields(map: .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))]))
     }
 
     init?(_ fields: [Value]) {
-        guard let entries = fields.last?.entries, let kept = entries["kept"]?.int, Self.retentionRange.contains(kept)
+        guard let entries = Self.layout.row(fields)?[.map].entries, let kept = entries["kept"]?.int, Self.retentionRange.contains(kept)
         else {
             return nil
         }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A server whose certificate for browsers expires soon. Kept as `("certificate expires", server, map)` in the settings, so that every server can
@@ -11,11 +12,11 @@ package struct ExpiringCertificate: Equatable, Sendable {
     /// Why the servers could not renew the certificate; empty if they have not tried.
     package var problem = ""
 
-    enum Column: CaseIterable { case server, map }
+    enum Column: Int, CaseIterable { case server, map }
     static let layout = RecordLayout<Column>(
         "certificate expires", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
-    static let all = Template([.literal(layout.tag), .type(.string), .type(.map)])
+    static let all = layout.template(matching: [.server: .type(.string), .map: .type(.map)])
 
     package init(server: String, time: UInt64) {
         self.server = server
@@ -23,8 +24,8 @@ package struct ExpiringCertificate: Equatable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let server = fields[1].text,
-            let entries = fields[2].entries, let time = entries["time"]?.id
+        guard let row = Self.layout.row(fields), let server = row[.server].text,
+            let entries = row[.map].entries, let time = entries["time"]?.id
         else { return nil }
         self.server = server
         self.time = time
@@ -33,16 +34,18 @@ package struct ExpiringCertificate: Equatable, Sendable {
     }
 
     static func template(of server: String) -> Template {
-        Template([.literal(layout.tag), .literal(.string(server)), .type(.map)])
+        layout.template([.server: .string(server)], last: .map)
     }
 
     var fields: [Value] {
-        [
-            Self.layout.tag, .string(server),
-            .map([
+        Self.layout.fields {
+            switch $0 {
+            case .server: .string(server)
+            case .map: .map([
                 "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
                 "time": .id(time),
-            ]),
-        ]
+            ])
+            }
+        }
     }
 }

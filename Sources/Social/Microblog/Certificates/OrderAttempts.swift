@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The latest attempts to order a certificate. All servers share them, because authorities limit them for a name. Let's Encrypt allows five failures
@@ -58,13 +59,13 @@ package struct OrderAttempts: Equatable, Sendable {
 
     // MARK: - The tuple
 
-    enum Column: CaseIterable { case host, map }
+    enum Column: Int, CaseIterable { case host, map }
     static let layout = RecordLayout<Column>(
         "certificate order", in: BlogSpaces.settings, limits: .servers(.full, .onePer("host")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[2].entries else { return nil }
+        guard let row = Self.layout.row(fields), let entries = row[.map].entries else { return nil }
         if case .list(let list)? = entries["times"] { times = list.compactMap(\.id) }
         if case .list(let list)? = entries["issued"] { issued = list.compactMap(\.id) }
         problem = entries["problem"]?.text ?? ""
@@ -72,16 +73,18 @@ package struct OrderAttempts: Equatable, Sendable {
     }
 
     static func template(for name: String) -> Template {
-        Template([.literal(layout.tag), .literal(.string(name)), .type(.map)])
+        layout.template([.host: .string(name)], last: .map)
     }
 
     func fields(for name: String) -> [Value] {
-        [
-            Self.layout.tag, .string(name),
-            .map([
+        Self.layout.fields {
+            switch $0 {
+            case .host: .string(name)
+            case .map: .map([
                 "issued": .list(issued.map { .id($0) }), "notBefore": .id(notBefore),
                 "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .id($0) }),
-            ]),
-        ]
+            ])
+            }
+        }
     }
 }

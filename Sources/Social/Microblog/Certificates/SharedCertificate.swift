@@ -1,3 +1,4 @@
+import RecordCoding
 import Sodium
 import TupleSpace
 
@@ -87,14 +88,14 @@ package struct SharedCertificate: Equatable, Sendable {
 
     // MARK: - The tuple
 
-    enum Column: CaseIterable { case host, map }
+    enum Column: Int, CaseIterable { case host, map }
     static let layout = RecordLayout<Column>(
         "certificate", in: BlogSpaces.settings, limits: .servers(.large, .onePer("host")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields) else { return nil }
-        self.init(map: fields[2])
+        guard let row = Self.layout.row(fields) else { return nil }
+        self.init(map: row[.map])
     }
 
     init?(map: Value) {
@@ -113,10 +114,17 @@ package struct SharedCertificate: Equatable, Sendable {
 
     /// - Parameter name: the host name for which the certificate is.
     static func template(for name: String) -> Template {
-        Template([.literal(layout.tag), .literal(.string(name)), .type(.map)])
+        layout.template([.host: .string(name)], last: .map)
     }
 
-    func fields(for name: String) -> [Value] { [Self.layout.tag, .string(name), map] }
+    func fields(for name: String) -> [Value] {
+        Self.layout.fields {
+            switch $0 {
+            case .host: .string(name)
+            case .map: map
+            }
+        }
+    }
 
     var map: Value {
         let list = copies.map { Value.list([.bytes($0.reader), .bytes($0.sealed)]) }

@@ -21,7 +21,7 @@ extension SiteService {
 
     /// The work of ordering a certificate.
     package func orderClaim(for name: String) -> Claim {
-        Claim(.certificate, .string(name), of: database)
+        Claim(.certificate(host: .string(name)), of: database)
     }
 
     package func orderAttempts(

@@ -1,7 +1,8 @@
+import RecordCoding
 import TupleSpace
 
 package struct AuditRecord: Sendable, Identifiable {
-    enum Column: CaseIterable { case what, who, about, detail }
+    enum Column: Int, CaseIterable { case what, who, about, detail }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.audit, limits: .servers(.full, .passing), onAccountDeletion: .custom(.signIns),
         afterRestore: .fromBackup)
@@ -19,13 +20,14 @@ package struct AuditRecord: Sendable, Identifiable {
     }
 
     fileprivate init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields.compactMap(\.text)
-        guard fields.count == 4 else { return nil }
+        guard let row = Self.layout.row(stored), let what = row[.what].text, let who = row[.who].text,
+            let about = row[.about].text, let detail = row[.detail].text
+        else { return nil }
         id = stored.id
-        what = fields[0]
-        who = AccountName(fields[1])
-        about = fields[2]
-        detail = fields[3]
+        self.what = what
+        self.who = AccountName(who)
+        self.about = about
+        self.detail = detail
     }
 
     fileprivate var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
@@ -112,8 +114,14 @@ extension Transaction.Step {
     )
         -> Transaction.Step
     {
-        .write(
-            [what, who.text, about.description, detail].map { .string($0) }, to: BlogSpaces.audit,
-            lease: .milliseconds(Limits.leaseMilliseconds))
+        let fields = AuditRecord.layout.fields {
+            switch $0 {
+            case .what: .string(what)
+            case .who: .name(who)
+            case .about: .string(about.description)
+            case .detail: .string(detail)
+            }
+        }
+        return .write(fields, to: BlogSpaces.audit, lease: .milliseconds(Limits.leaseMilliseconds))
     }
 }

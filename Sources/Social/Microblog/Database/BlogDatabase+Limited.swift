@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The space for posts that not every client may receive. It opens as soon as all servers hide such posts from other users.
@@ -36,7 +37,7 @@ extension BlogDatabase {
     private func clearLimited() async throws {
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.settings, .init(Self.mark)),
-            .write(LimitedSpaceMark.layout.fields(.string("closed")), to: BlogSpaces.settings),
+            .write(LimitedSpaceMark.layout.fields(choice: .string("closed")), to: BlogSpaces.settings),
         ]
         do throws(Failure) {
             try await submit(BlogTransaction(steps))

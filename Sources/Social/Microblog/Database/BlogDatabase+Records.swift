@@ -157,12 +157,7 @@ extension Fact {
 
 extension PersonalRecord {
     /// Finds records with exactly this content.
-    var template: Template { template(anyLast: 0) }
-
-    /// Finds records with the same content except for the last `count` fields.
-    func template(anyLast count: Int) -> Template {
-        Template(fields.dropLast(count).map { .literal($0) } + Array(repeating: .any, count: count))
-    }
+    var template: Template { Template(exactly: fields) }
 
     var written: Transaction.Step { .write(fields, to: kind.space) }
 

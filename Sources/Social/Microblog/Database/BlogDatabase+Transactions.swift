@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Transactions in the names of users, and reads that must not be behind the cluster.
@@ -56,9 +57,14 @@ extension BlogDatabase {
         var steps: [Transaction.Step] = []
         for case .write(let space, let tuple, _) in transaction.steps {
             let fields = tuple.knownFields
-            guard space == BlogSpaces.audit || PersonalRecord(fields)?.kind == .notice else { continue }
-            // In both records, the first three fields name the user and the event.
-            let alike = Template(fields.enumerated().map { $0.offset < 3 ? .literal($0.element) : .any })
+            let alike: Template
+            if space == BlogSpaces.audit, let entry = AuditRecord.layout.row(fields) {
+                alike = entry.template(ignoring: .detail)
+            } else if let record = PersonalRecord(fields), record.kind == .notice {
+                alike = record.template(ignoring: .key, .detail)
+            } else {
+                continue
+            }
             let count = try await server.count(alike, in: space, consistency: .local).count
             if count >= BlogLimits.recordsBeyondShare { steps.append(.takeIfAny(space: space, .init(alike))) }
         }

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The tuples of the microblog, and the index that this server derives from them. All services read and write here.
@@ -56,7 +57,7 @@ package final class BlogDatabase: Sendable {
         if let known = index.readIfPresent({ $0.settings.secret }) { return known }
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.settings, .init(Self.secret)),
-            .write(ClusterSecret.layout.fields(.bytes(Secret.bytes())), to: BlogSpaces.settings),
+            .write(ClusterSecret.fields(bytes: .bytes(Secret.bytes())), to: BlogSpaces.settings),
         ]
         do {
             try await commit(BlogTransaction(steps))
@@ -75,7 +76,7 @@ package final class BlogDatabase: Sendable {
     static func renewSecret() -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(secret)),
-            .write(ClusterSecret.layout.fields(.bytes(Secret.bytes())), to: BlogSpaces.settings),
+            .write(ClusterSecret.fields(bytes: .bytes(Secret.bytes())), to: BlogSpaces.settings),
         ]
     }
 

@@ -23,10 +23,9 @@ package struct Claim: Sendable {
     /// Tells this server's claim from that of another server, which may claim the work once this claim has expired.
     private let claimant = UInt64.random(in: 0...UInt64(Int64.max))
 
-    /// - Parameter values: tell this piece of work from others of its kind.
-    init(_ kind: ClaimKind, _ values: Value..., of database: BlogDatabase) {
-        key = kind.key(values)
-        space = kind.space
+    init(_ work: ClaimKey, of database: BlogDatabase) {
+        key = work.fields
+        space = work.kind.space
         self.database = database
     }
 

@@ -30,70 +30,91 @@ package enum Fact: Equatable, Sendable {
     /// The numbers of fields that tuples of these spaces can have. Each number needs its own template.
     static let arities = [(space: BlogSpaces.relations, fields: 3...5), (space: BlogSpaces.own, fields: 3...5)]
 
+    private static let kinds = FactKind.allCases.map { (kind: $0, columns: $0.layout.columns) }
+    private static let tags = FactKind.allCases.map(\.rawValue)
+
     init?(_ fields: [Value]) {
-        guard fields.count >= 3, let kind = fields[0].text, let name = fields[1].name else { return nil }
-        let (id, text) = (fields[2].id, fields[2].text)
-        let fourth = fields.count > 3 ? fields[3] : .null
-        switch (kind, fields.count, id, text) {
-        case ("boost", 4, let post?, _):
-            guard let author = fourth.name else { return nil }
-            self = .boost(by: name, post: post, author: author)
-        case ("favourite", 4, let post?, _):
-            guard let author = fourth.name else { return nil }
-            self = .favourite(by: name, post: post, author: author)
-        case ("reply", 5, let post?, _):
-            guard let parent = fourth.id, let author = fields[4].name else { return nil }
-            self = .reply(by: name, post: post, to: parent, author: author)
-        case ("details", 4, let post?, _):
-            guard let entries = fourth.entries else { return nil }
-            self = .details(by: name, post: post, PostDetails(entries))
-        case ("edit", 5, let post?, _):
-            guard let message = fourth.text, let entries = fields[4].entries else { return nil }
-            self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
-        case ("quote", 4, let post?, _):
-            guard let quoted = fourth.id else { return nil }
-            self = .quote(by: name, post: post, of: quoted)
-        case ("quote-policy", 4, let post?, _):
-            guard let policy = fourth.text.flatMap(QuotePolicy.init) else { return nil }
-            self = .quotePolicy(by: name, post: post, policy)
-        case ("withdrawn-quote", 4, let post?, _):
-            guard let quoted = fourth.id else { return nil }
-            self = .withdrawnQuote(by: name, post: post, of: quoted)
-        case ("follow", 3, _, let other?): self = .follow(by: name, AccountName(other))
-        case ("bookmark", 3, let post?, _): self = .bookmark(by: name, post: post)
-        case ("mute", 3, _, let other?): self = .mute(by: name, AccountName(other))
-        case ("block", 3, _, let other?): self = .block(by: name, AccountName(other))
-        case ("topic", 3, _, let topic?): self = .followedTopic(by: name, topic)
-        case ("cleared", 3, let id?, _): self = .cleared(by: name, upTo: id)
-        case ("dismissed", 3, let id?, _): self = .dismissed(by: name, id)
-        default:
+        guard let row = OwnedRow(fields) else { return nil }
+        guard let index = Self.tags.firstIndex(of: row.tag) else {
             guard let record = PersonalRecord(fields) else { return nil }
             self = .record(record)
+            return
+        }
+        let (kind, columns) = Self.kinds[index]
+        guard fields.count == OwnedRow.firstColumn + columns.count else { return nil }
+        let name = row.owner
+        func value(_ column: OwnedColumn) -> Value { row[column, of: columns] }
+        switch kind {
+        case .boost:
+            guard let post = value(.post).id, let author = value(.author).name else { return nil }
+            self = .boost(by: name, post: post, author: author)
+        case .favourite:
+            guard let post = value(.post).id, let author = value(.author).name else { return nil }
+            self = .favourite(by: name, post: post, author: author)
+        case .reply:
+            guard let post = value(.post).id, let parent = value(.parent).id, let author = value(.parentAuthor).name else { return nil }
+            self = .reply(by: name, post: post, to: parent, author: author)
+        case .details:
+            guard let post = value(.post).id, let entries = value(.map).entries else { return nil }
+            self = .details(by: name, post: post, PostDetails(entries))
+        case .edit:
+            guard let post = value(.post).id, let message = value(.formerMessage).text, let entries = value(.map).entries else { return nil }
+            self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
+        case .quote:
+            guard let post = value(.post).id, let quoted = value(.quoted).id else { return nil }
+            self = .quote(by: name, post: post, of: quoted)
+        case .quotePolicy:
+            guard let post = value(.post).id, let policy = value(.policy).text.flatMap(QuotePolicy.init) else { return nil }
+            self = .quotePolicy(by: name, post: post, policy)
+        case .withdrawnQuote:
+            guard let post = value(.post).id, let quoted = value(.quoted).id else { return nil }
+            self = .withdrawnQuote(by: name, post: post, of: quoted)
+        case .follow:
+            guard let other = value(.user).text else { return nil }
+            self = .follow(by: name, AccountName(other))
+        case .bookmark:
+            guard let post = value(.post).id else { return nil }
+            self = .bookmark(by: name, post: post)
+        case .mute:
+            guard let other = value(.user).text else { return nil }
+            self = .mute(by: name, AccountName(other))
+        case .block:
+            guard let other = value(.user).text else { return nil }
+            self = .block(by: name, AccountName(other))
+        case .topic:
+            guard let topic = value(.topic).text else { return nil }
+            self = .followedTopic(by: name, topic)
+        case .cleared:
+            guard let id = value(.notification).id else { return nil }
+            self = .cleared(by: name, upTo: id)
+        case .dismissed:
+            guard let id = value(.notification).id else { return nil }
+            self = .dismissed(by: name, id)
         }
     }
 
     var fields: [Value] {
         switch self {
-        case .boost(let name, let post, let author): [.string("boost"), .name(name), .id(post), .name(author)]
+        case .boost(let name, let post, let author): FactKind.boost.fields(by: name, [.post: .id(post), .author: .name(author)])
         case .favourite(let name, let post, let author):
-            [.string("favourite"), .name(name), .id(post), .name(author)]
-        case .follow(let name, let other): [.string("follow"), .name(name), .name(other)]
+            FactKind.favourite.fields(by: name, [.post: .id(post), .author: .name(author)])
+        case .follow(let name, let other): FactKind.follow.fields(by: name, [.user: .name(other)])
         case .reply(let name, let post, let parent, let author):
-            [.string("reply"), .name(name), .id(post), .id(parent), .name(author)]
-        case .details(let name, let post, let details): [.string("details"), .name(name), .id(post), details.value]
+            FactKind.reply.fields(by: name, [.post: .id(post), .parent: .id(parent), .parentAuthor: .name(author)])
+        case .details(let name, let post, let details): FactKind.details.fields(by: name, [.post: .id(post), .map: details.value])
         case .edit(let name, let post, let message, let details):
-            [.string("edit"), .name(name), .id(post), .string(message), details.value]
-        case .quote(let name, let post, let quoted): [.string("quote"), .name(name), .id(post), .id(quoted)]
+            FactKind.edit.fields(by: name, [.post: .id(post), .formerMessage: .string(message), .map: details.value])
+        case .quote(let name, let post, let quoted): FactKind.quote.fields(by: name, [.post: .id(post), .quoted: .id(quoted)])
         case .quotePolicy(let name, let post, let policy):
-            [.string("quote-policy"), .name(name), .id(post), .string(policy.rawValue)]
+            FactKind.quotePolicy.fields(by: name, [.post: .id(post), .policy: .string(policy.rawValue)])
         case .withdrawnQuote(let name, let post, let quoted):
-            [.string("withdrawn-quote"), .name(name), .id(post), .id(quoted)]
-        case .bookmark(let name, let post): [.string("bookmark"), .name(name), .id(post)]
-        case .mute(let name, let other): [.string("mute"), .name(name), .name(other)]
-        case .block(let name, let other): [.string("block"), .name(name), .name(other)]
-        case .followedTopic(let name, let topic): [.string("topic"), .name(name), .string(topic)]
-        case .cleared(let name, let id): [.string("cleared"), .name(name), .id(id)]
-        case .dismissed(let name, let id): [.string("dismissed"), .name(name), .id(id)]
+            FactKind.withdrawnQuote.fields(by: name, [.post: .id(post), .quoted: .id(quoted)])
+        case .bookmark(let name, let post): FactKind.bookmark.fields(by: name, [.post: .id(post)])
+        case .mute(let name, let other): FactKind.mute.fields(by: name, [.user: .name(other)])
+        case .block(let name, let other): FactKind.block.fields(by: name, [.user: .name(other)])
+        case .followedTopic(let name, let topic): FactKind.topic.fields(by: name, [.topic: .string(topic)])
+        case .cleared(let name, let id): FactKind.cleared.fields(by: name, [.notification: .id(id)])
+        case .dismissed(let name, let id): FactKind.dismissed.fields(by: name, [.notification: .id(id)])
         case .record(let record): record.fields
         }
     }

@@ -95,14 +95,19 @@ package struct PersonalRecord: Hashable, Sendable {
         self.values = values
     }
 
+    /// Prefer the function with the kind's name, for which the compiler checks the columns.
+    init(_ kind: Kind, by name: AccountName, _ values: KeyValuePairs<OwnedColumn, Value>) {
+        kind.assertComplete(values)
+        self.init(kind, by: name, values.map(\.value))
+    }
+
     init?(_ fields: [Value]) {
-        guard (3...5).contains(fields.count), let kind = fields[0].text.flatMap(Kind.init), let name = fields[1].name
-        else { return nil }
-        self.init(kind, by: name, Array(fields.dropFirst(2)))
+        guard let row = OwnedRow(fields), let kind = Kind(rawValue: row.tag) else { return nil }
+        self.init(kind, by: row.owner, Array(row.values))
     }
 
     static func closedBoost(of post: UInt64, by name: AccountName) -> PersonalRecord {
-        PersonalRecord(.closedBoost, by: name, [.id(post), .bool(true)])
+        PersonalRecord(.closedBoost, by: name, [.post: .id(post), .isSet: .bool(true)])
     }
 
     var fields: [Value] { [.string(kind.rawValue), .name(by)] + values }
@@ -113,9 +118,147 @@ package struct PersonalRecord: Hashable, Sendable {
         return values[position]
     }
 
+    /// Finds the records that differ from this one at most in these columns, if its kind has them.
+    func template(ignoring ignored: OwnedColumn...) -> Template {
+        var template = fields.map { TemplateField.literal($0) }
+        for (index, column) in zip(values.indices, columns) where ignored.contains(column) {
+            template[OwnedRow.firstColumn + index] = .any
+        }
+        return Template(template)
+    }
+
     /// Whether the record has exactly the columns of its kind's layout.
     var isWellFormed: Bool { values.count == columns.count }
 
     private var columns: [OwnedColumn] { Self.columnsByKind[kind] ?? [] }
     private static let columnsByKind = Dictionary(uniqueKeysWithValues: Kind.allCases.map { ($0, $0.layout.columns) })
+}
+
+// These functions take one argument for each column, so that a record with a missing value does not compile.
+extension PersonalRecord {
+    static func pin(by owner: AccountName, post: Value) -> Self { Self(.pin, by: owner, [.post: post]) }
+
+    static func vote(by owner: AccountName, post: Value, choices: Value, question: Value) -> Self {
+        Self(.vote, by: owner, [.post: post, .choices: choices, .question: question])
+    }
+
+    static func featuredTopic(by owner: AccountName, hashtag: Value) -> Self {
+        Self(.featuredTopic, by: owner, [.hashtag: hashtag])
+    }
+
+    static func endorsement(by owner: AccountName, user: Value) -> Self { Self(.endorsement, by: owner, [.user: user]) }
+
+    static func collection(by owner: AccountName, name: Value, map: Value) -> Self {
+        Self(.collection, by: owner, [.name: name, .map: map])
+    }
+
+    static func collected(by owner: AccountName, collection: Value, user: Value) -> Self {
+        Self(.collected, by: owner, [.collection: collection, .user: user])
+    }
+
+    static func approval(by owner: AccountName, post: Value, target: Value, proof: Value) -> Self {
+        Self(.approval, by: owner, [.post: post, .target: target, .proof: proof])
+    }
+
+    static func mutedThread(by owner: AccountName, post: Value) -> Self { Self(.mutedThread, by: owner, [.post: post]) }
+
+    static func note(by owner: AccountName, user: Value, text: Value) -> Self {
+        Self(.note, by: owner, [.user: user, .text: text])
+    }
+
+    static func list(by owner: AccountName, title: Value, map: Value) -> Self {
+        Self(.list, by: owner, [.title: title, .map: map])
+    }
+
+    static func filter(by owner: AccountName, title: Value, map: Value) -> Self {
+        Self(.filter, by: owner, [.title: title, .map: map])
+    }
+
+    static func listMember(by owner: AccountName, list: Value, user: Value) -> Self {
+        Self(.listMember, by: owner, [.list: list, .user: user])
+    }
+
+    static func marker(by owner: AccountName, timeline: Value, lastRead: Value, version: Value) -> Self {
+        Self(.marker, by: owner, [.timeline: timeline, .lastRead: lastRead, .version: version])
+    }
+
+    static func notificationPolicy(by owner: AccountName, map: Value) -> Self {
+        Self(.notificationPolicy, by: owner, [.map: map])
+    }
+
+    static func autoDeletion(by owner: AccountName, map: Value) -> Self { Self(.autoDeletion, by: owner, [.map: map]) }
+
+    static func acceptedNotifications(by owner: AccountName, user: Value) -> Self {
+        Self(.acceptedNotifications, by: owner, [.user: user])
+    }
+
+    static func approvedFollower(by owner: AccountName, user: Value) -> Self {
+        Self(.approvedFollower, by: owner, [.user: user])
+    }
+
+    static func heldFollower(by owner: AccountName, user: Value) -> Self {
+        Self(.heldFollower, by: owner, [.user: user])
+    }
+
+    static func formerFollower(by owner: AccountName, user: Value) -> Self {
+        Self(.formerFollower, by: owner, [.user: user])
+    }
+
+    static func refusedNotifications(by owner: AccountName, user: Value, notification: Value) -> Self {
+        Self(.refusedNotifications, by: owner, [.user: user, .notification: notification])
+    }
+
+    static func notificationNumbers(by owner: AccountName, batch: Value, list: Value) -> Self {
+        Self(.notificationNumbers, by: owner, [.batch: batch, .list: list])
+    }
+
+    static func approvesFollowers(by owner: AccountName) -> Self {
+        Self(.approvesFollowers, by: owner, [.isSet: .bool(true)])
+    }
+
+    static func severed(by owner: AccountName, target: Value, rule: Value, counts: Value) -> Self {
+        Self(.severed, by: owner, [.target: target, .rule: rule, .counts: counts])
+    }
+
+    static func undelivered(by owner: AccountName, target: Value, post: Value) -> Self {
+        Self(.undelivered, by: owner, [.target: target, .post: post])
+    }
+
+    static func overQuota(by owner: AccountName, quota: Value, month: Value) -> Self {
+        Self(.overQuota, by: owner, [.quota: quota, .month: month])
+    }
+
+    static func notice(by owner: AccountName, event: Value, key: Value, detail: Value) -> Self {
+        Self(.notice, by: owner, [.event: event, .key: key, .detail: detail])
+    }
+
+    static func acceptingFollowers(by owner: AccountName, after: Value) -> Self {
+        Self(.acceptingFollowers, by: owner, [.after: after])
+    }
+
+    static func blockedHost(by owner: AccountName, host: Value) -> Self { Self(.blockedHost, by: owner, [.host: host]) }
+
+    static func followOptions(by owner: AccountName, user: Value, map: Value) -> Self {
+        Self(.followOptions, by: owner, [.user: user, .map: map])
+    }
+
+    static func push(by owner: AccountName, session: Value, map: Value) -> Self {
+        Self(.push, by: owner, [.session: session, .map: map])
+    }
+
+    static func scheduled(by owner: AccountName, time: Value, map: Value) -> Self {
+        Self(.scheduled, by: owner, [.time: time, .map: map])
+    }
+
+    static func announcementRead(by owner: AccountName, announcement: Value) -> Self {
+        Self(.announcementRead, by: owner, [.announcement: announcement])
+    }
+
+    static func announcementReaction(by owner: AccountName, announcement: Value, emoji: Value) -> Self {
+        Self(.announcementReaction, by: owner, [.announcement: announcement, .emoji: emoji])
+    }
+
+    static func conversation(by owner: AccountName, number: Value, lastRead: Value, lastRemoved: Value) -> Self {
+        Self(.conversation, by: owner, [.number: number, .lastRead: lastRead, .lastRemoved: lastRemoved])
+    }
 }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Fills a demo with sample people and posts.

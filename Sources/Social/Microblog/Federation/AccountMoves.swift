@@ -75,7 +75,7 @@ extension FederationService {
         }
         let record = Self.record(.successor, of: user.name, person)
         var transaction = try BlogTransaction(for: user, atLeast: .user)
-        transaction.add(.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 2))))
+        transaction.add(.takeIfAny(space: record.kind.space, .init(record.template(ignoring: .handle, .actor))))
         let written = transaction.add(record.written)
         transaction.federate(.move(written))
         // The instances of people who block the user can then block the new account, too.
@@ -101,7 +101,7 @@ extension FederationService {
 
     private static func record(
         _ kind: PersonalRecord.Kind, of name: AccountName, _ person: RemotePerson
-    ) -> PersonalRecord { PersonalRecord(kind, by: name, [.string(person.handle), .string(person.id)]) }
+    ) -> PersonalRecord { PersonalRecord(kind, by: name, [.handle: .string(person.handle), .actor: .string(person.id)]) }
 
     private static let noAccount = BlogError(
         .invalid, "Enter the full name of your other account, such as @ada@old.example.")

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// A remote author's response to a quote of or a reply to one of their posts, or a local author's refusal of a remote quote.
@@ -32,44 +33,35 @@ struct Approval: Sendable {
 
     /// The steps that store this response instead of an earlier one.
     var steps: [Transaction.Step] {
-        let record = PersonalRecord(
-            .approval, by: key.author,
-            [.id(key.post), .list([.string(key.interaction.rawValue), .id(key.target)]), .string(id)])
+        let record = PersonalRecord.approval(by: key.author, post: .id(key.post), target: .list([.string(key.interaction.rawValue), .id(key.target)]), proof: .string(id))
         return [
-            .takeIfAny(
-                space: record.kind.space, .init(Template(record.fields.dropLast().map { .literal($0) } + [.any]))),
+            .takeIfAny(space: record.kind.space, .init(record.template(ignoring: .proof))),
             record.written,
         ]
     }
 
     /// The step that stores a local author's refusal of a quote that the same transaction writes.
     static func step(toRefuse quote: Transaction.Field, of post: KnownPost) -> Transaction.Step {
-        let fields: [Transaction.Field] = [
-            .value(.string(PersonalRecord.Kind.approval.rawValue)), .value(.string(post.author)), quote,
-            .value(.list([.string(Interaction.quote.rawValue), .id(post.id)])), .value(.string("")),
-        ]
-        return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
+        let target = Value.list([.string(Interaction.quote.rawValue), .id(post.id)])
+        return PersonalRecord.Kind.approval.step(
+            by: AccountName(post.author), [.post: quote, .target: .value(target), .proof: .value(.string(""))])
     }
 
     static func template(id: String, by author: AccountName) -> Template {
-        .strings(PersonalRecord.Kind.approval.rawValue, author.text, nil, nil, id)
+        PersonalRecord.Kind.approval.template(by: author, [.proof: .string(id)])
     }
 }
 
 /// A local author's approval of a remote quote or reply: `("granted", author, post, token, id of the quote or reply)` in `BlogSpaces.relations`.
 enum GrantedApproval {
-    enum Column: CaseIterable { case author, post, token, activity }
+    enum Column: Int, CaseIterable { case author, post, token, activity }
     static let layout = RecordLayout<Column>(
         "granted", in: BlogSpaces.relations, limits: .owner(.small, .perOwner(100_000)),
         onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .ifInLatestState)
 
-    private static func key(_ token: String, _ post: UInt64, _ author: AccountName) -> [Value] {
-        [layout.tag, .name(author), .id(post), .string(token)]
-    }
-
     static func template(_ token: String, about post: UInt64, by author: AccountName) -> Template {
-        Template(key(token, post, author).map { .literal($0) } + [.any])
+        layout.template([.author: .name(author), .post: .id(post), .token: .string(token)])
     }
 
     static func template(by author: String) -> Template { layout.template([.author: .string(author)]) }
@@ -78,7 +70,14 @@ enum GrantedApproval {
     static func steps(
         _ isGiven: Bool, _ interaction: Interaction, _ uri: String, about post: UInt64, by author: AccountName
     ) -> [Transaction.Step] {
-        let fields = key(interaction.token(for: uri), post, author) + [.string(uri)]
+        let fields = layout.fields {
+            switch $0 {
+            case .author: .name(author)
+            case .post: .id(post)
+            case .token: .string(interaction.token(for: uri))
+            case .activity: .string(uri)
+            }
+        }
         return [.takeIfAny(space: BlogSpaces.relations, .init(exactly: fields))]
             + (isGiven ? [.write(fields, to: BlogSpaces.relations)] : [])
     }

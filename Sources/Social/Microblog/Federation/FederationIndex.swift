@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// This server's index of other instances, their actors and their posts. It is a part of `BlogIndex.State`.

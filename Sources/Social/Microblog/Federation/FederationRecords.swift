@@ -1,21 +1,38 @@
 import Federation
+import RecordCoding
 import Sodium
 import TupleSpace
 
 /// The cluster's signing key, encrypted.
 enum FederationKey {
-    enum Column: CaseIterable { case sealed }
+    enum Column: Int, CaseIterable { case sealed }
     static let layout = RecordLayout<Column>(
         "federation key", in: BlogSpaces.settings, limits: .servers(.small, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
+
+    static func fields(sealed: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .sealed: sealed
+            }
+        }
+    }
 }
 
 /// An expiring marker of a received activity or a deleted post, found by its digest.
 enum FederationMark {
-    enum Column: CaseIterable { case digest }
+    enum Column: Int, CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
         nil, in: FederationSpaces.marks, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func fields(digest: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            }
+        }
+    }
 
     static func template(_ digest: [UInt8]) -> Template { layout.template([.digest: .bytes(digest)]) }
 
@@ -35,7 +52,7 @@ enum FederationMark {
 
 /// Tells the server that will store a post of a reply to it. The digest is of the post's address.
 enum AwaitedParent {
-    enum Column: CaseIterable { case digest, reply }
+    enum Column: Int, CaseIterable { case digest, reply }
     static let layout = RecordLayout<Column>(
         nil, in: FederationSpaces.marks, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
@@ -43,11 +60,20 @@ enum AwaitedParent {
 
 /// Leads from the digest of an activity's id to the fields of its `Fact`, because an `Undo` may name only the id.
 enum UndoRecord {
-    enum Column: CaseIterable { case digest, fields }
+    enum Column: Int, CaseIterable { case digest, fields }
     static let layout = RecordLayout<Column>(
         "fact", at: 1, in: FederationSpaces.marks, limits: .servers(.small, .passing),
         onAccountDeletion: .keep(because: "it expires by itself"),
         afterRestore: .fromBackup)
+
+    static func fields(digest: Value, fields: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            case .fields: fields
+            }
+        }
+    }
 }
 
 /// When remote posts were last checked for their age.

@@ -1,3 +1,4 @@
+import RecordCoding
 import RichText
 import Federation
 import TupleSpace

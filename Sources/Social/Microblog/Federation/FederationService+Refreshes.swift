@@ -48,7 +48,7 @@ extension FederationService {
         guard !steps.isEmpty else { return }
         let mark: [Transaction.Step] = [
             .absent(space: FederationSpaces.marks, .init(FederationMark.template(digest))),
-            .write(FederationMark.layout.fields(.bytes(digest)), to: FederationSpaces.marks, lease: lease),
+            .write(FederationMark.fields(digest: .bytes(digest)), to: FederationSpaces.marks, lease: lease),
         ]
         try await database.commitUnlessChanged(BlogTransaction(mark + steps))
     }

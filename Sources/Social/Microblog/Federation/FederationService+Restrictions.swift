@@ -61,7 +61,7 @@ extension BlogIndex.State {
         switch kind {
         case .note:
             guard note(of: name, on: new).isEmpty else { return }
-            transaction.add(PersonalRecord(.note, by: name, [.name(new), .string(note(of: name, on: old))]).written)
+            transaction.add(PersonalRecord.note(by: name, user: .name(new), text: .string(note(of: name, on: old))).written)
         case .mute:
             // A mute for a limited time is not copied.
             guard person(name)?.muted[new] == nil, personal[name]?.followOptions[old]?.followOptions.mutedUntil == nil

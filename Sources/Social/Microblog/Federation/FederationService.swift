@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import RecordCoding
 import Synchronization
 import TupleSpace
 

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Whether this site federates, and under which address: `("federation", map)` in the settings. There is no tuple until an admin turns it on.
@@ -48,7 +49,7 @@ package struct FederationSetting: Equatable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[1].entries,
+        guard let row = Self.layout.row(fields), let entries = row[.map].entries,
             let state = entries["state"]?.text.flatMap(State.init), let address = entries["address"]?.text
         else { return nil }
         self.init(state, at: address, cluster: entries["cluster"]?.text)
@@ -71,14 +72,11 @@ package struct FederationSetting: Equatable, Sendable {
     func isCopy(in own: String) -> Bool { cluster.map { $0 != own } ?? false }
 
     var fields: [Value] {
-        [
-            Self.layout.tag,
-            .map([
+        Self.layout.fields(map: .map([
                 "state": .string(state.rawValue), "address": .string(address), "cluster": cluster.map { .string($0) },
                 "allowed": isOnlyForAllowed ? .bool(true) : nil, "signed": wantsSignatures ? .bool(true) : nil,
                 "published": publishesRules ? .bool(true) : nil, "domain": accountDomain.map { .string($0) },
-            ]),
-        ]
+            ]))
     }
 
     /// The setting gets a new tuple, because the tuple's id tells since when it holds.

@@ -1,12 +1,21 @@
+import RecordCoding
 import TupleSpace
 
 /// Says that members know that followers-only posts reach remote followers. Up to release 0.2.0, they did so only if their author
 /// approved followers. That rule holds until this tuple exists.
 enum FollowersOnlyChange {
-    enum Column: CaseIterable { case time }
+    enum Column: Int, CaseIterable { case time }
     static let layout = RecordLayout<Column>(
         "followers-only change", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func fields(time: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .time: time
+            }
+        }
+    }
 }
 
 extension BlogDatabase {
@@ -23,7 +32,7 @@ extension BlogDatabase {
         try await commitUnlessChanged(
             BlogTransaction([
                 .absent(space: BlogSpaces.settings, .init(FollowersOnlyChange.layout.template())),
-                .write(FollowersOnlyChange.layout.fields(.id(clock.now)), to: BlogSpaces.settings),
+                .write(FollowersOnlyChange.fields(time: .id(clock.now)), to: BlogSpaces.settings),
             ]))
     }
 }

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Collects everything that one account has written and saved, within a limit on memory.
@@ -128,8 +129,11 @@ package final class ExportService: BlogService {
     private func ownPosts(of name: AccountName, counting bytes: inout Int) async throws -> [AccountExport.Post] {
         let own = database.store.acting(as: .user(name.text))
         var posts: [(id: TupleID, exported: AccountExport.Post)] = []
-        for (space, fields) in [(BlogSpaces.posts, 3), (BlogSpaces.limited, 5)] {
-            let template = Template([.literal(.name(name))] + Array(repeating: .any, count: fields - 1))
+        let templates = [
+            (BlogSpaces.posts, Post.layout.template([.author: .name(name)])),
+            (BlogSpaces.limited, LimitedPost.layout.template([.author: .name(name)])),
+        ]
+        for (space, template) in templates {
             var pages = PageReader(template, from: space, of: own)
             while let page = try await pages.next() {
                 for post in page.compactMap({ Post($0, in: space) }) {

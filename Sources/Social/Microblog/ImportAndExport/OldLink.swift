@@ -1,11 +1,25 @@
+import RecordCoding
+import TupleSpace
+
 /// Leads from a post's id at an earlier site to the imported post. `trustLayout` marks an account whose archives an
 /// operator trusts.
 enum OldLink {
-    enum Column: CaseIterable { case key, oldID, post }
+    enum Column: Int, CaseIterable { case key, oldID, post }
     static let layout = RecordLayout<Column>(
         "old link", in: BlogSpaces.settings, limits: .servers(.small, .onePer("imported post")),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
-    enum TrustColumn: CaseIterable { case key, choice }
+
+    static func fields(key: Value, oldID: Value, post: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .key: key
+            case .oldID: oldID
+            case .post: post
+            }
+        }
+    }
+
+    enum TrustColumn: Int, CaseIterable { case key, choice }
     static let trustLayout = RecordLayout<TrustColumn>(
         "old links", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)

@@ -1,3 +1,4 @@
+import RecordCoding
 import RichText
 import TupleSpace
 
@@ -13,7 +14,12 @@ package struct OldLinks: BlogService {
     }
 
     private static func trust(in name: AccountName) -> [Value] {
-        OldLink.trustLayout.fields(.string(name.key), .string("trusted"))
+        OldLink.trustLayout.fields {
+            switch $0 {
+            case .key: .string(name.key)
+            case .choice: .string("trusted")
+            }
+        }
     }
 
     /// Records the old addresses of imported posts. A post has at most one, and those of deleted posts are dropped.
@@ -40,7 +46,7 @@ package struct OldLinks: BlogService {
             }
         }
         for (old, new) in found where known.insert(old).inserted && known.insert(new).inserted {
-            steps.append(.write(OldLink.layout.fields(.string(user.name.key), old, new), to: BlogSpaces.settings))
+            steps.append(.write(OldLink.fields(key: .string(user.name.key), oldID: old, post: new), to: BlogSpaces.settings))
         }
         let size = database.offers(.longImportBatches) ? Limits.steps / 2 : Limits.fewSteps
         for start in stride(from: 0, to: steps.count, by: size) {

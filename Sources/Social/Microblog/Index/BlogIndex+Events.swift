@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Passes each event to the tables that it concerns.

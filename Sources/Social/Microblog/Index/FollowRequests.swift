@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Follows that do not count yet, and everything that decides whether a follow counts.
@@ -195,7 +196,7 @@ extension BlogIndex.State {
     // MARK: - Approvals and moves
 
     mutating func change(approvesFollowers record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.values == [.bool(true)] else { return }
+        guard record.isWellFormed, record[.isSet] == .bool(true) else { return }
         requests.approve(record.by, id, isPresent: isPresent)
         schedule(.follows(of: record.by))
     }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// An operator's wish that all servers rebuild their index. The tuple stays, so a server also hears of it after a stop or a crash.

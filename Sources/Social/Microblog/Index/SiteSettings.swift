@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The site's own settings from `BlogSpaces.settings`.

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The cluster's queue of mails. `MailDelivery` empties it.
@@ -112,7 +113,7 @@ struct MailQueue: BlogService {
         let used = try await read(layout.template([.user: .name(name), .kind: .string(quota.kind)]))
             .map { layout.row($0)?[.number].int }
         guard let free = (0..<quota.mails).first(where: { !used.contains($0) }) else { return nil }
-        let fields = layout.fields(.name(name), .string(quota.kind), .int(Int64(free)))
+        let fields = UsedMailQuota.fields(user: .name(name), kind: .string(quota.kind), number: .int(Int64(free)))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: fields)),
             .write(fields, to: BlogSpaces.credentials, lease: .milliseconds(quota.milliseconds)),

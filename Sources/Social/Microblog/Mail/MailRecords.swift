@@ -1,26 +1,57 @@
+import RecordCoding
+import TupleSpace
+
 /// One mail that counts against a `MailQueue.Quota`, until its lease ends.
 enum UsedMailQuota {
-    enum Column: CaseIterable { case user, kind, number }
+    enum Column: Int, CaseIterable { case user, kind, number }
     static let layout = RecordLayout<Column>(
         "mail quota", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
+
+    static func fields(user: Value, kind: Value, number: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .user: user
+            case .kind: kind
+            case .number: number
+            }
+        }
+    }
 }
 
 /// The newest item of a kind, such as a report, about which a moderator got a mail.
 enum MailMarker {
-    enum Column: CaseIterable { case user, kind, newest }
+    enum Column: Int, CaseIterable { case user, kind, newest }
     static let layout = RecordLayout<Column>(
         "mail marker", in: BlogSpaces.credentials, limits: .servers(.tiny, .onePer("account and kind")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
+
+    static func fields(user: Value, kind: Value, newest: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .user: user
+            case .kind: kind
+            case .newest: newest
+            }
+        }
+    }
 }
 
 /// The name or address that somebody entered to get a password link, sealed by `MailSeal`.
 enum PasswordRequest {
-    enum Column: CaseIterable { case sealed }
+    enum Column: Int, CaseIterable { case sealed }
     static let layout = RecordLayout<Column>(
         "password request", in: BlogSpaces.credentials,
         limits: .servers(.large, .atMost(BlogLimits.waitingMails, per: "site")), onAccountDeletion: .unaffected,
         afterRestore: .dropped)
+
+    static func fields(sealed: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .sealed: sealed
+            }
+        }
+    }
 }

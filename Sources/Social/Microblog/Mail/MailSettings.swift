@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import SMTP
 import Sodium
 import TupleSpace
@@ -8,7 +9,7 @@ package struct MailSettings: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "mail", in: BlogSpaces.credentials, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
-    enum MarkerColumn: CaseIterable { case isOn }
+    enum MarkerColumn: Int, CaseIterable { case isOn }
     static let markerLayout = RecordLayout<MarkerColumn>(
         "mail", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
@@ -18,12 +19,16 @@ package struct MailSettings: Equatable, Sendable {
 
     static let template = layout.template(last: .map)
     /// This tuple in the settings tells the index that mail is on.
-    static let marker = markerLayout.fields(.bool(true))
+    static let marker = markerLayout.fields {
+        switch $0 {
+        case .isOn: .bool(true)
+        }
+    }
 
     package init() {}
 
     init(_ fields: [Value], _ seal: MailSeal) {
-        let entries = fields[1].entries ?? []
+        let entries = Self.layout.row(fields)?[.map].entries ?? []
         sender = entries["sender"]?.text ?? ""
         server.host = entries["host"]?.text ?? ""
         server.port = entries["port"]?.int ?? server.port
@@ -39,7 +44,7 @@ package struct MailSettings: Equatable, Sendable {
             "security": .string(server.security.rawValue), "user": .string(server.user),
             "password": seal.close(server.password), "authority": .string(server.authority),
         ]
-        return Self.layout.fields(.map(entries))
+        return Self.layout.fields(map: .map(entries))
     }
 
     /// Takes the former password if none was entered, but only for the same server. Otherwise an admin could have it sent to another one.

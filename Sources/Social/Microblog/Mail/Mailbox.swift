@@ -1,14 +1,15 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A person's e-mail address. A confirmed one is kept as `("mailbox", name, address in lower case, map)` in the credentials.
 package struct Mailbox: Equatable, Sendable {
-    enum Column: CaseIterable { case user, address, map }
+    enum Column: Int, CaseIterable { case user, address, map }
     static let layout = RecordLayout<Column>(
         "mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromLatestState)
-    enum UnconfirmedColumn: CaseIterable { case user, digest, map }
+    enum UnconfirmedColumn: Int, CaseIterable { case user, digest, map }
     static let unconfirmedLayout = RecordLayout<UnconfirmedColumn>(
         "new mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
@@ -30,7 +31,9 @@ package struct Mailbox: Equatable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard fields.count == 4, let name = fields[1].name, let entries = fields[3].entries,
+        let (row, unconfirmed) = (Self.layout.row(fields), Self.unconfirmedLayout.row(fields))
+        guard let name = (row?[.user] ?? unconfirmed?[.user])?.name,
+            let entries = (row?[.map] ?? unconfirmed?[.map])?.entries,
             let address = entries["address"]?.text
         else { return nil }
         self.init(of: name, address: address, language: entries["language"]?.text ?? "")
@@ -47,7 +50,15 @@ package struct Mailbox: Equatable, Sendable {
         ])
     }
 
-    var fields: [Value] { Self.layout.fields(.name(name), .string(address.lowercased()), map) }
+    var fields: [Value] {
+        Self.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .address: .string(address.lowercased())
+            case .map: map
+            }
+        }
+    }
 
     /// Replaces the stored tuple of the same address.
     var stepsToStore: [Transaction.Step] {
@@ -63,7 +74,13 @@ package struct Mailbox: Equatable, Sendable {
 
     /// The tuple of an address that waits for its confirmation.
     func fields(confirmedBy code: Secret) -> [Value] {
-        Self.unconfirmedLayout.fields(.name(name), .string(code.digest.text), map)
+        Self.unconfirmedLayout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .digest: .string(code.digest.text)
+            case .map: map
+            }
+        }
     }
 
     static func unconfirmed(of name: AccountName? = nil, code: String? = nil) -> Template {

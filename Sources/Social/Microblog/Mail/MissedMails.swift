@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Tells people who have asked for it of mentions and messages that they have not seen, at most once a day.
@@ -45,7 +46,7 @@ package struct MissedMails: BlogService {
             path: "/notifications/mentions",
             stopPath: "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(of: mailbox))")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields = MailMarker.layout.fields(.name(mailbox.name), .string(Self.quota.kind), .id(newest))
+        let fields = MailMarker.fields(user: .name(mailbox.name), kind: .string(Self.quota.kind), newest: .id(newest))
         steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }

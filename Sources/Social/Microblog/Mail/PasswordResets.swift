@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import SMTP
 import TupleSpace
 
@@ -23,7 +24,7 @@ package struct PasswordResets: BlogService {
         let sealed = try await database.mailSeal().close(
             String(text.trimmed.unicodeScalars.prefix(MailAddress.maximumLength)))
         let step = Transaction.Step.write(
-            PasswordRequest.layout.fields(sealed), to: BlogSpaces.credentials,
+            PasswordRequest.fields(sealed: sealed), to: BlogSpaces.credentials,
             lease: .milliseconds(Self.requestMilliseconds))
         try await database.submit(BlogTransaction([step]))
     }
@@ -74,7 +75,7 @@ package struct PasswordResets: BlogService {
             .read(space: BlogSpaces.credentials, .init(Mailbox.template(of: name, address: mailbox.address))),
             PasswordLink.removal(mailedTo: name),
             .write(
-                PasswordLink.layout.fields(.string(code.digest.text), .name(name), .name(name)),
+                PasswordLink.fields(digest: .string(code.digest.text), user: .name(name), maker: .name(name)),
                 to: BlogSpaces.credentials,
                 lease: .milliseconds(MailboxService.linkMilliseconds)),
         ]
@@ -85,7 +86,7 @@ package struct PasswordResets: BlogService {
     func renewCode(ofLinkFor name: AccountName) async throws -> String {
         let code = Secret(prefix: "")
         let link = PasswordLink.layout.template([.user: .name(name), .maker: .name(name)])
-        let fields = PasswordLink.layout.fields(.string(code.digest.text), .name(name), .name(name))
+        let fields = PasswordLink.fields(digest: .string(code.digest.text), user: .name(name), maker: .name(name))
         try await database.submit(
             BlogTransaction(if: .read(space: BlogSpaces.credentials, .init(link)), [.replace(.guard, with: fields)]))
         return code.text

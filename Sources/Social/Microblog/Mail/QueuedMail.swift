@@ -1,10 +1,11 @@
 import Localization
+import RecordCoding
 import SMTP
 import TupleSpace
 
 /// A mail that waits, or was given up. Kept as `("mail" or "failed mail", name, number, map)` in the credentials.
 package struct QueuedMail: Equatable, Sendable {
-    enum Column: CaseIterable { case user, number, map }
+    enum Column: Int, CaseIterable { case user, number, map }
     static let layout = RecordLayout<Column>(
         "mail", in: BlogSpaces.credentials, limits: .servers(.full, .atMost(BlogLimits.waitingMails, per: "site")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
@@ -45,13 +46,19 @@ package struct QueuedMail: Equatable, Sendable {
             "placeholder": placeholder.map { .string($0) }, "cause": problem.map { .string($0.cause) },
             "detail": problem.map { .string($0.detail) },
         ]
-        return (body == nil ? Self.failedLayout : Self.layout).fields(.name(name), .id(number), .map(entries))
+        return (body == nil ? Self.failedLayout : Self.layout).fields {
+            switch $0 {
+            case .user: .name(name)
+            case .number: .id(number)
+            case .map: .map(entries)
+            }
+        }
     }
 }
 
 extension QueuedMail {
     init?(_ fields: [Value]) {
-        guard let name = fields[1].name, let number = fields[2].id, let entries = fields[3].entries else { return nil }
+        guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name, let number = row[.number].id, let entries = row[.map].entries else { return nil }
         self.init(
             name: name, number: number, address: entries["address"]?.text ?? "",
             subject: entries["subject"]?.text ?? "",

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Tells moderators of new reports, at most once an hour. Reports that arrive within that hour are announced after it, if they are still open.
@@ -33,7 +34,7 @@ struct ReportMails: BlogService {
             paragraphs: [Phrase("Open reports: \(reports.count). You get at most one such mail an hour.")],
             path: "/moderation")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields = MailMarker.layout.fields(.name(account.name), .string("reports"), .id(newest))
+        let fields = MailMarker.fields(user: .name(account.name), kind: .string("reports"), newest: .id(newest))
         steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// A report for the moderators of another instance: `("forwarded", map)` in `BlogSpaces.reports`. The instance actor
@@ -23,19 +24,16 @@ package struct ForwardedReport: Equatable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[1].entries,
+        guard let row = Self.layout.row(fields), let entries = row[.map].entries,
             let person = entries["person"]?.text, case .list(let posts)? = entries["posts"]
         else { return nil }
         self.init(about: person, posts.compactMap(\.text), comment: entries["comment"]?.text ?? "")
     }
 
     var fields: [Value] {
-        [
-            Self.layout.tag,
-            .map([
+        Self.layout.fields(map: .map([
                 "person": .string(person), "posts": .list(posts.map { .string($0) }), "comment": .string(comment),
-            ]),
-        ]
+            ]))
     }
 }
 

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Moderators can tell the others that they look after a report.
@@ -22,7 +23,7 @@ extension ModerationService {
     /// Assigns a report to the user, or to nobody.
     package func assign(report id: TupleID, _ isSet: Bool, by user: SignedInUser) async throws {
         _ = try await openReport(id, for: user)
-        let new = ReportAssignment.layout.fields(.id(id.rawValue), .name(user.name))
+        let new = ReportAssignment.fields(report: .id(id.rawValue), moderator: .name(user.name))
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .moderator,

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 extension ModerationService {
@@ -243,7 +244,7 @@ extension ModerationService {
                         [
                             .take(space: BlogSpaces.reports, .init(exactly: row.fields)),
                             .write(
-                                report?.fields ?? Array(row.fields.dropLast()), to: BlogSpaces.reports,
+                                report?.fields ?? row.fields(before: .id), to: BlogSpaces.reports,
                                 lease: .milliseconds(Limits.leaseMilliseconds)),
                             .auditEntry("reopen", user.name, row[.user].text ?? "", row[.category].text ?? ""),
                         ]))

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A note about an account, which only the staff reads: `("note", name, map)` in `BlogSpaces.reports`.
@@ -8,7 +9,7 @@ package struct ModeratorNote: Sendable, Identifiable {
     package var text: String
     fileprivate var fields: [Value]
 
-    enum Column: CaseIterable { case user, map }
+    enum Column: Int, CaseIterable { case user, map }
     static let layout = RecordLayout<Column>(
         "note", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.moderatorNotes, per: "account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
@@ -16,7 +17,7 @@ package struct ModeratorNote: Sendable, Identifiable {
     static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
 
     fileprivate init?(_ stored: StoredTuple) {
-        guard let entries = stored.tuple.fields.last?.entries, let author = entries["by"]?.name,
+        guard let entries = Self.layout.row(stored)?[.map].entries, let author = entries["by"]?.name,
             let text = entries["text"]?.text
         else { return nil }
         id = stored.id
@@ -44,9 +45,12 @@ extension DecisionService {
             throw BlogError(
                 .tooMany, "An account can have \(BlogLimits.moderatorNotes) notes. Delete an old one first.")
         }
-        let fields: [Value] = [
-            ModeratorNote.layout.tag, .name(name), .map(["by": .name(staff.name), "text": .string(text)]),
-        ]
+        let fields = ModeratorNote.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .map: .map(["by": .name(staff.name), "text": .string(text)])
+            }
+        }
         try await commit(
             BlogTransaction(
                 by: staff, atLeast: .moderator,

@@ -1,14 +1,15 @@
 import Localization
+import RecordCoding
 import Sodium
 import TupleSpace
 
 package struct Report: Sendable, Identifiable {
-    enum Column: CaseIterable { case user, reporter, category, comment, posts }
+    enum Column: Int, CaseIterable { case user, reporter, category, comment, posts }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .atMost(BlogLimits.reportsPerPerson, per: "reporter")),
         onAccountDeletion: .custom(.openReports), afterRestore: .fromBackup)
-    enum ResolvedColumn: CaseIterable { case user, reporter, category, comment, posts, id }
+    enum ResolvedColumn: Int, CaseIterable { case user, reporter, category, comment, posts, id }
     static let resolvedLayout = RecordLayout<ResolvedColumn>(
         nil, in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: .custom(.resolvedReports),
         afterRestore: .fromBackup)
@@ -36,9 +37,8 @@ package struct Report: Sendable, Identifiable {
     }
 
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 5, let name = fields[0].name, let reporter = fields[1].name,
-            let category = fields[2].text, let comment = fields[3].text, case .list(let posts) = fields[4]
+        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.user].name, let reporter = row[.reporter].name,
+            let category = row[.category].text, let comment = row[.comment].text, case .list(let posts) = row[.posts]
         else { return nil }
         let first = posts.lazy.compactMap { $0.entries?["report"]?.id }.first
         id = first.map(TupleID.init) ?? stored.id
@@ -51,22 +51,26 @@ package struct Report: Sendable, Identifiable {
         rules = posts.compactMap(CitedRule.init)
     }
 
-    /// Reads a resolved report, whose sixth field is the id that it had while it was open.
+    /// Reads a resolved report, which also has the id that it had while it was open.
     static func resolved(_ stored: StoredTuple) -> Report? {
-        let fields = stored.tuple.fields
-        guard fields.count == 6, let id = fields[5].id else { return nil }
-        var report = Report(StoredTuple(id: TupleID(id), tuple: Tuple(Array(fields.dropLast()))))
+        guard let row = Self.resolvedLayout.row(stored.tuple.fields), let id = row[.id].id else { return nil }
+        var report = Report(StoredTuple(id: TupleID(id), tuple: Tuple(row.fields(before: .id))))
         report?.resolved = stored.id
         return report
     }
 
     var fields: [Value] {
-        [
-            .name(name), .name(reporter), .string(category), .string(comment),
-            .list(
+        Self.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .reporter: .name(reporter)
+            case .category: .string(category)
+            case .comment: .string(comment)
+            case .posts: .list(
                 posts.map { Value.id($0.rawValue) } + rules.map(\.value)
-                    + (isReopened ? [.map(["report": .id(id.rawValue)])] : [])),
-        ]
+                    + (isReopened ? [.map(["report": .id(id.rawValue)])] : []))
+            }
+        }
     }
 
     var template: Template { Template(exactly: fields) }

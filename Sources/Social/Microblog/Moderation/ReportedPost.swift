@@ -1,8 +1,9 @@
+import RecordCoding
 import TupleSpace
 
 /// A copy of a reported post: `(reported user, reporter, id, map)` in `BlogSpaces.reports`. Moderators can read it even if the post is deleted.
 struct ReportedPost: Sendable {
-    enum Column: CaseIterable { case user, reporter, post, map }
+    enum Column: Int, CaseIterable { case user, reporter, post, map }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .onePer("reported post")),
@@ -28,9 +29,8 @@ struct ReportedPost: Sendable {
 
     /// Returns nil for a report.
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 4, let about = fields[0].name, let reporter = fields[1].name, let id = fields[2].id,
-            let entries = fields[3].entries, case .list(let words)? = entries["post"],
+        guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name, let reporter = row[.reporter].name, let id = row[.post].id,
+            let entries = row[.map].entries, case .list(let words)? = entries["post"],
             let post = Post(StoredTuple(id: stored.id, tuple: Tuple(words)), in: BlogSpaces.limited)
         else { return nil }
         self.init(about: about, by: reporter, TupleID(id), post)
@@ -43,10 +43,14 @@ struct ReportedPost: Sendable {
 
     var fields: [Value] {
         let pictures = pictures.sorted { $0.key < $1.key }.map { Value.list([.id($0.key)] + $0.value.fields()) }
-        return [
-            .name(about), .name(reporter), .id(id.rawValue),
-            .map(["post": .list(post.fields), "pictures": pictures.isEmpty ? nil : .list(pictures)]),
-        ]
+        return Self.layout.fields {
+            switch $0 {
+            case .user: .name(about)
+            case .reporter: .name(reporter)
+            case .post: .id(id.rawValue)
+            case .map: .map(["post": .list(post.fields), "pictures": pictures.isEmpty ? nil : .list(pictures)])
+            }
+        }
     }
 
     /// Finds copies.
@@ -56,8 +60,9 @@ struct ReportedPost: Sendable {
     static func template(about name: AccountName? = nil, by reporter: AccountName? = nil, _ id: TupleID? = nil)
         -> Template
     {
-        let names = [name, reporter].map { $0.map { TemplateField.literal(.name($0)) } ?? .any }
-        return Template(names + [id.map { .literal(.id($0.rawValue)) } ?? .any, .any])
+        layout.template([
+            .user: name.map { .name($0) }, .reporter: reporter.map { .name($0) }, .post: id.map { .id($0.rawValue) },
+        ])
     }
 
     var pictureBytes: Int { pictures.values.reduce(0) { $0 + $1.byteCount } }

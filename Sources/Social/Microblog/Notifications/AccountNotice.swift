@@ -42,13 +42,11 @@ package enum AccountNotice: Equatable, Sendable {
     func record(for name: AccountName) -> PersonalRecord {
         switch self {
         case .severed(let target, let rule, let followers, let followed):
-            PersonalRecord(
-                .severed, by: name,
-                [.string(target), .id(rule), .list([.int(Int64(followers)), .int(Int64(followed))])])
-        case .undelivered(let target, let post): PersonalRecord(.undelivered, by: name, [.string(target), .id(post)])
+            PersonalRecord.severed(by: name, target: .string(target), rule: .id(rule), counts: .list([.int(Int64(followers)), .int(Int64(followed))]))
+        case .undelivered(let target, let post): PersonalRecord.undelivered(by: name, target: .string(target), post: .id(post))
         case .event(let event, let key, let detail):
-            PersonalRecord(.notice, by: name, [.string(event.rawValue), .id(key), detail?.stored ?? .null])
-        case .overQuota(let month): PersonalRecord(.overQuota, by: name, [.string("chosen"), .id(month)])
+            PersonalRecord.notice(by: name, event: .string(event.rawValue), key: .id(key), detail: detail?.stored ?? .null)
+        case .overQuota(let month): PersonalRecord.overQuota(by: name, quota: .string("chosen"), month: .id(month))
         }
     }
 
@@ -72,7 +70,7 @@ extension BlogDatabase {
     /// Notifies a user, once for each rule, post or month.
     func tell(_ name: AccountName, _ notice: AccountNotice) async throws {
         let record = notice.record(for: name)
-        let (space, same) = (record.kind.space, record.template(anyLast: record.values.count - 2))
+        let (space, same) = (record.kind.space, record.template(ignoring: .counts, .detail))
         guard try await readAll(same, from: space).isEmpty else { return }
         try await commitUnlessChanged(
             BlogTransaction(
@@ -84,7 +82,7 @@ extension BlogDatabase {
     func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
         await log.attempt(to: "notify a member") {
             let record = AccountNotice.event(event, key: key ?? clock.now, detail: detail).record(for: name)
-            let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(anyLast: 1)))
+            let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(ignoring: .detail)))
             try await commitUnlessChanged(BlogTransaction([isNew] + (await steps(toTell: name, record, event))))
         }
     }

@@ -27,6 +27,6 @@ package struct Marker: Equatable, Sendable {
     }
 
     static func record(of name: AccountName, _ timeline: Timeline, _ last: UInt64, version: Int) -> PersonalRecord {
-        PersonalRecord(.marker, by: name, [.string(timeline.rawValue), .id(last), .int(Int64(version))])
+        PersonalRecord.marker(by: name, timeline: .string(timeline.rawValue), lastRead: .id(last), version: .int(Int64(version)))
     }
 }

@@ -115,7 +115,7 @@ private struct NumberBatch {
 
     func record(by name: AccountName) -> PersonalRecord {
         let list = entries.flatMap { [Value.id($0.id), .id($0.number)] }
-        return PersonalRecord(.notificationNumbers, by: name, [.id(number), .list(list)])
+        return PersonalRecord.notificationNumbers(by: name, batch: .id(number), list: .list(list))
     }
 }
 
@@ -231,7 +231,7 @@ extension NotificationService {
             Transaction.Step.takeIfAny(space: space, .init($0.template))
         }
         do {
-            let isFirst = Transaction.Step.absent(space: space, .init(record.template(anyLast: 1)))
+            let isFirst = Transaction.Step.absent(space: space, .init(record.template(ignoring: .list)))
             try await database.commit(BlogTransaction([isFirst, record.written] + cleaning))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server has stored numbers.

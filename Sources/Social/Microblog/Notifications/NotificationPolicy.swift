@@ -80,7 +80,7 @@ struct PolicyHistory: Sendable {
     func record(of name: AccountName) -> PersonalRecord {
         let list = former.map { $0.policy.value(with: .init(key: "last", value: .id($0.last))) }
         let value = current.value(with: list.isEmpty ? nil : .init(key: "former", value: .list(list)))
-        return PersonalRecord(.notificationPolicy, by: name, [value])
+        return PersonalRecord.notificationPolicy(by: name, map: value)
     }
 }
 

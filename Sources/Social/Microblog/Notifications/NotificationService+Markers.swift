@@ -43,8 +43,7 @@ extension NotificationService {
             let known = Marker.record(of: user.name, timeline, former.written, version: former.version)
             first = .take(space: space, .init(exactly: known.fields))
         } else {
-            let any = new.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
-            first = .absent(space: space, .init(Template(any)))
+            first = .absent(space: space, .init(new.template(ignoring: .lastRead, .version)))
         }
         var transaction = BlogTransaction(as: user, [first])
         let written = transaction.add(.write(new.fields, to: space))

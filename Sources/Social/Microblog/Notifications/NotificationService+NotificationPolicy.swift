@@ -24,7 +24,7 @@ extension NotificationService {
         guard NotificationPolicy.People.allCases.contains(where: { policy[$0] != policies.current[$0] }) else { return }
         policies.change(to: policy, after: last)
         let record = policies.record(of: user.name)
-        try await database.keep(record, inPlaceOf: record.template(anyLast: 1), as: user)
+        try await database.keep(record, inPlaceOf: record.template(ignoring: .map), as: user)
     }
 
     /// The people whose notifications were held back, newest accounts first. The id of a request is that of the account.
@@ -49,9 +49,9 @@ extension NotificationService {
             let last = request.notifications.first?.id ?? 0
             let record =
                 isHeard
-                ? PersonalRecord(.acceptedNotifications, by: user.name, [name])
-                : PersonalRecord(.refusedNotifications, by: user.name, [name, .id(last)])
-            try await database.keep(record, inPlaceOf: record.template(anyLast: isHeard ? 0 : 1), as: user)
+                ? PersonalRecord.acceptedNotifications(by: user.name, user: name)
+                : PersonalRecord.refusedNotifications(by: user.name, user: name, notification: .id(last))
+            try await database.keep(record, inPlaceOf: record.template(ignoring: .notification), as: user)
         }
     }
 }

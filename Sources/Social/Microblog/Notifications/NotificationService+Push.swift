@@ -90,7 +90,7 @@ extension NotificationService {
     /// The work of sending a notification to the device of a subscription for the first time.
     /// - Parameter notification: its `sharedID`.
     package func claim(toPush notification: UInt64, to subscription: TupleID) -> Claim {
-        Claim(.push, .id(subscription.rawValue), .id(notification), of: database)
+        Claim(.push(subscription: .id(subscription.rawValue), notification: .id(notification)), of: database)
     }
 
     // MARK: - Notifications that push services want later

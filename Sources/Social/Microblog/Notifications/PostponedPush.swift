@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A notification that a push service wants later, for one subscription. It is kept in the settings, so that any server can send it, even if all of
@@ -12,7 +13,7 @@ package struct PostponedPush: Hashable, Sendable {
     /// The time from which any server may make the next attempt, in milliseconds since 1970.
     package private(set) var due: UInt64
 
-    enum Column: CaseIterable { case user, subscription, notification, attempts, due }
+    enum Column: Int, CaseIterable { case user, subscription, notification, attempts, due }
     static let layout = RecordLayout<Column>(
         "postponed push", in: BlogSpaces.settings,
         limits: .servers(.small, .atMost(BlogLimits.postponedPushes, per: "site")),
@@ -29,15 +30,23 @@ package struct PostponedPush: Hashable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let user = fields[1].name, let subscription = fields[2].id,
-            let notification = fields[3].id, let attempts = fields[4].int, attempts > 0, let due = fields[5].id
+        guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].id,
+            let notification = row[.notification].id, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].id
         else { return nil }
         self.init(of: user, to: TupleID(subscription), notification, due: due)
         self.attempts = attempts
     }
 
     private var fields: [Value] {
-        [Self.layout.tag, .name(user), .id(subscription.rawValue), .id(notification), .id(UInt64(attempts)), .id(due)]
+        Self.layout.fields {
+            switch $0 {
+            case .user: .name(user)
+            case .subscription: .id(subscription.rawValue)
+            case .notification: .id(notification)
+            case .attempts: .id(UInt64(attempts))
+            case .due: .id(due)
+            }
+        }
     }
 
     /// The same notification while a server makes the next attempt. If that server dies, others can take over at this time.
@@ -60,12 +69,12 @@ package struct PostponedPush: Hashable, Sendable {
 
     static func template(dueBy now: UInt64) -> Template {
         let due = TemplateField.range(lower: .int(0), upper: .id(now), open: false)
-        return Template([.literal(layout.tag), .any, .any, .any, .any, due])
+        return layout.template(matching: [.due: due])
     }
 
     /// - Parameter name: nil for those of all users.
     static func template(of name: AccountName?) -> Template {
-        Template([.literal(layout.tag), name.map { .literal(.name($0)) } ?? .any, .any, .any, .any, .any])
+        layout.template([.user: name.map { .name($0) }])
     }
 
     func written(at now: UInt64) -> Transaction.Step {

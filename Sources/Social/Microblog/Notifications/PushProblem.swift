@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Why a server cannot use a push service. Kept as `("push problem", server, host, cause)` in the settings, because each server's page shows it.
@@ -20,7 +21,7 @@ package struct PushProblem: Hashable, Sendable {
 
     /// The time for which a problem is shown, unless it is solved before.
     package static let milliseconds: UInt64 = 3_600_000
-    enum Column: CaseIterable { case server, host, cause }
+    enum Column: Int, CaseIterable { case server, host, cause }
     static let layout = RecordLayout<Column>(
         "push problem", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server and push service")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
@@ -32,15 +33,23 @@ package struct PushProblem: Hashable, Sendable {
     }
 
     fileprivate init?(_ fields: [Value]) {
-        guard fields.count == 4, let server = fields[1].text, let host = fields[2].text,
-            let cause = fields[3].text.flatMap(Cause.init)
+        guard let row = Self.layout.row(fields), let server = row[.server].text, let host = row[.host].text,
+            let cause = row[.cause].text.flatMap(Cause.init)
         else { return nil }
         self.init(of: server, with: host, cause)
     }
 
-    fileprivate var fields: [Value] { [Self.layout.tag, .string(server), .string(host), .string(cause.rawValue)] }
+    fileprivate var fields: [Value] {
+        Self.layout.fields {
+            switch $0 {
+            case .server: .string(server)
+            case .host: .string(host)
+            case .cause: .string(cause.rawValue)
+            }
+        }
+    }
     fileprivate var template: Template { Template(exactly: fields) }
-    fileprivate static let template = Template([.literal(layout.tag), .any, .any, .any])
+    fileprivate static let template = layout.template()
 }
 
 extension NotificationService {

@@ -65,7 +65,7 @@ package struct PushSubscription: Equatable, Sendable {
             "policy": .string(policy.rawValue), "token": .bytes(token), "origin": .string(origin),
             "language": language.map { .string($0) },
         ])
-        return PersonalRecord(.push, by: name, [.string(session.text), map])
+        return PersonalRecord.push(by: name, session: .string(session.text), map: map)
     }
 
     /// Finds the subscription of a session, whatever its content.

@@ -1,3 +1,4 @@
+import RecordCoding
 import Synchronization
 import TupleSpace
 
@@ -76,7 +77,14 @@ package final class PushTokenKey: BlogService {
         SealedKey.layout.row(stored).flatMap { SharedCertificate(map: $0[.map]) }
     }
 
-    private static func fields(of copies: SharedCertificate) -> [Value] { SealedKey.layout.fields(purpose, copies.map) }
+    private static func fields(of copies: SharedCertificate) -> [Value] {
+        SealedKey.layout.fields {
+            switch $0 {
+            case .purpose: purpose
+            case .map: copies.map
+            }
+        }
+    }
 }
 
 extension NotificationService {

@@ -1,6 +1,6 @@
 /// A key that all servers share, as one sealed copy for each of them: see `PushTokenKey`.
 enum SealedKey {
-    enum Column: CaseIterable { case purpose, map }
+    enum Column: Int, CaseIterable { case purpose, map }
     static let layout = RecordLayout<Column>(
         "sealed key", in: BlogSpaces.settings, limits: .servers(.small, .onePer("purpose")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)

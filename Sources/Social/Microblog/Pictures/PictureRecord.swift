@@ -1,10 +1,11 @@
 import Blobs
 import Pictures
+import RecordCoding
 import TupleSpace
 
 /// The tuple of a picture, video or sound in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
 package struct PictureRecord: Equatable, Sendable {
-    enum Column: CaseIterable { case owner, type, description, width, height, content }
+    enum Column: Int, CaseIterable { case owner, type, description, width, height, content }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.media, limits: .servers(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.owner]),
         afterRestore: .fromBackup)
@@ -54,26 +55,32 @@ package struct PictureRecord: Equatable, Sendable {
 
     /// Nil if the tuple is not a picture. Its writer is a server or an operator, but perhaps of another release.
     init?(_ fields: [Value]) {
-        guard fields.count == 6, let owner = fields[0].name, let type = fields[1].text,
-            let description = fields[2].text,
-            let width = fields[3].int, let height = fields[4].int
+        guard let row = Self.layout.row(fields), let owner = row[.owner].name, let type = row[.type].text,
+            let description = row[.description].text,
+            let width = row[.width].int, let height = row[.height].int
         else { return nil }
-        let files = fields[5].entries.flatMap(Files.init)
-        guard files != nil || fields[5].bytes != nil else { return nil }
+        let files = row[.content].entries.flatMap(Files.init)
+        guard files != nil || row[.content].bytes != nil else { return nil }
         self.init(owner: owner, type: type, description: description, width: width, height: height, files: files)
     }
 
     /// The number of bytes that the picture takes outside the tuplespace.
     var byteCount: Int { files.map { $0.byteCount + ($0.small?.byteCount ?? 0) } ?? 0 }
 
-    static let template = Template(Array(repeating: .any, count: 6))
+    static let template = layout.template()
 
     /// - Parameter content: the last field; nil to use `files`.
     func fields(_ content: Value? = nil) -> [Value] {
-        [
-            .name(owner), .string(type), .string(description), .int(Int64(width)), .int(Int64(height)),
-            content ?? files?.value ?? .null,
-        ]
+        Self.layout.fields {
+            switch $0 {
+            case .owner: .name(owner)
+            case .type: .string(type)
+            case .description: .string(description)
+            case .width: .int(Int64(width))
+            case .height: .int(Int64(height))
+            case .content: content ?? files?.value ?? .null
+            }
+        }
     }
 
     /// Stands as the owner of custom emoji. No account can have this name.

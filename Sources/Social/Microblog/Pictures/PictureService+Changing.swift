@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Changes to stored pictures, and how long they are kept.
@@ -41,7 +42,7 @@ extension PictureService {
         guard try await image(id)?.owner == user.name else { throw Self.noPicture }
         let inUse = BlogError(.invalid, "This picture is in use: in a post, a scheduled post or your profile.")
         // The mark of a new post needs no index, but it expires. So an index that lags for longer must not decide.
-        let mark = Template(exactly: PictureUse.shown.layout.fields(.name(user.name), .id(id.rawValue)))
+        let mark = PictureUse.shown.layout.template([.user: .name(user.name), .picture: .id(id.rawValue)])
         guard try await server.count(mark, in: BlogSpaces.own, consistency: .local).count == 0 else { throw inUse }
         try await database.confirmView()
         let isShown = index.read { state in

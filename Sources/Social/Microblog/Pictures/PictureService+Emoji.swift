@@ -1,6 +1,7 @@
 import Pictures
 import Federation
 import Localization
+import RecordCoding
 import RichText
 import TupleSpace
 

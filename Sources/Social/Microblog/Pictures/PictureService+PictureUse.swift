@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Prevents that a picture is posted and deleted at the same moment, perhaps at two servers. Each side writes a tuple that the other must not find,
@@ -8,7 +9,12 @@ extension PictureService {
     private static let lease = Timeout.milliseconds(120_000)
 
     private static func use(_ what: PictureUse, _ image: TupleID, by name: AccountName) -> [Value] {
-        what.layout.fields(.name(name), .id(image.rawValue))
+        what.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .picture: .id(image.rawValue)
+            }
+        }
     }
 
     private static func template(_ what: PictureUse, _ image: TupleID, by name: AccountName) -> Template {

@@ -1,6 +1,7 @@
 import Federation
 import Blobs
 import Localization
+import RecordCoding
 import Sodium
 import TupleSpace
 import Pictures

@@ -3,7 +3,7 @@ enum PictureUse: String {
     case shown = "picture shown"
     case removed = "picture removed"
 
-    enum Column: CaseIterable { case user, picture }
+    enum Column: Int, CaseIterable { case user, picture }
     var layout: RecordLayout<Column> {
         RecordLayout(
             rawValue, in: BlogSpaces.own, limits: .owner(.tiny, .perOwner(100_000)),

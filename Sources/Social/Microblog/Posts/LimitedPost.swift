@@ -1,14 +1,15 @@
+import RecordCoding
 import TupleSpace
 
 /// The data of a post that not every client may read: `(user, topic, message, id, details)` in `BlogSpaces.limited`. One tuple has everything
 /// that decides who sees the post, so that no server ever shows it too early.
 struct LimitedPost: Hashable, Sendable {
-    enum Column: CaseIterable { case author, topic, message, id, map }
+    enum Column: Int, CaseIterable { case author, topic, message, id, map }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.limited, limits: .servers(.full, .share),
         onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState
     )
-    enum DeletedColumn: CaseIterable { case author, topic, message, id, map, deleter }
+    enum DeletedColumn: Int, CaseIterable { case author, topic, message, id, map, deleter }
     /// A post that was deleted a moment ago: see `PostService.restore`.
     static let deletedLayout = RecordLayout<DeletedColumn>(
         nil, in: BlogSpaces.limited, limits: .servers(.full, .passing),
@@ -53,9 +54,8 @@ extension Post {
             self.init(stored)
             return
         }
-        let fields = stored.tuple.fields
-        guard fields.count == 5, let user = fields[0].name, let topic = fields[1].text, let message = fields[2].text,
-            let id = fields[3].id, let entries = fields[4].entries,
+        guard let row = LimitedPost.layout.row(stored.tuple.fields), let user = row[.author].name, let topic = row[.topic].text, let message = row[.message].text,
+            let id = row[.id].id, let entries = row[.map].entries,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
         self.init(id: id == 0 ? stored.id : TupleID(id), user: user, topic: topic, message: message)
@@ -80,8 +80,7 @@ extension Post {
 
     /// The fields of the post's tuple.
     var fields: [Value] {
-        let words: [Value] = [.name(user), .string(topic), .string(message)]
-        guard let limited else { return words }
+        guard let limited else { return Self.tuple(user: user.text, topic: topic, message: message).fields }
         let (audience, visibility) = (limited.audience, limited.visibility)
         let more = Value.map([
             "visibility": visibility == .public ? nil : .string(visibility.rawValue),
@@ -91,6 +90,14 @@ extension Post {
         ])
         let details = ((limited.details.value.entries ?? []) + (more.entries ?? []) + (limited.remote?.entries ?? []))
             .sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-        return words + [limited.tuple == id ? LimitedPost.ownID : .id(id.rawValue), .map(details)]
+        return LimitedPost.layout.fields {
+            switch $0 {
+            case .author: .name(user)
+            case .topic: .string(topic)
+            case .message: .string(message)
+            case .id: limited.tuple == id ? LimitedPost.ownID : .id(id.rawValue)
+            case .map: .map(details)
+            }
+        }
     }
 }

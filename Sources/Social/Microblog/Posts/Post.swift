@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A post. Its id tells when it was written.
@@ -5,7 +6,7 @@ import TupleSpace
 /// A public post without a warning is a tuple `(user, topic, message)` in the space `blog`, which any client can write and read. All others, and
 /// imported posts, are in a space that only servers can read: see `LimitedPost`.
 package struct Post: Hashable, Sendable, Identifiable {
-    enum Column: CaseIterable { case author, topic, message }
+    enum Column: Int, CaseIterable { case author, topic, message }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.posts, limits: .owner(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .fromLatestState)
@@ -26,9 +27,8 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     /// Reads a post from a tuple in `blog`. Nil if the tuple is not three strings: any program may write to the space.
     package init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 3, let user = fields[0].name, case .string(let topic) = fields[1],
-            case .string(let message) = fields[2]
+        guard let row = Self.layout.row(stored.tuple.fields), let user = row[.author].name, case .string(let topic) = row[.topic],
+            case .string(let message) = row[.message]
         else { return nil }
         self.init(id: stored.id, user: user, topic: topic, message: message)
     }
@@ -50,7 +50,13 @@ package struct Post: Hashable, Sendable, Identifiable {
     }
 
     package static func tuple(user: String, topic: String, message: String) -> Tuple {
-        Tuple([.string(user), .string(topic), .string(message)])
+        Tuple(Self.layout.fields {
+            switch $0 {
+            case .author: .string(user)
+            case .topic: .string(topic)
+            case .message: .string(message)
+            }
+        })
     }
 }
 

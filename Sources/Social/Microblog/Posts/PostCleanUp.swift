@@ -1,9 +1,10 @@
+import RecordCoding
 import TupleSpace
 
 /// Says that a deleted post's earlier versions, likes and pictures may still be stored. They can be too many for the deletion's transaction, which
 /// writes this record instead. It stays while the deletion can be undone.
 struct PostRemains: Sendable {
-    enum Column: CaseIterable { case post, author, pictures }
+    enum Column: Int, CaseIterable { case post, author, pictures }
     static let layout = RecordLayout<Column>(
         "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
         onAccountDeletion: .custom(.postRemains),
@@ -15,7 +16,13 @@ struct PostRemains: Sendable {
 
     private var fields: [Value] {
         let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0.rawValue) }
-        return Self.layout.fields(.id(post.rawValue), .name(author), .list(ids))
+        return Self.layout.fields {
+            switch $0 {
+            case .post: .id(post.rawValue)
+            case .author: .name(author)
+            case .pictures: .list(ids)
+            }
+        }
     }
 
     var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }

@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The deletion of posts. Somebody who deletes a post on a page can undo that for five minutes. Until then, a tuple that only servers read keeps the
@@ -165,8 +166,7 @@ extension PostService {
 
     private func isDeletedElsewhere(_ id: TupleID, by author: AccountName) async throws -> Bool {
         guard index.read(\.federation.isOn) else { return false }
-        let fields = OutboxEntry(.delete, by: author.text, isByServer: true, object: id.rawValue).fields.prefix(3)
-        let sent = Template(fields.map { .literal($0) } + [.any, .any])
+        let sent = OutboxEntry(.delete, by: author.text, isByServer: true, object: id.rawValue).sameAction
         return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0
     }
 

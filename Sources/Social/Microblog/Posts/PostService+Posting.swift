@@ -287,18 +287,17 @@ extension PostService {
         let written = transaction.add(.write(post.fields, to: post.space))
         // An imported post has an id of its own. Any other post gets the id of its tuple.
         let id = post.isBackfilled ? Transaction.Field.value(.id(post.id.rawValue)) : written.id
-        func add(_ kind: String, _ more: [Value]) {
-            let fields = [.value(.string(kind)), .value(.name(post.user)), id] + more.map { .value($0) }
-            transaction.add(.write(space: BlogSpaces.relations, .init(fields), lease: .forever))
+        func add(_ kind: FactKind, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) {
+            transaction.add(kind.step(by: post.user, values))
         }
-        if let parent { add("reply", [.id(parent.id.rawValue), .name(parent.user)]) }
-        if let quoted = draft.quoted { add("quote", [.id(quoted.post.rawValue)]) }
+        if let parent { add(.reply, [.post: id, .parent: .value(.id(parent.id.rawValue)), .parentAuthor: .value(.name(parent.user))]) }
+        if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post.rawValue))]) }
         // Nobody else can quote a post that not everybody can read.
         if draft.quotePolicy != .everybody, !post.visibility.isClosed {
-            add("quote-policy", [.string(draft.quotePolicy.rawValue)])
+            add(.quotePolicy, [.post: id, .policy: .value(.string(draft.quotePolicy.rawValue))])
         }
         // A limited post has its details in its own tuple.
-        if post.limited == nil, draft.details != PostDetails() { add("details", [draft.details.value]) }
+        if post.limited == nil, draft.details != PostDetails() { add(.details, [.post: id, .map: .value(draft.details.value)]) }
         return written
     }
 

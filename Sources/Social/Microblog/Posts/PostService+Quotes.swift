@@ -72,8 +72,7 @@ extension PostService {
     }
 
     private static func policyTemplate(of post: TupleID, by author: AccountName) -> Template {
-        let fact = Fact.quotePolicy(by: author, post: post.rawValue, .everybody)
-        return Template(fact.fields.dropLast().map { .literal($0) } + [.any])
+        FactKind.quotePolicy.template(by: author, [.post: .id(post.rawValue)])
     }
 
     // MARK: - Decisions of the quoted author

@@ -1,12 +1,21 @@
+import RecordCoding
 import TupleSpace
 
 /// Says for an hour that a user's app has deleted a members-only post.
 enum RedraftMark {
-    enum Column: CaseIterable { case user }
+    enum Column: Int, CaseIterable { case user }
     static let layout = RecordLayout<Column>(
         "redraft", in: BlogSpaces.settings, limits: .servers(.small, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup
     )
+
+    static func fields(user: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .user: user
+            }
+        }
+    }
 }
 
 /// "Delete and re-draft" in an app sends a members-only post again as one for followers: see `PostContent.visibilityForApps`. Local followers are
@@ -17,7 +26,7 @@ extension PostService {
     /// Call this before an app deletes a post.
     package func expectRedraft(of post: PostContent, by user: SignedInUser) async throws {
         guard post.details.isMembersOnly, index.read(\.federation.isOn) else { return }
-        let mark = RedraftMark.layout.fields(.name(user.name))
+        let mark = RedraftMark.fields(user: .name(user.name))
         try await database.commit(
             BlogTransaction(
                 for: user,

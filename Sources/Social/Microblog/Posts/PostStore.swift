@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A simple microblog over a tuplespace: it writes posts, and reads timelines. It has no state of its own.
@@ -81,9 +82,9 @@ package enum Timeline: Hashable, Sendable {
     /// Finds the posts of the timeline. Tuples that are not three strings do not match.
     package var template: Template {
         switch self {
-        case .everyone: Template([.type(.string), .type(.string), .type(.string)])
+        case .everyone: Post.layout.template(matching: [.author: .type(.string), .topic: .type(.string), .message: .type(.string)])
         case .topic(let topic): Self.template(topic: PostRules.plain(topic: topic))
-        case .user(let user): Template([.literal(.name(user)), .type(.string), .type(.string)])
+        case .user(let user): Post.layout.template(matching: [.author: .literal(.name(user)), .topic: .type(.string), .message: .type(.string)])
         }
     }
 
@@ -96,7 +97,7 @@ package enum Timeline: Hashable, Sendable {
     }
 
     private static func template(topic: String) -> Template {
-        Template([.type(.string), .literal(.string(topic)), .type(.string)])
+        Post.layout.template(matching: [.author: .type(.string), .topic: .literal(.string(topic)), .message: .type(.string)])
     }
 }
 

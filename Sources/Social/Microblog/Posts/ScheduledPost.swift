@@ -80,7 +80,7 @@ extension ScheduledPost {
             "quoted-address": draft.quoted.map { .string($0.url) },
             "quote-policy": draft.quotePolicy == .everybody ? nil : .string(draft.quotePolicy.rawValue),
         ])
-        return PersonalRecord(.scheduled, by: name, [.id(time), post])
+        return PersonalRecord.scheduled(by: name, time: .id(time), map: post)
     }
 }
 

@@ -30,7 +30,7 @@ struct Vote: Equatable, Sendable {
     }
 
     var record: PersonalRecord {
-        PersonalRecord(.vote, by: by, [.id(post), .list(choices.map { .int(Int64($0)) }), .id(question)])
+        PersonalRecord.vote(by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .id(question))
     }
 
     /// Finds all votes for a post.
@@ -38,9 +38,6 @@ struct Vote: Equatable, Sendable {
     ///   - name: the voter; nil: anybody.
     ///   - question: the hash of the poll's question at that time; nil: any.
     static func template(by name: AccountName? = nil, post: TupleID, question: UInt64? = nil) -> Template {
-        Template([
-            .literal(.string(PersonalRecord.Kind.vote.rawValue)), name.map { .literal(.name($0)) } ?? .any,
-            .literal(.id(post.rawValue)), .any, question.map { .literal(.id($0)) } ?? .any,
-        ])
+        PersonalRecord.Kind.vote.template(by: name, [.post: .id(post.rawValue), .question: question.map { .id($0) }])
     }
 }

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The preview of a page to which posts link.

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Whether the servers make previews of links. Kept as `("link previews", choice)` in the settings. Sites of earlier releases have no such tuple, and
@@ -13,7 +14,7 @@ package enum PreviewChoice: String, Sendable {
     fileprivate static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let choice = fields[1].text.flatMap(Self.init) else {
+        guard let row = Self.layout.row(fields), let choice = row[.choice].text.flatMap(Self.init) else {
             return nil
         }
         self = choice
@@ -23,7 +24,7 @@ package enum PreviewChoice: String, Sendable {
     var steps: [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(Self.template)),
-            .write([Self.layout.tag, .string(rawValue)], to: BlogSpaces.settings),
+            .write(Self.layout.fields(choice: .string(rawValue)), to: BlogSpaces.settings),
         ]
     }
 }

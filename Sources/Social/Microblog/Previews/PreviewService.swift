@@ -44,7 +44,7 @@ package struct PreviewService: BlogService {
 
     /// The work of making one preview.
     package func claim(for link: PreviewedLink) -> Claim {
-        Claim(.linkPreview, .id(link.digest), of: database)
+        Claim(.linkPreview(digest: .id(link.digest)), of: database)
     }
 
     /// Gives a preview to all servers, in place of a former one.

@@ -70,7 +70,7 @@ package struct FollowOptions: Equatable, Sendable {
             "hears-muted": flag(hearsMuted), "muted-until": mutedUntil.map { .id($0) },
             "not-suggested": flag(isNotSuggested),
         ])
-        return PersonalRecord(.followOptions, by: name, [.name(other), map])
+        return PersonalRecord.followOptions(by: name, user: .name(other), map: map)
     }
 
     /// Whether the owner wants posts in a language. Nil stands for posts without one.

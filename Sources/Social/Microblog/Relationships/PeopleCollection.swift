@@ -57,7 +57,7 @@ extension PeopleCollection {
             "topic": topic.map { .string($0) }, "sensitive": isSensitive ? .bool(true) : nil,
             "discoverable": isDiscoverable ? nil : .bool(false), "mark": .id(mark),
         ])
-        return PersonalRecord(.collection, by: owner, [.string(name), map])
+        return PersonalRecord.collection(by: owner, name: .string(name), map: map)
     }
 }
 

@@ -65,10 +65,7 @@ extension RelationshipService {
         let first = people.prefix(Limits.fewSteps - 1)
         let kind = PersonalRecord.Kind.collected
         for name in first {
-            let fields: [Transaction.Field] = [
-                .value(.string(kind.rawValue)), .value(.name(user.name)), written.id, .value(.name(name)),
-            ]
-            transaction.add(.write(space: kind.space, .init(fields), lease: .forever))
+            transaction.add(kind.step(by: user.name, [.collection: written.id, .user: .value(.name(name))]))
         }
         let made = try await database.commit(transaction).id(of: written)
         for name in people.dropFirst(first.count) { _ = try await add(name, toCollection: made, as: user) }
@@ -100,7 +97,7 @@ extension RelationshipService {
         if let there = known[name] { return TupleID(there) }
         guard shown.count < BlogLimits.collectedPeople else { throw Self.isFull }
         func entry(of name: AccountName) -> PersonalRecord {
-            PersonalRecord(.collected, by: user.name, [.id(id.rawValue), .name(name)])
+            PersonalRecord.collected(by: user.name, collection: .id(id.rawValue), user: .name(name))
         }
         let (new, space) = (entry(of: name), PersonalRecord.Kind.collected.space)
         var transaction = BlogTransaction(as: user, federating: .nothing)

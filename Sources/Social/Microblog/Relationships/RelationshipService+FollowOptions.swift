@@ -63,7 +63,7 @@ extension RelationshipService {
         let lists = (personal?.members ?? [:]).filter { $0.value[name] != nil }.keys.sorted()
         var records = lists.map { PersonalRecord.member(name, of: TupleID($0), by: user.name) }
         if personal?.endorsed[name] != nil {
-            records.append(PersonalRecord(.endorsement, by: user.name, [.name(name)]))
+            records.append(PersonalRecord.endorsement(by: user.name, user: .name(name)))
         }
         try await database.commit(
             as: user, groups: records.map { [.takeIfAny(space: $0.kind.space, .init($0.template))] })
@@ -73,7 +73,7 @@ extension RelationshipService {
     package func removeFollower(_ name: AccountName, as user: SignedInUser) async throws {
         let follow = Fact.follow(by: name, user.name)
         // Somebody who follows again needs a new approval.
-        let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])
+        let approval = PersonalRecord.approvedFollower(by: user.name, user: .name(name))
         // The tuple belongs to the other person, so the server takes it.
         var transaction = BlogTransaction(for: user)
         let taken = transaction.add(.take(space: follow.space, .init(follow.template)))
@@ -106,8 +106,8 @@ extension RelationshipService {
         guard text.isEmpty || notes[name] != nil || notes.count < BlogLimits.notes else {
             throw BlogError(.tooMany, "You already have notes on \(BlogLimits.notes) people, the most you can.")
         }
-        let new = PersonalRecord(.note, by: user.name, [.name(name), .string(text)])
-        try await database.keep(text.isEmpty ? nil : new, inPlaceOf: new.template(anyLast: 1), as: user)
+        let new = PersonalRecord.note(by: user.name, user: .name(name), text: .string(text))
+        try await database.keep(text.isEmpty ? nil : new, inPlaceOf: new.template(ignoring: .text), as: user)
     }
 
     // MARK: - Conversations
@@ -118,7 +118,7 @@ extension RelationshipService {
         if isFirst, !isSet {
             // The post itself may be deleted, or hidden from the user.
             return try await database.set(
-                PersonalRecord(.mutedThread, by: user.name, [.id(id.rawValue)]), false, as: user)
+                PersonalRecord.mutedThread(by: user.name, post: .id(id.rawValue)), false, as: user)
         }
         let post = try await timelines.status(id, for: user.reader).original.id
         let (first, muted) = index.read { state in
@@ -127,7 +127,7 @@ extension RelationshipService {
         guard !isSet || muted.count < BlogLimits.mutedThreads || muted[first] != nil else {
             throw BlogError(.tooMany, "You already mute \(BlogLimits.mutedThreads) conversations, the most you can.")
         }
-        try await database.set(PersonalRecord(.mutedThread, by: user.name, [.id(first)]), isSet, as: user)
+        try await database.set(PersonalRecord.mutedThread(by: user.name, post: .id(first)), isSet, as: user)
     }
 }
 

@@ -20,7 +20,7 @@ extension RelationshipService {
             try await database.set(.block(by: user.name, name), isSet, as: user)
             guard isSet else { return }
             if wasFollower {
-                let record = PersonalRecord(.formerFollower, by: user.name, [.name(name)])
+                let record = PersonalRecord.formerFollower(by: user.name, user: .name(name))
                 let lease = Timeout.milliseconds(BlogLimits.formerFollowerMilliseconds)
                 try await database.commit(
                     BlogTransaction(

@@ -25,7 +25,7 @@ extension RelationshipService {
         guard hasAsked() else { throw BlogError.noRecord }
         guard isAccepted else { return try await removeFollower(name, as: user) }
         let follow = Fact.follow(by: name, user.name)
-        let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])
+        let approval = PersonalRecord.approvedFollower(by: user.name, user: .name(name))
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         let request = transaction.add(.read(space: follow.space, .init(follow.template)))
         transaction.add(.takeIfAny(space: approval.kind.space, .init(approval.template)))
@@ -74,7 +74,7 @@ extension RelationshipService {
 extension RelationshipService {
     package func block(host: String, _ isSet: Bool, as user: SignedInUser) async throws {
         let host = Self.plain(host)
-        let record = PersonalRecord(.blockedHost, by: user.name, [.string(host)])
+        let record = PersonalRecord.blockedHost(by: user.name, host: .string(host))
         guard isSet else { return try await database.set(record, false, as: user) }
         let isName = host.contains(".") && host.allSatisfy { $0.isLetter || $0.isNumber || ".-_:".contains($0) }
         guard isName, host.utf8.count <= 255 else {
@@ -118,7 +118,7 @@ extension BlogDatabase {
     ///
     /// Servers of earlier releases would show posts for followers to everybody who follows. So this fails while there is such a server.
     func approveFollowers(_ isSet: Bool, as user: SignedInUser) async throws {
-        let record = PersonalRecord(.approvesFollowers, by: user.name, [.bool(true)])
+        let record = PersonalRecord.approvesFollowers(by: user.name)
         let (space, template) = (record.kind.space, Transaction.TemplateExpression(record.template))
         var transaction = try BlogTransaction(for: user, atLeast: .user, federating: .changeProfile(of: user.name, nil))
         if isSet {
@@ -129,9 +129,7 @@ extension BlogDatabase {
             let taken = transaction.add(.take(space: space, template))
             if index.read({ $0.federation.setting != nil }) {
                 // All follow requests are accepted now. Remote followers still have to learn of it.
-                let waiting = PersonalRecord(.acceptingFollowers, by: user.name, [])
-                let fields = waiting.fields.map { Transaction.Field.value($0) } + [taken.id]
-                transaction.add(.write(space: space, .init(fields), lease: .forever))
+                transaction.add(PersonalRecord.Kind.acceptingFollowers.step(by: user.name, [.after: taken.id]))
             }
         }
         do {

@@ -52,14 +52,14 @@ extension UserList {
         let map = Value.map([
             "replies": .string(replies.rawValue), "exclusive": isExclusive ? .bool(true) : nil, "mark": .id(mark),
         ])
-        return PersonalRecord(.list, by: name, [.string(title), map])
+        return PersonalRecord.list(by: name, title: .string(title), map: map)
     }
 }
 
 extension PersonalRecord {
     /// The record that a user is on a list.
     static func member(_ name: AccountName, of list: TupleID, by owner: AccountName) -> PersonalRecord {
-        PersonalRecord(.listMember, by: owner, [.id(list.rawValue), .name(name)])
+        PersonalRecord.listMember(by: owner, list: .id(list.rawValue), user: .name(name))
     }
 }
 

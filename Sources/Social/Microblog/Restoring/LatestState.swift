@@ -1,5 +1,6 @@
 import Federation
 import ByteCoding
+import RecordCoding
 import Sodium
 import TupleSpace
 

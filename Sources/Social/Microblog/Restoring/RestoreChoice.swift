@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import Synchronization
 import Timeouts
 import TupleSpace
@@ -76,7 +77,7 @@ package final class RestoreChoice: BlogService {
         try? await database.commitUnlessChanged(
             BlogTransaction([
                 .absent(space: BlogSpaces.settings, .init(own)),
-                .write(FoundBackups.layout.fields(.string(store.serverName)), to: BlogSpaces.settings),
+                .write(FoundBackups.fields(server: .string(store.serverName)), to: BlogSpaces.settings),
             ]))
         return true
     }

@@ -83,7 +83,7 @@ extension RestoreService {
         let fact = Fact.follow(by: follower, followed)
         transaction.add(.write(fact.fields, to: fact.space))
         transaction.add(.write(follow.fields, to: FederationSpaces.people))
-        if isAccepted { transaction.set(.record(PersonalRecord(.approvedFollower, by: followed, [.name(follower)]))) }
+        if isAccepted { transaction.set(.record(PersonalRecord.approvedFollower(by: followed, user: .name(follower)))) }
         try await database.commit(transaction)
     }
 

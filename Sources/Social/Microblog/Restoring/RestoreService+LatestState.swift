@@ -1,4 +1,5 @@
 import InputFiles
+import RecordCoding
 import Synchronization
 import Timeouts
 import TupleSpace

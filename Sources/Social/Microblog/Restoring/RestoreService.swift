@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import Timeouts
 import TupleSpace
 

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Keeps a restored site closed while it may let in people who were shut out after the backup. Sites in normal use have no such tuple.
@@ -15,7 +16,7 @@ package enum RestoreStage: String, Sendable {
     /// The steps that begin a stage, or open the site.
     static func steps(to stage: RestoreStage?) -> [Transaction.Step] {
         let removal = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(layout.template()))
-        return [removal] + (stage.map { [.write(layout.fields(.string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
+        return [removal] + (stage.map { [.write(layout.fields(choice: .string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
     }
 }
 

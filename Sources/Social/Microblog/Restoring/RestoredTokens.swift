@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Tokens do not tell their age. So the first attempt to finish a restore notes which ones came with the backup. If it fails, a later attempt leaves
@@ -27,8 +28,7 @@ extension RestoreService {
                 .map(\.digest.text).joined()
             let steps: [Transaction.Step] = [
                 .write(
-                    RestoredTokenList.layout.fields(
-                        .id(restored.time), .int(Int64(number)), .int(Int64(count)), .string(digests)),
+                    RestoredTokenList.fields(time: .id(restored.time), number: .int(Int64(number)), count: .int(Int64(count)), digests: .string(digests)),
                     to: BlogSpaces.settings, lease: Self.lease)
             ]
             try await database.submit(BlogTransaction(steps))

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The data of another cluster, with which this server began: see `DataOrigin` of the log.
@@ -41,7 +42,7 @@ struct SiteOrigin: Equatable, Sendable {
     }
 
     var fields: [Value] {
-        [Self.layout.tag, .map(["cluster": .string(cluster), "restored": .id(restored)])]
+        Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .id(restored)]))
     }
 }
 

@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Something that people did after the backup from which the site was restored, so that the restore undid it. Kept as `("undone", map)` in the
@@ -86,11 +87,11 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
             "posts": ids,
             "session": session.map { .string($0.text) }, "password": password.isEmpty ? nil : .list(password),
         ]
-        return Self.layout.fields(.map(entries))
+        return Self.layout.fields(map: .map(entries))
     }
 
     init?(_ stored: StoredTuple) {
-        guard let entries = stored.tuple.fields.last?.entries, let name = entries["name"]?.name,
+        guard let entries = Self.layout.row(stored)?[.map].entries, let name = entries["name"]?.name,
             let kind = entries["what"]?.text.flatMap(Kind.init)
         else { return nil }
         self.init(kind, name, detail: entries["detail"]?.text ?? "")

@@ -1,24 +1,54 @@
+import RecordCoding
+import TupleSpace
+
 /// Keeps a `Ticket` from being used twice.
 enum UsedTicket {
-    enum Column: CaseIterable { case digest }
+    enum Column: Int, CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
         "used ticket", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func fields(digest: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            }
+        }
+    }
 }
 
 /// One attempt to enter an app's code. `password` is the id of the password's tuple.
 enum CodeAttempt {
-    enum Column: CaseIterable { case key, password, number }
+    enum Column: Int, CaseIterable { case key, password, number }
     static let layout = RecordLayout<Column>(
         "code attempt", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup
     )
+
+    static func fields(key: Value, password: Value, number: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .key: key
+            case .password: password
+            case .number: number
+            }
+        }
+    }
 }
 
 /// Stops sign-ins until a restore has replaced the second factors, also at servers that join meanwhile.
 enum FactorRestoreMark {
-    enum Column: CaseIterable { case time, isDone }
+    enum Column: Int, CaseIterable { case time, isDone }
     static let layout = RecordLayout<Column>(
         "restored factors", in: BlogSpaces.credentials, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced"))
+
+    static func fields(time: Value, isDone: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .time: time
+            case .isDone: isDone
+            }
+        }
+    }
 }

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Limits the guessing of an app's six digits, for the whole cluster.
@@ -15,7 +16,7 @@ extension SecondFactorService {
         else { throw BlogError.expiredTicket }
         let known = try await database.readAll(Self.attempts(of: name), from: space).map(\.tuple.fields)
         for number in 0..<BlogLimits.wrongCodesPerDay {
-            let fields = CodeAttempt.layout.fields(.string(name.key), .id(password.id.rawValue), .int(Int64(number)))
+            let fields = CodeAttempt.fields(key: .string(name.key), password: .id(password.id.rawValue), number: .int(Int64(number)))
             guard !known.contains(fields) else { continue }
             let steps: [Transaction.Step] = [
                 .absent(space: space, .init(exactly: fields)),

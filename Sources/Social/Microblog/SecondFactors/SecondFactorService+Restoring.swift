@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.
@@ -65,7 +66,7 @@ extension SecondFactorService {
         try await database.submit(
             BlogTransaction([
                 .takeIfAny(space: BlogSpaces.credentials, .init(Self.restoreMarker)),
-                .write(FactorRestoreMark.layout.fields(.id(restored.time), .bool(isDone)), to: BlogSpaces.credentials),
+                .write(FactorRestoreMark.fields(time: .id(restored.time), isDone: .bool(isDone)), to: BlogSpaces.credentials),
             ]))
     }
 }

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// An account's passkeys, authenticator app and recovery codes: `("second factors", account key, version, map)` in `BlogSpaces.credentials`.
@@ -6,7 +7,7 @@ import TupleSpace
 /// Every use replaces the tuple, so only one server can accept a code. The tuple stays when the last factor is removed, because a restore
 /// compares versions.
 package struct SecondFactors: Equatable, Sendable {
-    enum Column: CaseIterable { case key, version, map }
+    enum Column: Int, CaseIterable { case key, version, map }
     static let layout = RecordLayout<Column>(
         "second factors", in: BlogSpaces.credentials, limits: .servers(.full, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key),
@@ -34,8 +35,8 @@ package struct SecondFactors: Equatable, Sendable {
     init(key: String) { self.key = key }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let key = fields[1].text, let version = fields[2].id,
-            let entries = fields[3].entries, case .list(let keys)? = entries["passkeys"],
+        guard let row = Self.layout.row(fields), let key = row[.key].text, let version = row[.version].id,
+            let entries = row[.map].entries, case .list(let keys)? = entries["passkeys"],
             case .list(let codes)? = entries["recovery"]
         else { return nil }
         self.key = key
@@ -53,12 +54,18 @@ package struct SecondFactors: Equatable, Sendable {
             "passkeys": .list(passkeys.map(\.value)), "recovery": .list(recoveryCodes.map { .string($0) }),
             "app": sealedKey.map { .bytes($0) }, "step": .id(usedStep), "dropped": wereDropped ? .bool(true) : nil,
         ]
-        return [Self.layout.tag, .string(key), .id(version), .map(entries)]
+        return Self.layout.fields {
+            switch $0 {
+            case .key: .string(key)
+            case .version: .id(version)
+            case .map: .map(entries)
+            }
+        }
     }
 
     static func template(key: String? = nil) -> Template { layout.template([.key: key.map { .string($0) }]) }
 
-    private var sameVersion: Template { Template(fields.prefix(3).map { .literal($0) } + [.any]) }
+    private var sameVersion: Template { Self.layout.template([.key: .string(key), .version: .id(version)]) }
 
     /// Fails if the factors have changed since they were read. A transaction finds each tuple only once, so one that changes them uses only
     /// `steps(at:)`.
@@ -91,18 +98,24 @@ struct StaffFactorRule: Sendable {
         "second factor required", in: BlogSpaces.settings, limits: .servers(.tiny, .one),
         onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
-    enum MarkerColumn: CaseIterable { case key }
+    enum MarkerColumn: Int, CaseIterable { case key }
     static let markerLayout = RecordLayout<MarkerColumn>(
         "has second factor", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .custom("follows `second factors`"))
-    static let requirement = layout.fields(.string("staff"))
+    static let requirement = layout.fields(choice: .string("staff"))
 
     private(set) var isRequired = false
     /// The keys of the accounts that have a second factor.
     private(set) var protected: Set<String> = []
 
-    static func marker(of key: String) -> [Value] { markerLayout.fields(.string(key)) }
+    static func marker(of key: String) -> [Value] {
+        markerLayout.fields {
+            switch $0 {
+            case .key: .string(key)
+            }
+        }
+    }
 
     func isUnmet(by account: Account) -> Bool {
         isRequired && account.role > .user && !protected.contains(account.name.key)

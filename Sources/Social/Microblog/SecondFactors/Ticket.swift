@@ -28,7 +28,7 @@ struct Ticket: Sendable {
     /// The steps that use the ticket up. Their record outlasts the ticket, in case the clock is set back.
     var steps: [Transaction.Step] {
         // Only a digest is stored, because an authenticator app's key follows from its ticket.
-        let used = UsedTicket.layout.fields(.string(Secret.digest(nonce).text))
+        let used = UsedTicket.fields(digest: .string(Secret.digest(nonce).text))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: used)),
             .write(used, to: BlogSpaces.credentials, lease: .milliseconds(12 * BlogLimits.ticketMilliseconds)),

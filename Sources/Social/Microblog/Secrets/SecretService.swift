@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The result of `SecretService.replace`.
@@ -40,7 +41,7 @@ package struct SecretService: BlogService {
         try await database.submit(
             BlogTransaction([
                 .absent(space: space, .init(SecretVersion.layout.template([.number: number]))),
-                .write(SecretVersion.layout.fields(number, .bytes(Secret.bytes())), to: space),
+                .write(SecretVersion.fields(number: number, bytes: .bytes(Secret.bytes())), to: space),
                 .takeIfAny(space: space, .init(FederationService.keyTemplate)),
                 .takeIfAny(space: space, .init(PushTokenKey.template)),
                 .auditEntry("replace secrets", who, "", "\(result.version)"),

@@ -1,8 +1,9 @@
+import RecordCoding
 import TupleSpace
 
 /// A code that an application exchanges for a token (RFC 6749, section 4.1).
 struct AuthorizationCode {
-    enum Column: CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
+    enum Column: Int, CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
     static let layout = RecordLayout<Column>(
         "code", in: BlogSpaces.sessions, limits: .servers(.large, .atMost(BlogLimits.openCodes, per: "account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
@@ -26,8 +27,16 @@ struct AuthorizationCode {
     }
 
     func fields(digest: TokenDigest) -> [Value] {
-        Self.layout.fields(
-            .string(digest.text), .name(user), .string(grant.client), .string(grant.application),
-            .string(grant.redirect), .string(grant.scopes.text), .string(grant.challenge))
+        Self.layout.fields {
+            switch $0 {
+            case .digest: .string(digest.text)
+            case .user: .name(user)
+            case .client: .string(grant.client)
+            case .application: .string(grant.application)
+            case .redirect: .string(grant.redirect)
+            case .scopes: .string(grant.scopes.text)
+            case .challenge: .string(grant.challenge)
+            }
+        }
     }
 }

@@ -1,8 +1,9 @@
+import RecordCoding
 import TupleSpace
 
 /// The `PasswordHash` of an account's password.
 enum PasswordRecord {
-    enum Column: CaseIterable { case key, rounds, blockSize, parallelism, salt, hash }
+    enum Column: Int, CaseIterable { case key, rounds, blockSize, parallelism, salt, hash }
     static let layout = RecordLayout<Column>(
         "scrypt", at: 1, in: BlogSpaces.credentials, limits: .servers(.tiny, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key),
@@ -11,7 +12,7 @@ enum PasswordRecord {
 
 /// A link for choosing a new password. A mailed link names its owner as its maker.
 enum PasswordLink {
-    enum Column: CaseIterable { case digest, user, maker }
+    enum Column: Int, CaseIterable { case digest, user, maker }
     static let layout = RecordLayout<Column>(
         "choose", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
@@ -21,23 +22,53 @@ enum PasswordLink {
     static func removal(mailedTo name: AccountName) -> Transaction.Step {
         .remove(credential: layout.template([.user: .name(name), .maker: .name(name)]))
     }
+
+    static func fields(digest: Value, user: Value, maker: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            case .user: user
+            case .maker: maker
+            }
+        }
+    }
 }
 
 /// Lets an operator download a person's data.
 enum DataTicket {
-    enum Column: CaseIterable { case digest, user, maker }
+    enum Column: Int, CaseIterable { case digest, user, maker }
     static let layout = RecordLayout<Column>(
         "data", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped
     )
+
+    static func fields(digest: Value, user: Value, maker: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            case .user: user
+            case .maker: maker
+            }
+        }
+    }
 }
 
 /// Proves that somebody has just entered the password with this salt, and may go on to the second factor. It is random, because a proof that is
 /// computed from stored data could be computed from a backup.
 enum PendingSignInRecord {
-    enum Column: CaseIterable { case digest, user, salt }
+    enum Column: Int, CaseIterable { case digest, user, salt }
     static let layout = RecordLayout<Column>(
         "pending sign-in", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
+
+    static func fields(digest: Value, user: Value, salt: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .digest: digest
+            case .user: user
+            case .salt: salt
+            }
+        }
+    }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import RecordCoding
 import Sodium
 import TupleSpace
 
@@ -33,19 +34,29 @@ struct PasswordHash: Equatable, Sendable {
             parallelism: cost.parallelism)
     }
 
-    /// The fields that follow the account's key in the tuple.
-    var fields: [Value] {
-        [
-            .string("scrypt"), .int(Int64(cost.rounds)), .int(Int64(cost.blockSize)), .int(Int64(cost.parallelism)),
-            .bytes(salt), .bytes(hash),
-        ]
+    /// The fields of an account's `PasswordRecord`.
+    func fields(key: String) -> [Value] {
+        PasswordRecord.layout.fields {
+            switch $0 {
+            case .key: .string(key)
+            case .rounds: .int(Int64(cost.rounds))
+            case .blockSize: .int(Int64(cost.blockSize))
+            case .parallelism: .int(Int64(cost.parallelism))
+            case .salt: .bytes(salt)
+            case .hash: .bytes(hash)
+            }
+        }
     }
 
-    init?(_ fields: ArraySlice<Value>) {
-        let fields = Array(fields)
-        guard fields.count == 6, fields[0].text == "scrypt", let rounds = fields[1].int, (1...24).contains(rounds),
-            let blockSize = fields[2].int, (1...64).contains(blockSize), let parallelism = fields[3].int,
-            (1...16).contains(parallelism), let salt = fields[4].bytes, let hash = fields[5].bytes, hash.count == 32
+    /// The same without the leading key, as an applicant's record holds them.
+    var fieldsAfterKey: [Value] { Array(fields(key: "").dropFirst()) }
+
+    init?(fieldsAfterKey: [Value]) { self.init([.null] + fieldsAfterKey) }
+
+    init?(_ fields: [Value]) {
+        guard let row = PasswordRecord.layout.row(fields), let rounds = row[.rounds].int, (1...24).contains(rounds),
+            let blockSize = row[.blockSize].int, (1...64).contains(blockSize), let parallelism = row[.parallelism].int,
+            (1...16).contains(parallelism), let salt = row[.salt].bytes, let hash = row[.hash].bytes, hash.count == 32
         else { return nil }
         cost = Cost(rounds: rounds, blockSize: blockSize, parallelism: parallelism)
         self.salt = salt

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Limits the numbers of a person's browsers, apps and keys. Their share of the memory is not enough, because they can sign in when it is full.

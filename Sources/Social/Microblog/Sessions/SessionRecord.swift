@@ -1,9 +1,10 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A session of a browser, of an application that acts for a user, or of a program with a key. Its id is the tuple's.
 package struct SessionRecord: Equatable, Sendable, Identifiable {
-    enum Column: CaseIterable { case digest, user, kind, application, scopes, origin }
+    enum Column: Int, CaseIterable { case digest, user, kind, application, scopes, origin }
     static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.sessions,
         limits: .servers(.large, .atMost(BlogLimits.sessionsPerKind, per: "account and kind")),
@@ -44,17 +45,26 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
     }
 
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields.compactMap(\.text)
-        guard fields.count == 6, stored.tuple.fields.count == 6, let digest = TokenDigest(fields[0]),
-            let kind = Kind(rawValue: fields[2])
+        guard let row = Self.layout.row(stored), let digest = row[.digest].text.flatMap({ TokenDigest($0) }),
+            let name = row[.user].name, let kind = row[.kind].text.flatMap(Kind.init),
+            let application = row[.application].text, let scopes = row[.scopes].text, let origin = row[.origin].text
         else { return nil }
         self.init(
-            id: stored.id, digest: digest, name: AccountName(fields[1]), kind: kind, application: fields[3],
-            scopes: Scopes(fields[4]), origin: fields[5])
+            id: stored.id, digest: digest, name: name, kind: kind, application: application,
+            scopes: Scopes(scopes), origin: origin)
     }
 
     var fields: [Value] {
-        [digest.text, name.text, kind.rawValue, application, scopes.text, origin].map { .string($0) }
+        Self.layout.fields {
+            switch $0 {
+            case .digest: .string(digest.text)
+            case .user: .string(name.text)
+            case .kind: .string(kind.rawValue)
+            case .application: .string(application)
+            case .scopes: .string(scopes.text)
+            case .origin: .string(origin)
+            }
+        }
     }
 
     static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template {

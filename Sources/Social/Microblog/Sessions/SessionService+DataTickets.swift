@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// Tickets by which an operator downloads a person's data without their password, for example because that person or a court asks for it.
@@ -14,7 +15,7 @@ extension SessionService {
         let ticket = Secret(prefix: "")
         let steps: [Transaction.Step] = [
             .write(
-                DataTicket.layout.fields(.string(ticket.digest.text), .name(account.name), .name(who)),
+                DataTicket.fields(digest: .string(ticket.digest.text), user: .name(account.name), maker: .name(who)),
                 to: BlogSpaces.credentials,
                 lease: .milliseconds(Self.dataTicketMilliseconds)),
             .auditEntry("export data", who, account.name),

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Links for people who forgot their password. By a link they choose a new one: once, within a day. Nobody else ever knows that password.
@@ -22,7 +23,7 @@ extension SessionService {
                     PasswordLink.removal(mailedTo: account.name),
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
-                        PasswordLink.layout.fields(.string(code.digest.text), .name(account.name), .name(user.name)),
+                        PasswordLink.fields(digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
                         to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
                     .auditEntry("password link", user.name, account.name),
                 ]))

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Proves that somebody knew an account's password. The check can take seconds if many people sign in.
@@ -29,7 +30,7 @@ extension SessionService {
             Self.credential(of: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
         guard let found else { throw try await refusal(ofUnknown: name, password: password) }
-        guard try await passwords.check(password, against: PasswordHash(found.dropFirst())) else {
+        guard try await passwords.check(password, against: PasswordHash(found)) else {
             throw BlogError.wrongPassword
         }
         guard let account = try await database.currentAccount(name) else { throw BlogError.wrongPassword }
@@ -87,7 +88,7 @@ extension SessionService {
         let hash = try await passwords.hash(password)
         let notice = await database.steps(toTell: name, of: .passwordChanged)
         return [
-            .write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials),
+            .write(hash.fields(key: name.key), to: BlogSpaces.credentials),
             // End open links, so that nobody can use one that they find later in the user's mail.
             PasswordLink.removal(mailedTo: name),
             .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: name))),

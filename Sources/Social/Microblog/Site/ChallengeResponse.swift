@@ -1,7 +1,19 @@
+import RecordCoding
+import TupleSpace
+
 /// The response to a certificate authority's challenge, which all servers can give.
 enum ChallengeResponse {
-    enum Column: CaseIterable { case token, response }
+    enum Column: Int, CaseIterable { case token, response }
     static let layout = RecordLayout<Column>(
         nil, in: "acme-challenges", limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func fields(token: Value, response: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .token: token
+            case .response: response
+            }
+        }
+    }
 }

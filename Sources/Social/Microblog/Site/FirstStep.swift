@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The first steps for the admin of a new site. Skipped steps are kept as `("first step", name)` in the settings.
@@ -15,11 +16,11 @@ extension SiteService {
         return try await server.readAll(
             template, from: BlogSpaces.settings, page: Page(limit: 100), consistency: .local
         ).tuples
-            .compactMap { $0.tuple.fields.last?.text.flatMap(FirstStep.init) }
+            .compactMap { FirstStep.layout.row($0)?[.choice].text.flatMap(FirstStep.init) }
     }
 
     package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
-        let fields = FirstStep.layout.fields(.string(step.rawValue))
+        let fields = FirstStep.layout.fields(choice: .string(step.rawValue))
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .admin,

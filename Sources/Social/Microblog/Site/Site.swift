@@ -1,3 +1,4 @@
+import RecordCoding
 import RichText
 import Localization
 import TupleSpace
@@ -65,7 +66,7 @@ package struct Site: Equatable, Sendable {
     package init() {}
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[1].entries else { return nil }
+        guard let row = Self.layout.row(fields), let entries = row[.map].entries else { return nil }
         name = entries["name"]?.text ?? Self.defaultName
         description = entries["description"]?.text ?? ""
         about = entries["about"]?.text ?? ""
@@ -80,25 +81,31 @@ package struct Site: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "site", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    enum PrivacyColumn: CaseIterable { case text }
+    enum PrivacyColumn: Int, CaseIterable { case text }
     static let privacyLayout = RecordLayout<PrivacyColumn>(
         "privacy", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func privacyFields(text: Value) -> [Value] {
+        privacyLayout.fields {
+            switch $0 {
+            case .text: text
+            }
+        }
+    }
+
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
         func text(_ text: String) -> Value? { text.isEmpty ? nil : .string(text) }
-        return [
-            Self.layout.tag,
-            .map([
+        return Self.layout.fields(map: .map([
                 "name": name == Self.defaultName ? nil : text(name), "description": text(description),
                 "about": text(about), "contact": text(contact),
                 "markdown about": isAboutMarkdown ? .bool(true) : nil,
                 "markdown rules": areRulesMarkdown ? .bool(true) : nil,
                 "post length": postLength == Self.postLengths.lowerBound ? nil : .int(Int64(postLength)),
                 "rules": rules.isEmpty ? nil : .list(rules.map { .string($0) }),
-            ]),
-        ]
+            ]))
     }
 
     /// The description without invisible characters and without empty rules.

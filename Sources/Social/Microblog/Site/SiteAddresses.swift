@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// A public address that a server has, or had before the site moved to another domain name. Kept as `("public-address", map)` in the settings.
@@ -12,7 +13,7 @@ struct ServedAddress: Equatable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let entries = fields[1].entries,
+        guard let row = Self.layout.row(fields), let entries = row[.map].entries,
             let server = entries["server"]?.text, let address = entries["address"]?.text
         else { return nil }
         self.init(server: server, address: address)
@@ -24,7 +25,7 @@ struct ServedAddress: Equatable, Sendable {
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        [Self.layout.tag, .map(["server": .string(server), "address": .string(address)])]
+        Self.layout.fields(map: .map(["server": .string(server), "address": .string(address)]))
     }
 }
 

@@ -1,4 +1,5 @@
 import Pictures
+import RecordCoding
 import TupleSpace
 
 /// The colours and pictures that admins chose for the site.
@@ -10,10 +11,18 @@ package struct SiteLook: Sendable {
     package var thumbnail: SitePicture? { pictures[.cover] ?? pictures[.icon] ?? pictures[.logo] }
 
     /// The first field of `("accent", 0xRRGGBB)` in the settings.
-    enum AccentColumn: CaseIterable { case colour }
+    enum AccentColumn: Int, CaseIterable { case colour }
     static let accentLayout = RecordLayout<AccentColumn>(
         "accent", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func accentFields(colour: Value) -> [Value] {
+        accentLayout.fields {
+            switch $0 {
+            case .colour: colour
+            }
+        }
+    }
 }
 
 /// A picture of the site. It belongs to no user, so it outlasts the admin who uploaded it. Its record's description names its kind.
@@ -66,7 +75,7 @@ extension SiteService {
     package func setAccent(_ colour: Colour?, by admin: Administrator) async throws {
         var steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(Self.accent))]
         if let colour {
-            steps.append(.write(SiteLook.accentLayout.fields(.int(Int64(colour.number))), to: BlogSpaces.settings))
+            steps.append(.write(SiteLook.accentFields(colour: .int(Int64(colour.number))), to: BlogSpaces.settings))
         }
         try await database.commit(steps + [.auditEntry("site look", admin.name, "", "accent")], byAdmin: admin)
     }

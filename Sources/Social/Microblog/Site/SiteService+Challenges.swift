@@ -1,4 +1,5 @@
 import Foundation
+import RecordCoding
 import TupleSpace
 
 /// Responses to the challenges of a certificate authority, which checks that the requester of a certificate controls
@@ -64,7 +65,7 @@ extension SiteService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: Self.challenges, .init(ChallengeResponse.layout.template([.token: .string(token)]))),
             .write(
-                ChallengeResponse.layout.fields(.string(token), .string(answer)), to: Self.challenges,
+                ChallengeResponse.fields(token: .string(token), response: .string(answer)), to: Self.challenges,
                 lease: .milliseconds(Self.answerMilliseconds)),
         ]
         try await database.submit(BlogTransaction(steps))

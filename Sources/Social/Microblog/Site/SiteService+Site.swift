@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 extension SiteService {
@@ -42,7 +43,7 @@ extension SiteService {
             try database.require(.privacyText)
             steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Site.privacyLayout.template())))
             if !privacy.isEmpty {
-                steps.append(.write(Site.privacyLayout.fields(.string(privacy)), to: BlogSpaces.settings))
+                steps.append(.write(Site.privacyFields(text: .string(privacy)), to: BlogSpaces.settings))
             }
         }
         try await database.commit(steps, byAdmin: admin)

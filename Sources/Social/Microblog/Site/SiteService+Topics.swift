@@ -145,7 +145,7 @@ extension SiteService {
             }
         var steps: [Transaction.Step] = []
         for spelling in Spelling.all(ofTopic: topic) {
-            let fields = [kind, spelling, name?.text].compactMap { $0.map { Value.string($0) } }
+            let fields = TopicRight.fields(kind, topic: spelling, user: name)
             steps.append(.takeIfAny(space: BlogSpaces.topics, .init(exactly: fields)))
             if isSet { steps.append(.write(fields, to: BlogSpaces.topics)) }
         }

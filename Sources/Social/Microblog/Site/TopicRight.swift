@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The tags of the tuples in `BlogSpaces.topics`. Two limit a topic, and two give a user a right there.
@@ -21,6 +22,14 @@ enum TopicRight {
                 onAccountDeletion: .remove(whereNamedIn: ["user"]), afterRestore: .ifInLatestState)
         }
 
+    // The tag is a column here, so that one format serves two kinds.
+    private enum LimitColumn: Int, CaseIterable { case tag, topic }
+    private enum GrantColumn: Int, CaseIterable { case tag, topic, user }
+    private static let limit = RecordFormat<LimitColumn>(nil)
+    private static let grant = RecordFormat<GrantColumn>(nil)
+    /// The same in both formats.
+    static let topicPosition = limit.position(of: .topic)
+
     /// One of these tuples.
     struct Row: Equatable, Sendable {
         let tag: String
@@ -30,20 +39,41 @@ enum TopicRight {
 
         init?(_ fields: [String]) {
             guard (2...3).contains(fields.count) else { return nil }
-            tag = fields[0]
-            topic = fields[1]
-            user = fields.count == 3 ? fields[2] : nil
+            tag = fields[grant.position(of: .tag)]
+            topic = fields[topicPosition]
+            user = fields.count == 3 ? fields[grant.position(of: .user)] : nil
+        }
+    }
+
+    /// - Parameter user: nil for a tuple that limits the topic.
+    static func fields(_ tag: String, topic: String, user: AccountName?) -> [Value] {
+        guard let user else {
+            return limit.fields {
+                switch $0 {
+                case .tag: .string(tag)
+                case .topic: .string(topic)
+                }
+            }
+        }
+        return grant.fields {
+            switch $0 {
+            case .tag: .string(tag)
+            case .topic: .string(topic)
+            case .user: .name(user)
+            }
         }
     }
 
     /// Finds the tuples that limit topics. Nil matches anything.
-    static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template { .strings(tag, topic) }
+    static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template {
+        limit.template([.tag: tag.map { .string($0) }, .topic: topic.map { .string($0) }])
+    }
 
     /// Finds the tuples that give users a right.
     static func grants(_ tag: String, in topic: String, to user: AccountName? = nil) -> Template {
-        .strings(tag, topic, user?.text)
+        grant.template([.tag: .string(tag), .topic: .string(topic), .user: user.map { .name($0) }])
     }
 
-    static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[1].text }
-    static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[2].name }
+    static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[topicPosition].text }
+    static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[grant.position(of: .user)].name }
 }

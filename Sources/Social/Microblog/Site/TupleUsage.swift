@@ -1,3 +1,4 @@
+import RecordCoding
 import TupleSpace
 
 /// The memory and disk that users' tuples take. It is the same on every server.

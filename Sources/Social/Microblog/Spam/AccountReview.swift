@@ -1,14 +1,15 @@
 import Federation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The state of a new remote account: `("held", key)` or `("released", key)` in `FederationSpaces.rules`.
 ///
 /// The activities of a held account are stored as usual, and `SuspensionTable` hides them. So a release loses nothing.
-enum AccountReview: String, Sendable {
+enum AccountReview: String, CaseIterable, Sendable {
     case held, released
 
-    enum Column: CaseIterable { case actor }
+    enum Column: Int, CaseIterable { case actor }
     var layout: RecordLayout<Column> {
         RecordLayout(
             rawValue, in: FederationSpaces.rules, limits: .servers(.small, .onePer("remote actor")),
@@ -16,13 +17,22 @@ enum AccountReview: String, Sendable {
             afterRestore: self == .held ? .addedFromLatestState : .ifInLatestState)
     }
 
-    func fields(of name: AccountName) -> [Value] { layout.fields(.name(name)) }
+    private static let formats = allCases.map { ($0, $0.layout.format) }
+
+    func fields(of name: AccountName) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .actor: .name(name)
+            }
+        }
+    }
 
     /// Nil for a tuple of another kind.
     static func read(_ fields: [Value]) -> (review: AccountReview, name: AccountName)? {
-        guard fields.count == 2, let review = fields[0].text.flatMap(AccountReview.init), let name = fields[1].name
-        else { return nil }
-        return (review, name)
+        for (review, format) in formats {
+            if let name = format.row(fields)?[.actor].name { return (review, name) }
+        }
+        return nil
     }
 
     /// The steps fail unless the account is held.

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The record of a refused post or edit: `("refused post", author, rule, value, excerpt)` in `BlogSpaces.settings`.
@@ -20,11 +21,11 @@ package struct RefusedPost: Sendable {
         /// The message for a local author.
         var refusal: Phrase { Phrase("\(phrase) Change the post, or ask an admin.") }
 
-        fileprivate var fields: [Value] {
+        fileprivate var stored: (name: String, detail: Value) {
             switch self {
-            case .word(let word): [.string("word"), .string(word)]
-            case .link(let link): [.string("link"), .string(link)]
-            case .mentions(let limit): [.string("mentions"), .int(Int64(limit))]
+            case .word(let word): ("word", .string(word))
+            case .link(let link): ("link", .string(link))
+            case .mentions(let limit): ("mentions", .int(Int64(limit)))
             }
         }
     }
@@ -35,7 +36,7 @@ package struct RefusedPost: Sendable {
     /// The beginning of the text; empty for a private post.
     package var excerpt: String
 
-    enum Column: CaseIterable { case author, reason, detail, excerpt }
+    enum Column: Int, CaseIterable { case author, reason, detail, excerpt }
     static let layout = RecordLayout<Column>(
         "refused post", in: BlogSpaces.settings,
         limits: .servers(.large, .atMost(BlogLimits.refusedPosts, per: "site")),
@@ -47,15 +48,14 @@ package struct RefusedPost: Sendable {
     }
 
     init?(_ stored: StoredTuple) {
-        let fields = stored.tuple.fields
-        guard fields.count == 5, let author = fields[1].name, let excerpt = fields[4].text else { return nil }
+        guard let row = Self.layout.row(stored.tuple.fields), let author = row[.author].name, let excerpt = row[.excerpt].text else { return nil }
         id = stored.id
         self.author = author
         self.excerpt = excerpt
-        switch fields[2].text {
-        case "word": reason = .word(fields[3].text ?? "")
-        case "link": reason = .link(fields[3].text ?? "")
-        default: reason = .mentions(fields[3].int ?? 0)
+        switch row[.reason].text {
+        case "word": reason = .word(row[.detail].text ?? "")
+        case "link": reason = .link(row[.detail].text ?? "")
+        default: reason = .mentions(row[.detail].int ?? 0)
         }
     }
 }
@@ -84,8 +84,14 @@ extension BlogDatabase {
 
     func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
         let isOpen = !post.visibility.isClosed && !index.read { $0.isPrivate(topic: TopicTable.key(post.topic)) }
-        let fields: [Value] =
-            [RefusedPost.layout.tag, .name(post.user)] + reason.fields + [.string(isOpen ? post.spamExcerpt : "")]
+        let fields = RefusedPost.layout.fields {
+            switch $0 {
+            case .author: .name(post.user)
+            case .reason: .string(reason.stored.name)
+            case .detail: reason.stored.detail
+            case .excerpt: .string(isOpen ? post.spamExcerpt : "")
+            }
+        }
         let (space, all) = (BlogSpaces.settings, RefusedPost.template())
         await log.attempt(to: "record a refused post") {
             guard try await readAll(Template(exactly: fields), from: space).isEmpty else { return }

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The admins' rules against spam: `("spam rules", map)` in `BlogSpaces.settings`.
@@ -33,7 +34,7 @@ package struct SpamRules: Equatable, Sendable {
     var refusesPosts: Bool { !words.isEmpty || !links.isEmpty || mentions > 0 }
 
     init?(_ fields: [Value]) {
-        guard Self.layout.matches(fields), let map = fields[1].entries else { return nil }
+        guard let row = Self.layout.row(fields), let map = row[.map].entries else { return nil }
         func lines(_ key: String) -> [String] { (map[key]?.text ?? "").split(separator: "\n").map(String.init) }
         (words, links, mentions) = (lines("words"), lines("links"), map["mentions"]?.int ?? 0)
         hold = map["hold"]?.text.flatMap(Hold.init) ?? .off
@@ -46,7 +47,7 @@ package struct SpamRules: Equatable, Sendable {
             "mentions": .int(Int64(mentions)), "hold": .string(hold.rawValue), "since": .id(holdsSince),
             "version": .int(Int64(version)),
         ])
-        return [Self.layout.tag, map]
+        return Self.layout.fields(map: map)
     }
 
     /// Removes a word or link in any spelling.

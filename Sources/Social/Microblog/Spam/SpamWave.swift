@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The accounts and posts that a moderator has found.

@@ -46,7 +46,7 @@ struct ConversationMark: Equatable, Sendable {
     }
 
     func record(by name: AccountName) -> PersonalRecord {
-        PersonalRecord(.conversation, by: name, [.id(conversation), .id(readUpTo), .id(removedUpTo)])
+        PersonalRecord.conversation(by: name, number: .id(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
     }
 }
 

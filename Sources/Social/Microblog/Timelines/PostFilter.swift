@@ -138,7 +138,7 @@ extension PostFilter {
             "end": end.map { .id($0) }, "words": words.isEmpty ? nil : .list(words),
             "posts": posts.isEmpty ? nil : .list(posts), "mark": .id(mark),
         ])
-        return PersonalRecord(.filter, by: name, [.string(title), map])
+        return PersonalRecord.filter(by: name, title: .string(title), map: map)
     }
 }
 

@@ -141,6 +141,6 @@ extension TimelineService {
         var mark = index.read { $0.conversationMark(id, of: name) }
         body(&mark)
         let record = mark.record(by: name)
-        return [.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 2))), record.written]
+        return [.takeIfAny(space: record.kind.space, .init(record.template(ignoring: .lastRead, .lastRemoved))), record.written]
     }
 }

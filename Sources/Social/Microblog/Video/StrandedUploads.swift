@@ -31,7 +31,7 @@ struct StrandedUploads {
         for id in pending {
             // The linearizable read brings this server up to date, and fails without a leader.
             _ = try await pictures.stored(TupleID(id), .linearizable)
-            if try await Claim(.conversion, .id(id), of: pictures.database).state() != .free { return false }
+            if try await Claim(.conversion(video: id), of: pictures.database).state() != .free { return false }
         }
         return true
     }

@@ -56,7 +56,7 @@ struct VideoConverter: BlogService {
 
     /// - Returns: false if another server has the upload.
     private func convertIfFree(_ id: TupleID) async throws -> Bool {
-        let claim = Claim(.conversion, .id(id.rawValue), of: database)
+        let claim = Claim(.conversion(video: id.rawValue), of: database)
         guard try await claim.state() == .free, try await claim.take(for: lease) else { return false }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await convert(id) }

@@ -61,7 +61,7 @@ struct RecordTests {
     func serversSizes() async throws {
         try await TestMicroblog.use { test in
             func write(bytes: Int) async throws {
-                let fields = FirstStep.layout.fields(.string(String(repeating: "x", count: bytes)))
+                let fields = FirstStep.layout.fields(choice: .string(String(repeating: "x", count: bytes)))
                 try await test.microblog.database.commit(BlogTransaction([.write(fields, to: BlogSpaces.settings)]))
             }
             try await write(bytes: 2_000)

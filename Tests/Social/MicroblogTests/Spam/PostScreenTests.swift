@@ -190,7 +190,7 @@ struct PostScreenTests {
         let site = ScreenedSite(test: TestMicroblog(), screen: PostScreen(), bob: .anonymous)
         var rules = SpamRules()
         rules.words = ["coins"]
-        for fields in [rules.fields, SetupMark.layout.fields(.string("bob"))] {
+        for fields in [rules.fields, SetupMark.fields(founder: .string("bob"))] {
             _ = try await site.test.store.write(Tuple(fields), to: BlogSpaces.settings, key: nil)
         }
         #expect(try await site.refusal(post(String(repeating: "coins ", count: 200))) == nil)

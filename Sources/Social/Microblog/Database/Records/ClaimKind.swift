@@ -15,7 +15,7 @@ enum ClaimKind: String, CaseIterable, Sendable {
     var space: String { [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings }
 
     /// The fields that tell one piece of such work from another.
-    private var columns: [String] {
+    fileprivate var columns: [String] {
         switch self {
         case .autoDeletion, .backup, .portraits, .sender, .blocklistRefresh, .conversion: []
         case .mailing: ["mail"]
@@ -33,10 +33,36 @@ enum ClaimKind: String, CaseIterable, Sendable {
             in: space, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
             afterRestore: self == .backup ? .custom("removed") : .fromBackup)
     }
+}
 
-    /// The first fields of the claim's tuple.
-    func key(_ values: [Value]) -> [Value] {
-        guard self == .conversion, let id = values.first?.id else { return [.string(rawValue)] + values }
-        return [.string("\(rawValue)\(id)")]
+/// One piece of work that a server can claim.
+struct ClaimKey: Sendable {
+    let kind: ClaimKind
+    /// The fields of the claim's tuple before its state.
+    let fields: [Value]
+
+    static let autoDeletion = Self(.autoDeletion)
+    static let backup = Self(.backup)
+    static let blocklistRefresh = Self(.blocklistRefresh)
+    static let portraits = Self(.portraits)
+    static let sender = Self(.sender)
+
+    static func certificate(host: Value) -> Self { Self(.certificate, ["host": host]) }
+    static func linkPreview(digest: Value) -> Self { Self(.linkPreview, ["digest": digest]) }
+    static func mailing(mail: Value) -> Self { Self(.mailing, ["mail": mail]) }
+
+    static func push(subscription: Value, notification: Value) -> Self {
+        Self(.push, ["subscription": subscription, "notification": notification])
+    }
+
+    static func conversion(video: UInt64) -> Self {
+        Self(kind: .conversion, fields: [.string("\(ClaimKind.conversion.rawValue)\(video)")])
+    }
+}
+
+extension ClaimKey {
+    private init(_ kind: ClaimKind, _ values: KeyValuePairs<String, Value> = [:]) {
+        assert(values.map(\.key) == kind.columns, "\(kind.shape) has other columns")
+        self.init(kind: kind, fields: [.string(kind.rawValue)] + values.map(\.value))
     }
 }

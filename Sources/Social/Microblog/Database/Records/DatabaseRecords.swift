@@ -1,9 +1,20 @@
+import RecordCoding
+import TupleSpace
+
 /// The secret for signatures that all servers share: see `BlogDatabase.clusterSecret`.
 enum ClusterSecret {
-    enum Column: CaseIterable { case bytes }
+    enum Column: Int, CaseIterable { case bytes }
     static let layout = RecordLayout<Column>(
         "secret", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
+
+    static func fields(bytes: Value) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .bytes: bytes
+            }
+        }
+    }
 }
 
 /// Tuples in `BlogSpaces.limited` count only if they are newer than this one.

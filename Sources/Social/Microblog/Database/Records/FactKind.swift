@@ -1,4 +1,4 @@
-/// The layouts of the cases of `Fact`. Its own coding spells the tags out, because it is tuned for restarts.
+/// The layouts of the cases of `Fact`. `IndexLoader` reads the commonest ones from their bytes, for fast restarts.
 enum FactKind: String, OwnedKind {
     case boost, favourite, follow, reply, details, edit, quote
     case quotePolicy = "quote-policy"

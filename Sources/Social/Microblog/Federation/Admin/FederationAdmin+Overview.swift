@@ -1,3 +1,4 @@
+import RecordCoding
 import Synchronization
 import Federation
 import Localization

@@ -1,6 +1,7 @@
 import Federation
 import InputFiles
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A list of rules that somebody wants to apply, and what it would change.
@@ -33,11 +34,11 @@ package struct RuleImport: Sendable {
 
     // MARK: - Tuples
 
-    enum PartColumn: CaseIterable { case id, number, count, rules }
+    enum PartColumn: Int, CaseIterable { case id, number, count, rules }
     static let partLayout = RecordLayout<PartColumn>(
         "import", in: FederationSpaces.rules, limits: .servers(.full, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    enum ConfirmedColumn: CaseIterable { case id }
+    enum ConfirmedColumn: Int, CaseIterable { case id }
     static let confirmedLayout = RecordLayout<ConfirmedColumn>(
         "import", in: FederationSpaces.rules, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
@@ -46,7 +47,13 @@ package struct RuleImport: Sendable {
         partLayout.template([.id: .string(id)])
     }
 
-    static func confirmed(_ id: String) -> [Value] { confirmedLayout.fields(.string(id)) }
+    static func confirmed(_ id: String) -> [Value] {
+        confirmedLayout.fields {
+            switch $0 {
+            case .id: .string(id)
+            }
+        }
+    }
 
     static func template(ofConfirmed id: String) -> Template { Template(exactly: confirmed(id)) }
 
@@ -74,7 +81,14 @@ package struct RuleImport: Sendable {
         }
         if !part.isEmpty { parts.append(part) }
         return parts.enumerated().map { number, part in
-            partLayout.fields(.string(id), .id(UInt64(number)), .id(UInt64(parts.count)), .list(part))
+            partLayout.fields {
+                switch $0 {
+                case .id: .string(id)
+                case .number: .id(UInt64(number))
+                case .count: .id(UInt64(parts.count))
+                case .rules: .list(part)
+                }
+            }
         }
     }
 
@@ -83,7 +97,7 @@ package struct RuleImport: Sendable {
     private static let bytesPerPart = 300_000
 
     static func rules(inPart fields: [Value]) -> [HostRule] {
-        guard case .list(let list)? = fields.last else { return [] }
+        guard case .list(let list)? = partLayout.row(fields)?[.rules] else { return [] }
         return list.compactMap { if case .list(let fields) = $0 { HostRule(fields) } else { nil } }
     }
 }
@@ -210,7 +224,7 @@ extension FederationAdmin {
         while let part = try await server.read(
             template, from: FederationSpaces.rules, timeout: .none, consistency: .linearizable
         ).tuple {
-            let exact = Template(part.tuple.fields.prefix(4).map { .literal($0) } + [.any])
+            guard let exact = RuleImport.partLayout.row(part)?.template(ignoring: .rules) else { return }
             let steps = RuleImport.rules(inPart: part.tuple.fields).flatMap { rule -> [Transaction.Step] in
                 [
                     .takeIfAny(space: FederationSpaces.rules, .init(HostRule.template(for: rule.host))),

@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A shared blocklist that the servers download every day.
@@ -9,10 +10,19 @@ package struct BlocklistSubscription: Equatable, Sendable {
         package var id: String
         package var count: Int
 
-        enum Column: CaseIterable { case id, rules }
+        enum Column: Int, CaseIterable { case id, rules }
         static let layout = RecordLayout<Column>(
             "blocklist part", in: FederationSpaces.hosts, limits: .servers(.full, .onePer("part of a blocklist")),
             onAccountDeletion: .unaffected, afterRestore: .fromBackup)
+
+        static func fields(id: Value, rules: Value) -> [Value] {
+            layout.fields {
+                switch $0 {
+                case .id: id
+                case .rules: rules
+                }
+            }
+        }
 
         var template: Template { Self.layout.template([.id: .string(id)]) }
     }
@@ -91,7 +101,7 @@ struct BlocklistSubscriptions: Sendable {
     /// The tuple as it was read; nil if there was none.
     let stored: [Value]?
 
-    enum Column: CaseIterable { case list, isSettled }
+    enum Column: Int, CaseIterable { case list, isSettled }
     static let layout = RecordLayout<Column>(
         "blocklists", in: FederationSpaces.hosts, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
@@ -109,7 +119,12 @@ struct BlocklistSubscriptions: Sendable {
         let space = FederationSpaces.hosts
         return [
             stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Self.template)),
-            .write(Self.layout.fields(.list(all.map(\.value)), .bool(isSettled)), to: space),
+            .write(Self.layout.fields {
+                switch $0 {
+                case .list: .list(all.map(\.value))
+                case .isSettled: .bool(isSettled)
+                }
+            }, to: space),
         ]
     }
 

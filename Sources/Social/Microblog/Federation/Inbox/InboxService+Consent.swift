@@ -90,10 +90,7 @@ extension InboxService {
     /// The steps that link a new post to the post that it quotes. A refused quote of a public local post is linked, too, so that readers learn why it is empty.
     func steps(toLinkQuoteIn note: Note, _ post: Transaction.Field, by name: AccountName) -> [Transaction.Step] {
         func link(_ quoted: KnownPost) -> Transaction.Step {
-            let fields: [Transaction.Field] = [
-                .value(.string("quote")), .value(.name(name)), post, .value(.id(quoted.id)),
-            ]
-            return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
+            FactKind.quote.step(by: name, [.post: post, .quoted: .value(.id(quoted.id))])
         }
         if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
         // Older servers do not know the refusal, and would show the quoted post.

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Keeps other instances from filling the memory or the disk. Our servers write for them, so the tuplespace's quotas for users do

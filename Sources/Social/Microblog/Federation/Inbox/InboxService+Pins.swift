@@ -13,7 +13,7 @@ extension InboxService {
         return Self.steps(toPin: post.id, isSet, by: name) + [
             .takeIfAny(space: FederationSpaces.marks, .init(FederationMark.template(mark))),
             .write(
-                [.bytes(mark)], to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.cacheMilliseconds)),
+                FederationMark.fields(digest: .bytes(mark)), to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.cacheMilliseconds)),
         ]
     }
 
@@ -44,7 +44,7 @@ extension InboxService {
     private static func recentChange(ofPin post: UInt64) -> [UInt8] { SHA256.hash("pin \(post)") }
 
     private static func steps(toPin post: UInt64, _ isSet: Bool, by name: AccountName) -> [Transaction.Step] {
-        let pin = PersonalRecord(.pin, by: name, [.id(post)])
+        let pin = PersonalRecord.pin(by: name, post: .id(post))
         return [.takeIfAny(space: pin.kind.space, .init(pin.template))] + (isSet ? [pin.written] : [])
     }
 }

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import Sodium
 import TupleSpace
 
@@ -188,7 +189,7 @@ extension InboxService {
             case .stored: found = federation.post(uri: uri)
             case .gone: break
             case .unknown:
-                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(FederationMark.digest(ofPost: uri))])))
+                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: FederationMark.fields(digest: .bytes(FederationMark.digest(ofPost: uri))))))
             }
         }
         // A reply would reveal the topic of a post that the reply's author may not read.
@@ -221,8 +222,13 @@ extension InboxService {
     /// Announces a new reply to the server that will store its parent.
     private func announce(answer: Transaction.Field, to uri: String, _ transaction: inout BlogTransaction) {
         transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(Self.announcement(of: uri))))
-        let fields = [.value(.bytes(Self.digest(ofAwaited: uri))), answer]
-        transaction.add(.write(space: FederationSpaces.marks, .init(fields), lease: Self.announcementLease))
+        let tuple = AwaitedParent.layout.expression {
+            switch $0 {
+            case .digest: .value(.bytes(Self.digest(ofAwaited: uri)))
+            case .reply: answer
+            }
+        }
+        transaction.add(.write(space: FederationSpaces.marks, tuple, lease: Self.announcementLease))
     }
 
     /// An id for a post that is older than its tuple: above that of the parent post, and below those of the replies.
@@ -242,10 +248,7 @@ extension InboxService {
     private static func link(
         _ answer: Transaction.Field, by author: AccountName, to post: Transaction.Field, of other: AccountName
     ) -> Transaction.Step {
-        let fields: [Transaction.Field] = [
-            .value(.string("reply")), .value(.name(author)), answer, post, .value(.name(other)),
-        ]
-        return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
+        FactKind.reply.step(by: author, [.post: answer, .parent: post, .parentAuthor: .value(.name(other))])
     }
 }
 

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import Sodium
 import TupleSpace
 
@@ -6,20 +7,20 @@ import TupleSpace
 ///
 /// An `Undo` may name only an id. A follow has its id in `RemoteFollow`. The others have an `UndoRecord`.
 extension InboxService {
-    static let undoRecords = Template([.type(.bytes), .literal(UndoRecord.layout.tag), .any])
+    static let undoRecords = UndoRecord.layout.template(matching: [.digest: .type(.bytes)])
 
-    private static func undoKey(of id: String, by person: RemotePerson) -> [Value] {
-        [.bytes(SHA256.hash("activity \(person.id) \(id)")), UndoRecord.layout.tag]
+    private static func undoKey(of id: String, by person: RemotePerson) -> Value {
+        .bytes(SHA256.hash("activity \(person.id) \(id)"))
     }
 
     private static func undoRecord(of id: String, by person: RemotePerson) -> Template {
-        Template(undoKey(of: id, by: person).map { .literal($0) } + [.any])
+        UndoRecord.layout.template([.digest: undoKey(of: id, by: person)])
     }
 
     /// The steps that let an `Undo` find a fact by the id of its activity.
     static func steps(toRecord fact: Fact, of activity: VerifiedActivity) -> [Transaction.Step] {
         guard !activity.id.isEmpty else { return [] }
-        let fields = undoKey(of: activity.id, by: activity.person) + [.list(fact.fields)]
+        let fields = UndoRecord.fields(digest: undoKey(of: activity.id, by: activity.person), fields: .list(fact.fields))
         return [.write(fields, to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.undoMilliseconds))]
     }
 
@@ -51,7 +52,7 @@ extension InboxService {
         switch fact {
         case .follow(let name, let followed):
             more.append(RemoteFollow.removal(of: followed, by: name))
-            records = [.approvedFollower, .heldFollower].map { PersonalRecord($0, by: followed, [.name(name)]) }
+            records = [.approvedFollower(by: followed, user: .name(name)), .heldFollower(by: followed, user: .name(name))]
             let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
             more.append(.write(end, to: FederationSpaces.marks, lease: .milliseconds(Self.lateMilliseconds)))
         case .boost(let name, let post, _): records = [.closedBoost(of: post, by: name)]

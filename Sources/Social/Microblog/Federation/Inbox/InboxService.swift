@@ -209,7 +209,7 @@ package struct InboxService: BlogService {
             try await database.catchUp(.local)
             return index.read { $0.hasAsked(follower, toFollow: followed) }
         }
-        let record = PersonalRecord(.heldFollower, by: followed, [.name(follower)])
+        let record = PersonalRecord.heldFollower(by: followed, user: .name(follower))
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))
         guard index.read({ $0.isLimited(follower) && $0.followers[follower]?[followed] == nil }) else {
             return false
@@ -226,14 +226,14 @@ package struct InboxService: BlogService {
         func find(_ record: PersonalRecord) async throws(Failure) -> TupleID? {
             try await server.read(record.template, from: BlogSpaces.own, timeout: .none, consistency: .local).tuple?.id
         }
-        let approval = PersonalRecord(.approvesFollowers, by: followed, [.bool(true)])
+        let approval = PersonalRecord.approvesFollowers(by: followed)
         guard let start = try await find(approval) else {
             transaction.add(.absent(space: BlogSpaces.own, .init(approval.template)))
             return false
         }
         if let follow {
             if follow < start { return false }
-            let answer = try await find(PersonalRecord(.approvedFollower, by: followed, [.name(follower)]))
+            let answer = try await find(PersonalRecord.approvedFollower(by: followed, user: .name(follower)))
             if let answer, follow < answer { return false }
         }
         transaction.add(.read(space: BlogSpaces.own, .init(approval.template)))

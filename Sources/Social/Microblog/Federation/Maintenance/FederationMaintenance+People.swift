@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Forgets remote actors whom nothing names any more. A record must outlast every tuple with its key, or another actor

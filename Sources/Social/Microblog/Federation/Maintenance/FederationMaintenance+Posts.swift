@@ -1,3 +1,4 @@
+import RecordCoding
 import Synchronization
 import Federation
 import TupleSpace
@@ -44,7 +45,7 @@ extension FederationMaintenance {
         guard plan.keepsMore else { return }
         try await database.commit(
             BlogTransaction([
-                .takeIfAny(space: space, .init(record)), .write(LastSweep.layout.fields(.id(now)), to: space),
+                .takeIfAny(space: space, .init(record)), .write(LastSweep.layout.fields(time: .id(now)), to: space),
             ]))
     }
 

@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// The maintenance that the servers do while federation is on, and for a week after it was turned off. Each transaction
@@ -54,7 +55,7 @@ struct FederationMaintenance: BlogService {
                 BlogTransaction(
                     [
                         .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
-                        .write(FederationKey.layout.fields(.bytes(sealed)), to: BlogSpaces.settings),
+                        .write(FederationKey.fields(sealed: .bytes(sealed)), to: BlogSpaces.settings),
                     ]))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server was first.

@@ -187,9 +187,9 @@ extension BlogIndex.State {
     /// Nobody learns of a deletion that was undone within a minute. After that, the tuple is gone, and the deletion was sent.
     private static func endOfDeletion(of id: TupleID, by author: AccountName) -> Transaction.Step {
         // The other fields say who must learn of it.
-        let fields = OutboxEntry(.deleting, by: author.text, isByServer: true, object: id.rawValue).fields.prefix(3)
+        let entry = OutboxEntry(.deleting, by: author.text, isByServer: true, object: id.rawValue)
         return .takeIfAny(
-            space: FederationSpaces.out, .init(Template(fields.map { .literal($0) } + [.any, .any])))
+            space: FederationSpaces.out, .init(entry.sameAction))
     }
 }
 

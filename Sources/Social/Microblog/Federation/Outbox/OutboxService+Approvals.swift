@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleJSON
 import TupleSpace
 

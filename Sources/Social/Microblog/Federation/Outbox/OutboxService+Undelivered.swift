@@ -1,4 +1,5 @@
 import Federation
+import RecordCoding
 import TupleSpace
 
 /// Tells authors that a post which is not public has not reached somebody whom it names.

@@ -1,5 +1,6 @@
 import Foundation
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// The parts of decisions that sessions, accounts and posts need.

@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// A moderator's action against an account, with its appeal: `("decision", name, map)` in `BlogSpaces.reports`.
@@ -74,7 +75,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
 
     // MARK: - The tuple
 
-    enum Column: CaseIterable { case user, map }
+    enum Column: Int, CaseIterable { case user, map }
     static let layout = RecordLayout<Column>(
         "decision", in: BlogSpaces.reports, limits: .servers(.full, .onePer("decision")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
@@ -84,7 +85,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
 
     init?(_ tuple: StoredTuple) {
         let fields = tuple.tuple.fields
-        guard Self.layout.matches(fields), let name = fields[1].name, let entries = fields[2].entries,
+        guard let row = Self.layout.row(fields), let name = row[.user].name, let entries = row[.map].entries,
             let kind = entries["kind"]?.text.flatMap(Kind.init)
         else { return nil }
         self.init(kind, about: name, by: entries["by"]?.name ?? "")
@@ -111,7 +112,12 @@ package struct Decision: Equatable, Sendable, Identifiable {
             "appeal": appeal?.value, "nonce": number(nonce),
             "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0.rawValue) }),
         ])
-        return [Self.layout.tag, .name(name), map]
+        return Self.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .map: map
+            }
+        }
     }
 
     var written: Transaction.Step { .write(fields, to: BlogSpaces.reports) }
