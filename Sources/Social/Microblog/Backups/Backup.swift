@@ -54,7 +54,7 @@ package struct Backup: Equatable, Sendable {
     }
 
     var fields: [Value] { Self.layout.fields(map: map) }
-    fileprivate var lostFields: [Value] { Self.lostLayout.fields(map: map) }
+    var lostFields: [Value] { Self.lostLayout.fields(map: map) }
 
     private var map: Value {
         let member = keeper?.member
@@ -68,8 +68,8 @@ package struct Backup: Equatable, Sendable {
         ])
     }
 
-    fileprivate static let template = layout.template(last: .map)
-    fileprivate static let lostTemplate = lostLayout.template(last: .map)
+    static let template = layout.template(last: .map)
+    static let lostTemplate = lostLayout.template(last: .map)
 }
 
 /// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
@@ -80,7 +80,7 @@ package struct BackupProblem: Equatable, Sendable {
 
     package var text: String
 
-    fileprivate static let template = layout.template(last: .map)
+    static let template = layout.template(last: .map)
 }
 
 extension SiteService {

@@ -19,7 +19,7 @@ package struct AuditRecord: Sendable, Identifiable {
         layout.template([.what: what.map { .string($0) }, .who: who.map { .name($0) }, .about: about.map { .name($0) }])
     }
 
-    fileprivate init?(_ stored: StoredTuple) {
+    init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored), let what = row[.what].text, let who = row[.who].text,
             let about = row[.about].text, let detail = row[.detail].text
         else { return nil }
@@ -30,10 +30,10 @@ package struct AuditRecord: Sendable, Identifiable {
         self.detail = detail
     }
 
-    fileprivate var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
+    var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
 
     /// Other entries are about a topic, an instance or a kind of sign-in, and a user may have the same name.
-    fileprivate var isAboutSomebody: Bool {
+    var isAboutSomebody: Bool {
         let others = ["sign-in", "sign-up rule", "invite", "take invitation back", "describe the site", "topic"]
         return !others.contains(what) && !what.hasPrefix("cluster-") && !what.hasPrefix("backup")
     }

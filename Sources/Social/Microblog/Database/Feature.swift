@@ -33,7 +33,7 @@ package enum Feature: Sendable {
         }
     }
 
-    fileprivate var refusal: BlogError {
+    var refusal: BlogError {
         switch self {
         case .limitedPosts:
             BlogError(

@@ -250,7 +250,7 @@ extension BlogIndex.State {
     }
 
     /// Adds the steps by which a local user follows a new account instead of the old one.
-    fileprivate func addSteps(
+    func addSteps(
         toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction
     ) {
         let former = Fact.follow(by: follower, old)

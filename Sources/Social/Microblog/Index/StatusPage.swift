@@ -39,7 +39,9 @@ package struct StatusPage: Equatable, Sendable {
 
     /// The number of ids that the index checks in one go. Its lock is held meanwhile, so all other requests wait.
     static let lookedAt = 2_000
+}
 
+extension StatusPage {
     /// The ids on this page of several lists together.
     ///
     /// The ids are checked in the order of the page, as far as it needs. So the cost depends on the number of lists, and not on their length.

@@ -26,7 +26,7 @@ extension CitedRule {
         }
     }
 
-    fileprivate static func unknown(_ text: String) -> BlogError {
+    static func unknown(_ text: String) -> BlogError {
         BlogError(.invalid, "This site has no rule \(text.prefix(20)). Choose one of its current rules.")
     }
 }

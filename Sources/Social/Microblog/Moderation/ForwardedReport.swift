@@ -117,7 +117,7 @@ extension InboxService {
 
 extension FederationIndex {
     /// Whether reports from an instance are ignored.
-    fileprivate func refusesReports(from sender: RemotePerson) -> Bool {
+    func refusesReports(from sender: RemotePerson) -> Bool {
         [sender.host, String(HostRules.domain(of: sender.name.lowercased()))].contains {
             rules.rule(for: $0)?.refusesReports ?? false
         }

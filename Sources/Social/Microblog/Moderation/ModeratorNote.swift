@@ -7,7 +7,7 @@ package struct ModeratorNote: Sendable, Identifiable {
     package var id: TupleID
     package var author: AccountName
     package var text: String
-    fileprivate var fields: [Value]
+    var fields: [Value]
 
     enum Column: Int, CaseIterable { case user, map }
     static let layout = RecordLayout<Column>(
@@ -16,7 +16,7 @@ package struct ModeratorNote: Sendable, Identifiable {
 
     static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
 
-    fileprivate init?(_ stored: StoredTuple) {
+    init?(_ stored: StoredTuple) {
         guard let entries = Self.layout.row(stored)?[.map].entries, let author = entries["by"]?.name,
             let text = entries["text"]?.text
         else { return nil }

@@ -94,7 +94,7 @@ package struct NotificationNumbers: Sendable {
 
 /// Numbers that differ from the second of their notifications: `(batch, list of ids, each followed by the number)`. Each batch has a number of its
 /// own, so that two servers cannot give the same number at the same time.
-private struct NumberBatch {
+struct NumberBatch {
     var number: UInt64
     var entries: [NotificationNumbers.Entry]
 

@@ -32,14 +32,14 @@ package struct PushProblem: Hashable, Sendable {
         self.cause = cause
     }
 
-    fileprivate init?(_ fields: [Value]) {
+    init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let server = row[.server].text, let host = row[.host].text,
             let cause = row[.cause].text.flatMap(Cause.init)
         else { return nil }
         self.init(of: server, with: host, cause)
     }
 
-    fileprivate var fields: [Value] {
+    var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .server: .string(server)
@@ -48,8 +48,8 @@ package struct PushProblem: Hashable, Sendable {
             }
         }
     }
-    fileprivate var template: Template { Template(exactly: fields) }
-    fileprivate static let template = layout.template()
+    var template: Template { Template(exactly: fields) }
+    static let template = layout.template()
 }
 
 extension NotificationService {

@@ -77,7 +77,7 @@ package struct PushSubscription: Equatable, Sendable {
 extension PushSubscription {
     /// The subscriptions that devices left when they signed in earlier. They have no effect, but would count again once the latest one has ended.
     /// - Parameter isEnding: whether a subscription ends now.
-    fileprivate static func former(
+    static func former(
         among all: [(id: TupleID, subscription: PushSubscription)], _ isEnding: (TupleID, PushSubscription) -> Bool
     ) -> [TupleID] {
         let ending = all.filter { isEnding($0.id, $0.subscription) }

@@ -25,7 +25,7 @@ package struct PictureUsage: Equatable, Sendable {
 }
 
 extension AccountName {
-    fileprivate var isPerson: Bool {
+    var isPerson: Bool {
         ![PreviewCard.owner, PictureRecord.emojiOwner, SitePicture.owner].contains(self)
     }
 }

@@ -37,7 +37,7 @@ extension PostService {
 }
 
 extension Mark {
-    fileprivate func fact(by name: AccountName, on post: TupleID, of author: AccountName) -> Fact {
+    func fact(by name: AccountName, on post: TupleID, of author: AccountName) -> Fact {
         switch self {
         case .favourite: .favourite(by: name, post: post.rawValue, author: author)
         case .boost: .boost(by: name, post: post.rawValue, author: author)

@@ -11,7 +11,7 @@ package enum PreviewChoice: String, Sendable {
     static let layout = RecordLayout<ChoiceColumn>(
         "link previews", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    fileprivate static let template = layout.template(last: .string)
+    static let template = layout.template(last: .string)
 
     init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let choice = row[.choice].text.flatMap(Self.init) else {
@@ -37,7 +37,7 @@ extension BlogIndex.State {
 
 extension PreviewChoice {
     /// - Parameter addresses: the site's public addresses.
-    fileprivate static func makesPreviews(_ choice: PreviewChoice?, at addresses: some Sequence<String>) -> Bool {
+    static func makesPreviews(_ choice: PreviewChoice?, at addresses: some Sequence<String>) -> Bool {
         choice == .on || choice == .usual && addresses.contains { $0.hasPrefix("https://") }
     }
 }

@@ -92,7 +92,7 @@ final class PasswordHasher: Sendable {
 
 extension PasswordHash {
     /// A hash that no password has.
-    fileprivate init(cost: Cost) {
+    init(cost: Cost) {
         self.cost = cost
         salt = []
         hash = [UInt8](repeating: 0, count: 32)

@@ -21,7 +21,7 @@ package struct RefusedPost: Sendable {
         /// The message for a local author.
         var refusal: Phrase { Phrase("\(phrase) Change the post, or ask an admin.") }
 
-        fileprivate var stored: (name: String, detail: Value) {
+        var stored: (name: String, detail: Value) {
             switch self {
             case .word(let word): ("word", .string(word))
             case .link(let link): ("link", .string(link))

@@ -151,7 +151,7 @@ package struct PostContent: Equatable, Sendable {
     /// The text that an app posts again. It names the post's private topic, so that the new post stays there.
     package var sourceForApps: String {
         guard isInPrivateTopic, parent == nil,
-            !details.hashtags(in: ownText).contains(where: { TopicTable.key($0) == TopicTable.key(topic) })
+            !details.hashtags(in: ownText).contains(where: { Spelling.key($0) == Spelling.key(topic) })
         else { return ownText }
         return "\(ownText)\n\n#\(topic)"
     }

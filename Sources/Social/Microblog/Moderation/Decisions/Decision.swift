@@ -134,13 +134,13 @@ package struct Appeal: Equatable, Sendable {
     package var state = State.pending
     package var answer = ""
 
-    fileprivate var value: Value {
+    var value: Value {
         .map(["text": .string(text), "state": .string(state.rawValue), "answer": .string(answer)])
     }
 }
 
 extension Appeal {
-    fileprivate init?(_ value: Value) {
+    init?(_ value: Value) {
         guard let entries = value.entries, let state = entries["state"]?.text.flatMap(State.init) else { return nil }
         self.init(text: entries["text"]?.text ?? "", state: state, answer: entries["answer"]?.text ?? "")
     }
