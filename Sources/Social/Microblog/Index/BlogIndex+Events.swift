@@ -116,7 +116,7 @@ extension BlogIndex.State {
             members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
             previews.set(choice, id, isPresent: isPresent)
-        } else if RebuildRequests.layout.matches(fields) {
+        } else if RebuildRequest.layout.matches(fields) {
             rebuildRequests.change(id, isPresent: isPresent)
         } else {
             settings.change(fields, id, isPresent: isPresent)

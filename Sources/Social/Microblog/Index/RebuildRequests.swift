@@ -1,12 +1,8 @@
 import RecordCoding
 import TupleSpace
 
-/// An operator's wish that all servers rebuild their index. The tuple stays, so a server also hears of it after a stop or a crash.
+/// Knows whether a `RebuildRequest` is newer than this index.
 struct RebuildRequests {
-    static let layout = RecordLayout<NoColumns>(
-        "rebuild index", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
-        afterRestore: .fromBackup)
-
     private var tuples = Latest<Void>()
     /// The id of the newest request that there was when the index was built.
     private let answered = StoredTotal<UInt64>(0)
@@ -22,7 +18,7 @@ struct RebuildRequests {
 extension SiteService {
     /// Makes each server build its index anew from the tuples. The former index serves meanwhile.
     package func rebuildIndex() async throws {
-        let layout = RebuildRequests.layout
+        let layout = RebuildRequest.layout
         try await database.submit(
             BlogTransaction([
                 .takeIfAny(space: layout.space, .init(layout.template())), .write(layout.fields(), to: layout.space),

@@ -30,3 +30,10 @@ enum TimeProbe {
         "time", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }
+
+/// Asks all servers to rebuild their index. The tuple stays, so a server also finds it after a stop or a crash.
+enum RebuildRequest {
+    static let layout = RecordLayout<NoColumns>(
+        "rebuild index", in: BlogSpaces.settings, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+}

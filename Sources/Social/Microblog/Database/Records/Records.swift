@@ -76,7 +76,7 @@ package enum Records {
         ClusterSecret.layout.shape,
         LimitedSpaceMark.layout.shape,
         TimeProbe.layout.shape,
-        RebuildRequests.layout.shape,
+        RebuildRequest.layout.shape,
         AuditRecord.layout.shape,
         AutoDeletionHorizon.layout.shape,
         OldLink.layout.shape,
