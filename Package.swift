@@ -271,11 +271,9 @@ let socialTests = folder(
             "TupleJSON", "WebBasics"),
         tests(
             "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "HTMLTemplates",
-            "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository", "RichText", "Semaphores",
-            "Simulation",
-            "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys", "TestPlan",
-            "Timeouts",
-            "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
+            "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository", "RichText",
+            "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys",
+            "TestPlan", "Timeouts", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),

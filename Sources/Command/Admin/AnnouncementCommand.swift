@@ -56,7 +56,7 @@ struct AnnouncementCommand: ParsableCommand {
             }
             if all.isEmpty { Terminal.line("no announcements") }
             for announcement in all {
-                let end = announcement.end.map { ", until \(Timestamp.readable(milliseconds: $0))" } ?? ""
+                let end = announcement.end.map { ", until \(Timestamp.readable($0))" } ?? ""
                 Terminal.lines("\(announcement.id)\(end)\n  \(announcement.text.replacing("\n", with: "\n  "))")
             }
         }

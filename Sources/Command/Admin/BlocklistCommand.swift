@@ -69,7 +69,7 @@ struct BlocklistSubscribeCommand: AsyncParsableCommand {
             let service = microblog.blocklists
             try await service.request(address, by: .operator(operatorName))
             let list = try await service.downloaded(address, within: .seconds(60))
-            guard list.checked > 0 else {
+            guard list.checked > .epoch else {
                 throw CLIError(
                     .failed, "no server has downloaded the list within a minute: see starling admin federation")
             }

@@ -54,7 +54,7 @@ struct MailStatusCommand: AsyncParsableCommand {
         for (state, mails) in [("waiting", overview.waiting), ("given up", overview.failed)] {
             Terminal.line("\(state): \(mails.count)")
             for mail in mails {
-                Terminal.line("  \(Timestamp.readable(milliseconds: mail.time))  \(mail.name)  \(mail.subject)")
+                Terminal.line("  \(Timestamp.readable(mail.time))  \(mail.name)  \(mail.subject)")
                 if let problem = mail.problem { Terminal.line("    \(problem.phrase)") }
             }
         }
@@ -63,7 +63,7 @@ struct MailStatusCommand: AsyncParsableCommand {
     private static func entry(_ mail: QueuedMail) -> JSON {
         [
             "user": .name(mail.name), "subject": .string(mail.subject),
-            "time": .string(Timestamp.iso8601(milliseconds: mail.time)),
+            "time": .string(Timestamp.iso8601(mail.time)),
             "problem": mail.problem.map { .string($0.phrase.description) } ?? .null,
         ]
     }

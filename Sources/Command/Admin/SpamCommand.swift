@@ -109,7 +109,7 @@ struct SpamRefusedCommand: AsyncParsableCommand {
 
     func run() async throws {
         let (posts, clock) = try await OperatorStore.use(connection) { (try await $0.spam.refusedPosts(), $0.clock) }
-        func time(_ post: RefusedPost) -> String { Timestamp.iso8601(milliseconds: clock.time(of: post.id)) }
+        func time(_ post: RefusedPost) -> String { Timestamp.iso8601(clock.time(of: post.id)) }
         guard !json else {
             let items = posts.map { post -> JSON in
                 [

@@ -30,7 +30,7 @@ struct UserListCommand: AsyncParsableCommand {
         let (all, clock) = try await OperatorStore.use(connection) { microblog in
             (try await microblog.accounts.readAccounts(), microblog.clock)
         }
-        let first = hours.map { clock.now - min(clock.now, UInt64($0 * 3_600_000)) } ?? 0
+        let first = hours.map { clock.now - .milliseconds(UInt64($0 * 3_600_000)) } ?? .epoch
         let accounts = all.filter { clock.time(of: $0.id) >= first && (!names || $0.role == .user) }
         func since(_ account: Account) -> String { PostText.text(clock.time(of: account.id)) }
         if json {

@@ -91,7 +91,7 @@ struct BackupFolder: BackupLocation {
         let code = stat("\(path)/\(name)", &status) == 0 ? 0 : errno
         let time = SavedBackup.time(ofName: name)
         let backup = SavedBackup(
-            name: name, time: time ?? UInt64(max(0, status.st_mtim.tv_sec)) * 1_000, byteCount: Int(status.st_size))
+            name: name, time: time ?? WallTime(seconds: UInt64(max(0, status.st_mtim.tv_sec))), byteCount: Int(status.st_size))
         guard code == 0 else { return (backup, code == ENOENT ? .stowed : .backup) }
         guard status.st_mode & S_IFMT == S_IFREG else { return nil }
         guard time == nil, let start = try? OptionalFile.contents("\(path)/\(name)", upTo: 8),
@@ -115,7 +115,7 @@ struct BackupFolder: BackupLocation {
     private func removeUnfinished(before name: String) throws {
         guard let now = SavedBackup.time(ofName: name) else { return }
         for file in try files.list(path) where file.hasSuffix(".tmp") {
-            guard let time = SavedBackup.time(ofName: String(file.dropLast(4))), time + 86_400_000 < now else {
+            guard let time = SavedBackup.time(ofName: String(file.dropLast(4))), time + .days(1) < now else {
                 continue
             }
             try files.remove("\(path)/\(file)")

@@ -12,8 +12,8 @@ import Raft
 struct BackupSearch {
     let location: any BackupLocation
     let status: ClusterStatus
-    /// When this cluster began with the data of another one, in milliseconds since 1970; 0 if it did not.
-    let restored: UInt64
+    /// When this cluster began with the data of another one; `epoch` if it did not.
+    let restored: WallTime
 
     /// This server as the keeper of a backup in its own folder or bucket; nil while it is not a member.
     func keeper() async -> Backup.Keeper? {

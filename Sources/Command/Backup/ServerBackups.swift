@@ -65,7 +65,7 @@ final class ServerBackups: SiteBackups {
     var searchPause: Duration { location is BackupBucket ? .seconds(15) : .seconds(2) }
 
     private var search: BackupSearch {
-        BackupSearch(location: location, status: server.status.cluster, restored: server.origin?.time ?? 0)
+        BackupSearch(location: location, status: server.status.cluster, restored: WallTime(milliseconds: server.origin?.time ?? 0))
     }
 
     func find(_ last: Backup) async throws -> BackupFinding { try await search.find(last) }
@@ -90,7 +90,7 @@ final class ServerBackups: SiteBackups {
 
     // MARK: - Making
 
-    func make(at time: UInt64, kept: Int) async throws -> BackupReport {
+    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
         let name = SavedBackup.name(at: time)
         let blobs = server.blobs
         // The server may delete this snapshot while the pictures are saved, but an open file outlives its name.

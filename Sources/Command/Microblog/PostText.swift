@@ -16,10 +16,9 @@ struct PostText {
     var warning = ""
     var visibility = Visibility.public
     var isMembersOnly = false
-    /// Milliseconds since 1970.
-    var time: UInt64
+    var time: WallTime
 
-    init(_ post: Post, _ clock: ClusterClock) {
+    init(_ post: Post, _ clock: BlogClock) {
         self.post = post
         time = clock.time(of: post.id)
     }
@@ -31,7 +30,7 @@ struct PostText {
             user: AccountName(status["account"]?.member("acct") ?? ""), topic: status.member("topic") ?? "",
             // Older servers send the text only as HTML, followed by the topic.
             message: status.member("message") ?? Self.plain(status.member("content") ?? ""))
-        time = status.member("created_at").flatMap(WrittenTime.milliseconds) ?? post.id.milliseconds
+        time = status.member("created_at").flatMap(WallTime.init(written:)) ?? WallTime(milliseconds: post.id.milliseconds)
         warning = status.member("spoiler_text") ?? ""
         visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
         isMembersOnly = status["local_only"]?.isTrue == true
@@ -63,8 +62,8 @@ struct PostText {
         ]
     }
 
-    static func text(_ time: UInt64) -> String {
-        Date(timeIntervalSince1970: Double(time) / 1_000).formatted(.iso8601)
+    static func text(_ time: WallTime) -> String {
+        Date(timeIntervalSince1970: Double(time.milliseconds) / 1_000).formatted(.iso8601)
     }
 
     /// Converts our own HTML to text. It contains only paragraphs, line breaks and links.

@@ -120,7 +120,7 @@ struct StreamCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.")
     var json = false
 
-    private static let toleranceMilliseconds: UInt64 = 5_000
+    private static let tolerance = TimeSpan.seconds(5)
 
     func validate() throws {
         guard topic == nil || user == nil else { throw ValidationError("name a topic or a user, not both") }
@@ -130,7 +130,7 @@ struct StreamCommand: AsyncParsableCommand {
         let given: Timeline = topic.map(Timeline.topic) ?? user.map(Timeline.user) ?? .everyone
         try await connection.withClient { client in
             let timeline = try await PostStore(store: client).timeline(given)
-            var clock = try await client.clock()
+            var clock = BlogClock(try await client.clock())
             for try await batch in try await client.events(
                 matching: timeline.template, in: BlogSpaces.posts, after: nil)
             {
@@ -138,7 +138,7 @@ struct StreamCommand: AsyncParsableCommand {
                     guard let post = Post(event.tuple) else { continue }
                     // The post is new. If its time is not the current time, the ids have been corrected meanwhile.
                     let (time, now) = (clock.time(of: post.id), clock.now)
-                    if max(time, now) - min(time, now) > Self.toleranceMilliseconds { clock = try await client.clock() }
+                    if time.distance(to: now) > Self.tolerance { clock = BlogClock(try await client.clock()) }
                     let text = PostText(post, clock)
                     json ? Terminal.json(text.json) : text.show(WarningOptions())
                 }

@@ -65,7 +65,7 @@ struct TimelineOptions: ParsableArguments {
             let timeline = try await blog.timeline(timeline, consistency: consistency)
             let cursor = before.map(TimelineCursor.before) ?? .newest
             let page = try await blog.page(of: timeline, from: cursor, limit: limit, consistency: consistency)
-            return (page, try await client.clock())
+            return (page, BlogClock(try await client.clock()))
         }
         let own = try await ownPosts(timeline, before, connection, consistency)
         let (posts, hasOlder) = own ?? (page.posts.map { PostText($0, clock) }, page.hasOlder)

@@ -261,7 +261,7 @@ struct ServerProcess {
         }
         configuration.microblog.featureLevel = { server.featureLevel }
         configuration.microblog.restored = server.origin.map {
-            RestoredData(cluster: "\($0.cluster)", time: $0.time, later: $0.later)
+            RestoredData(cluster: "\($0.cluster)", time: WallTime(milliseconds: $0.time), later: $0.later)
         }
         let (restarts, restart) = AsyncStream<Void>.makeStream()
         configuration.microblog.backups = ServerBackups(

@@ -7,7 +7,7 @@ import Zlib
 package struct BackupArchive: Sendable {
     private let store: any SiteBackups
     private let backup: String
-    private let time: UInt64
+    private let time: WallTime
     private let content: any OpenBlob
     private var sent: Int?
     /// The pictures that are still to be written.
@@ -17,8 +17,8 @@ package struct BackupArchive: Sendable {
 
     private static let pieceBytes = 256 << 10
 
-    /// - Parameter time: the time that unpacked files show, in milliseconds since 1970.
-    init(_ backup: String, from store: any SiteBackups, time: UInt64) async throws {
+    /// - Parameter time: the time that unpacked files show.
+    init(_ backup: String, from store: any SiteBackups, time: WallTime) async throws {
         self.store = store
         self.backup = backup
         self.time = time

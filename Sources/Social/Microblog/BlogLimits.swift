@@ -29,9 +29,9 @@ package enum BlogLimits {
     /// The maximum for one day, UTC.
     package static let scheduledPostsPerDay = 25
     /// The longest delay after which an overdue post is still published.
-    static let latestPostMilliseconds: UInt64 = 86_400_000
+    static let latestPostDelay = TimeSpan.days(1)
     /// How long after a poll's end a server that starts still sends the final totals to other instances.
-    static let finalTotalsMilliseconds: UInt64 = 30 * 86_400_000
+    static let finalTotalsWindow = TimeSpan.days(30)
 
     /// The ages at which people can have their posts deleted.
     package static let autoDeletionDays = 7...3_650
@@ -75,7 +75,7 @@ package enum BlogLimits {
     /// The wrong codes of an authenticator app, at all servers together.
     package static let wrongCodesPerDay = 20
     /// The time for the second step of a sign-in, and for adding a factor.
-    package static let ticketMilliseconds: UInt64 = 600_000
+    package static let ticketLifetime = TimeSpan.minutes(10)
 
     // MARK: - People and topics
 
@@ -109,7 +109,7 @@ package enum BlogLimits {
     /// The highest limit for mentions. It is below the number of mentions that are read from a remote post.
     package static let mentionLimit = 49
     package static let refusedPosts = 200
-    static let refusedPostMilliseconds: UInt64 = 7 * 86_400_000
+    static let refusedPostLifetime = TimeSpan.days(7)
     package static let heldAccounts = 2_000
     package static let youngAccountDays = 30
     /// The accounts or posts that a moderator finds and changes at once.
@@ -153,11 +153,11 @@ package enum BlogLimits {
     /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
     /// A latest state that is more than this older than the backup counts as missing.
-    static let latestStateMilliseconds: UInt64 = 600_000
+    static let latestStateTolerance = TimeSpan.minutes(10)
     /// The deleted posts of one person that admins delete again by one button.
     static let undonePosts = 500
     /// How long followers whom somebody blocked can report posts for followers from before.
-    static let formerFollowerMilliseconds: UInt64 = 30 * 86_400_000
+    static let formerFollowerWindow = TimeSpan.days(30)
 
     // MARK: - Applications
 
@@ -168,7 +168,7 @@ package enum BlogLimits {
     /// The maximum for one person, whose devices may not answer for hours.
     static let postponedPushesPerPerson = 1_000
     /// The time within which an application must exchange its code for a token.
-    package static let codeMilliseconds: UInt64 = 600_000
+    package static let codeLifetime = TimeSpan.minutes(10)
     /// The browsers in which one person is signed in. They may have as many apps, and as many keys.
     package static let sessionsPerKind = 1_000
     /// The sessions of each kind, and the log entries of each kind, that a person may have although their share of the memory is full.

@@ -58,7 +58,7 @@ package final class Microblog: Sendable {
     /// The tuplespace itself, for its other uses, such as the spaces and queues of programs.
     package var store: any SharedTupleStore { database.store }
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
-    package var clock: ClusterClock { database.clock }
+    package var clock: BlogClock { database.clock }
     var index: BlogIndex { database.index }
     package var log: FailureLog { database.log }
 
@@ -89,9 +89,9 @@ package final class Microblog: Sendable {
         /// The feature level that all servers of the cluster support; nil while it is unknown.
         package var featureLevel: @Sendable () -> UInt32?
         /// How long an image stays that nothing shows. Shorter only for tests.
-        package var looseImageMilliseconds: UInt64 = 3_600_000
+        package var looseImageLifetime = TimeSpan.hours(1)
         /// How long somebody can undo the deletion of a post. Shorter only for tests.
-        package var undoMilliseconds: UInt64 = 300_000
+        package var undoWindow = TimeSpan.minutes(5)
         /// A server passes its own store. In memory only for tests.
         package var blobs: any BlobStore = BlobsInMemory()
         /// A server passes a processor that reads pictures in a sandbox. In this process only for tests.
@@ -123,13 +123,13 @@ package final class Microblog: Sendable {
         let database = BlogDatabase(
             store: store,
             index: BlogIndex(
-                blobs: settings.blobs, clock: store.clock, keeper: settings.indexKeeper, log: log,
+                blobs: settings.blobs, clock: BlogClock(store.clock), keeper: settings.indexKeeper, log: log,
                 shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead),
             log: log, foundPosition: settings.foundPosition, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),
-            looseImageMilliseconds: settings.looseImageMilliseconds)
+            looseImageLifetime: settings.looseImageLifetime)
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
             secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
@@ -139,7 +139,7 @@ package final class Microblog: Sendable {
         let federation = FederationService(database: database, endpoint: settings.endpoint)
         let posts = PostService(
             database: database, pictures: pictures, timelines: timelines, federation: federation,
-            undoMilliseconds: settings.undoMilliseconds)
+            undoWindow: settings.undoWindow)
         let accounts = AccountService(
             database: database, pictures: pictures, sessions: sessions, timelines: timelines)
         let moderation = ModerationService(
@@ -178,7 +178,7 @@ package final class Microblog: Sendable {
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)
         restoreChoice = RestoreChoice(database: database, site: site, restoring: restoring)
-        trustedTime = TrustedTime(store.clock, directory: settings.directory, log: log)
+        trustedTime = TrustedTime(BlogClock(store.clock), directory: settings.directory, log: log)
         exports = ExportService(
             database: database, pictures: pictures, timelines: timelines, relationships: relationships,
             accounts: accounts, federation: federation, outbox: outbox, mailboxes: mail.addresses,

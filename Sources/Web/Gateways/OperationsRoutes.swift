@@ -67,7 +67,7 @@ struct OperationsRoutes: Sendable {
     /// Missing if this server cannot read it now.
     private func lastBackup() async -> [MetricFamily] {
         do {
-            let time = try await microblog.site.lastBackup()?.time ?? 0
+            let time = try await microblog.site.lastBackup()?.time.milliseconds ?? 0
             return [
                 .gauge(
                     "starling_last_backup_timestamp_seconds",

@@ -93,7 +93,7 @@ struct PageHead {
         card.author = text("author")
         card.pictureDescription = text("og:image:alt", "twitter:image:alt")
         card.language = text("language", "og:locale").replacing("_", with: "-")
-        card.published = WrittenTime.milliseconds(text("article:published_time"))
+        card.published = WallTime(written: text("article:published_time"))
         return card
     }
 }

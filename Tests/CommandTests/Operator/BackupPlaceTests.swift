@@ -38,7 +38,7 @@ private final class PlaceInMemory: BackupLocation {
     func backups() async throws -> [SavedBackup] {
         state.withLock { state in
             defer { meanwhile(&state) }
-            return state.backups.keys.sorted().map { SavedBackup(name: $0, time: 0, byteCount: 0) }
+            return state.backups.keys.sorted().map { SavedBackup(name: $0, time: .epoch, byteCount: 0) }
         }
     }
     func save(_ snapshot: String, as name: String) async throws { state.withLock { $0.backups[name] = needed } }
@@ -205,7 +205,7 @@ struct BackupPlaceTests {
     )
     func olderState() async throws {
         func state(time: UInt64, logIndex: UInt64?) -> [UInt8] {
-            var state = LatestState(time: time)
+            var state = LatestState(time: WallTime(milliseconds: time))
             state.logIndex = logIndex
             return state.encoded([1])
         }

@@ -62,7 +62,7 @@ struct AccountFileTests {
 
                 @bob@other.example see https://long.example/a/b?c=1&d=2 #tea and @carol@social.example
                 """)
-        #expect(post.time == 1_714_557_600_000)
+        #expect(post.time?.milliseconds == 1_714_557_600_000)
     }
 
     @Test("limiting an export's visibility applies to its scheduled posts, too")
@@ -165,7 +165,7 @@ struct AccountFileTests {
         let reader = try read(file, named: "tweets.js")
         let post = try #require(reader.export.posts.first)
         #expect(reader.export.posts.count == 1 && post.message == "@bob@twitter.com look > https://a.example/?b&lt")
-        #expect(post.id == "12" && post.answers?.id == "11" && post.time == 1_539_202_764_000)
+        #expect(post.id == "12" && post.answers?.id == "11" && post.time?.milliseconds == 1_539_202_764_000)
         #expect(post.details.isSensitive && post.details.language == "en" && post.imageDescriptions == [""])
         #expect(reader.leftOut.reasons.map(\.text) == ["Boosts of other people’s posts", "Damaged entries"])
     }
@@ -243,7 +243,7 @@ struct AccountFileTests {
         let file =
             "\(variable) = \n [ {\"id_str\":\"1\",\"text\":\"Hello\",\"created_at\":\"2012-01-03 12:22:33 +0000\"} ];\n"
         let post = try #require(try read(file, named: "2012_01.js").export.posts.first)
-        #expect(post.message == "Hello" && post.time == 1_325_593_353_000)
+        #expect(post.message == "Hello" && post.time?.milliseconds == 1_325_593_353_000)
     }
 
     // MARK: - What is none
@@ -274,7 +274,7 @@ struct AccountFileTests {
         var export = AccountExport()
         export.profile.displayName = "Ann"
         export.profile.fields = [.init(name: "Home", value: "here")]
-        var post = AccountExport.Post(time: 1_700_000_000_007, topic: "tea", message: "Earl \"Grey\"\n[{,")
+        var post = AccountExport.Post(time: WallTime(milliseconds: 1_700_000_000_007), topic: "tea", message: "Earl \"Grey\"\n[{,")
         post.id = "12"
         post.visibility = .direct
         post.audience = ["bob"]
@@ -284,10 +284,10 @@ struct AccountFileTests {
         post.imageDescriptions = ["a cup", ""]
         var options = FollowOptions()
         (options.wantsNotifications, options.hidesBoosts, options.languages) = (true, true, ["de"])
-        (options.hearsMuted, options.mutedUntil) = (true, 1_900_000_000_000)
+        (options.hearsMuted, options.mutedUntil) = (true, WallTime(milliseconds: 1_900_000_000_000))
         export.followOptions = ["bob": options]
         post.answers = .init(id: "11", user: "carol")
-        export.posts = [post, .init(time: 0, topic: "rain", message: "x")]
+        export.posts = [post, .init(time: .epoch, topic: "rain", message: "x")]
         (export.following, export.muted, export.blocked, export.topics) = (["bob"], ["carol"], ["eve"], ["tea"])
         export.bookmarks = [.init(id: "3", user: "bob")]
         #expect(try read(export.json(of: "ann").bytes, named: "starling-ann.json").export == export)
@@ -321,7 +321,7 @@ struct AccountFileTests {
         expectRefusal("{\"posts\":[{\"message\":\"" + String(repeating: "x", count: JSONPieces.pieceBytes), "bytes")
         // Each replies to itself, or to the next.
         let ring = (0..<20_000).map { number in
-            var post = AccountExport.Post(time: 1_600_000_000_000, message: "post \(number)")
+            var post = AccountExport.Post(time: WallTime(milliseconds: 1_600_000_000_000), message: "post \(number)")
             post.id = number < 10_000 ? "7" : String(number)
             post.answers = .init(id: number < 10_000 ? "7" : String(number + 1), user: "")
             return post

@@ -160,7 +160,7 @@ struct LocalActionTests {
             draft.visibility = visibility
             _ = test.actions.take()
             if isScheduled {
-                let later = try await blog.posts.schedule(draft, at: ClusterClock().now + 3_600_000, as: bob)
+                let later = try await blog.posts.schedule(draft, at: BlogClock().now + 3_600_000, as: bob)
                 try await blog.posts.postScheduled(upTo: later.time)
             } else {
                 _ = try await blog.posts.post(draft, as: bob)

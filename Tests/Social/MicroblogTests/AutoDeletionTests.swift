@@ -162,7 +162,7 @@ struct AutoDeletionTests {
             try await world.post("old")
             world.time.pass(8 * Self.day)
             try await world.confirm()
-            let origin = SiteOrigin(cluster: "former", restored: world.time.now)
+            let origin = SiteOrigin(cluster: "former", restored: WallTime(milliseconds: world.time.now))
             try await world.blog.database.commit(BlogTransaction([.write(origin.fields, to: BlogSpaces.settings)]))
             try await world.round()
             #expect(world.count == 1 && world.blog.autoDeletion.isPaused(for: "bob"))

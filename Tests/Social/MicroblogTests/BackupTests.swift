@@ -28,7 +28,7 @@ final class CountedBackups: SiteBackups {
 
     struct Full: Error, CustomStringConvertible { var description: String { "the disk is full" } }
 
-    func make(at time: UInt64, kept: Int) async throws -> BackupReport {
+    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
         if hangs.withLock({ $0 }) { try await Task.sleep(for: .seconds(3_600)) }
         guard !fails.withLock({ $0 }) else { throw Full() }
         count.withLock { $0 += 1 }
@@ -52,7 +52,7 @@ final class CountedBackups: SiteBackups {
 
 @Suite("Nightly backups")
 struct BackupTests {
-    private static let day: UInt64 = 86_400_000
+    private static let day: TimeSpan = 86_400_000
 
     @Test("The names of backups tell their time")
     func names() {
@@ -66,7 +66,7 @@ struct BackupTests {
 
     @Test("A night begins at three o'clock, by the local time")
     func nights() {
-        let three: UInt64 = 1_798_167_600_000
+        let three: WallTime = 1_798_167_600_000
         for (now, east, night) in [
             (three, 0, three), (three - 1, 0, three - Self.day), (three + Self.day - 1, 0, three),
             // Two hours east, it is three o'clock earlier.
@@ -103,8 +103,8 @@ struct BackupTests {
             #expect(store.made == 1)
             store.fails.withLock { $0 = true }
             for day: UInt64 in 1...4 {
-                await blog.backups.look(now + day * Self.day)
-                await blog.backups.warnIfOld(now + day * Self.day)
+                await blog.backups.look(now + .days(day))
+                await blog.backups.warnIfOld(now + .days(day))
             }
             let old = store.warnings.filter { $0.contains("days old: see /admin/backups") }
             #expect((2...3).contains(old.count), "\(old)")
@@ -177,7 +177,7 @@ struct BackupTests {
                     #expect(try await site.lastBackup() == nil)
                     #expect(try await site.lostBackup() == last)
                 }
-                await service.replaceLostBackup(now + second * 1_000)
+                await service.replaceLostBackup(now + .seconds(second))
                 if second == 0 { #expect(store.made == 2) }
             }
             // After 0, 4, 12, 28 and 60 seconds.
@@ -209,7 +209,7 @@ struct BackupTests {
             let looking = Task { await blog.backups.look(now + Self.day) }
             defer { looking.cancel() }
             try await eventually("a backup has begun") { blog.backups.isWorking }
-            await blog.backups.warnIfOld(now + 3 * Self.day + 60_000)
+            await blog.backups.warnIfOld(now + .days(3) + 60_000)
             #expect(store.warnings == ["the last good backup is 3 days old: see /admin/backups"])
         }
     }

@@ -5,27 +5,27 @@ import TupleSpace
 
 @Suite("Posts have the right time again after a wrong clock")
 struct ClockTests {
-    private static let day: UInt64 = 86_400_000
+    private static let day: TimeSpan = 86_400_000
     /// 2026-03-04, 12:00 UTC.
     private static let noon: UInt64 = 1_772_625_600_000
 
     /// The time that the cluster reports.
     private final class Time: Sendable {
         private let milliseconds = Mutex(noon)
-        var now: UInt64 { milliseconds.withLock { $0 } }
-        func pass(_ time: UInt64) { milliseconds.withLock { $0 += time } }
-        func goBack(_ time: UInt64) { milliseconds.withLock { $0 -= time } }
+        var now: WallTime { WallTime(milliseconds: milliseconds.withLock { $0 }) }
+        func pass(_ time: TimeSpan) { milliseconds.withLock { $0 += time.milliseconds } }
+        func goBack(_ time: TimeSpan) { milliseconds.withLock { $0 -= time.milliseconds } }
     }
 
     /// Gives the body a site where the time was 400 days ahead for a moment, in which bob posted.
     private func use(_ body: (TestMicroblog, Time, SignedInUser, TupleID) async throws -> Void) async throws {
         let time = Time()
-        try await TestMicroblog.use(clock: ClusterClock { time.now }) { test in
+        try await TestMicroblog.use(clock: ClusterClock { time.now.milliseconds }) { test in
             let bob = try await test.signIn("bob")
-            time.pass(400 * Self.day)
+            time.pass(.days(400))
             let during = try await test.microblog.posts.post(
                 .init(message: "While a wrong clock led", topic: "tea"), as: bob)
-            time.goBack(400 * Self.day)
+            time.goBack(.days(400))
             time.pass(1_000)
             try await body(test, time, bob, during)
         }
@@ -44,7 +44,7 @@ struct ClockTests {
             let shown = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: nil).statuses.map(\.id)
             #expect(shown == ids.reversed())
             let exported = try await blog.exports.export(of: bob).posts
-            let times: [UInt64] = [61_000, 121_000, 181_000].map { Self.noon + $0 }
+            let times: [WallTime] = [61_000, 121_000, 181_000].map { WallTime(milliseconds: Self.noon + $0) }
             #expect(exported.dropFirst().map(\.time) == times)
         }
     }
@@ -53,15 +53,15 @@ struct ClockTests {
     func days() async throws {
         try await use { test, time, bob, _ in
             let blog = test.microblog
-            time.pass(2 * Self.day)
+            time.pass(.days(2))
             _ = try await blog.posts.post(.init(message: "On Friday", topic: "tea"), as: bob)
             time.pass(Self.day)
             _ = try await blog.posts.post(.init(message: "On Saturday", topic: "tea"), as: bob)
             #expect(blog.timelines.topic("tea", for: nil, now: time.now).summary.postsToday == 1)
             #expect(blog.site.activity(weeks: 1, now: time.now).map(\.posts) == [3])
-            time.pass(7 * Self.day)
+            time.pass(.days(7))
             #expect(blog.site.activity(weeks: 2, now: time.now).map(\.posts) == [0, 3])
-            #expect(blog.site.counts(now: time.now + 40 * Self.day).active == 0)
+            #expect(blog.site.counts(now: time.now + .days(40)).active == 0)
         }
     }
 
@@ -106,12 +106,12 @@ struct ClockTests {
     @Test("A scheduled post waits while a server does not know what time it is")
     func later() async throws {
         let time = Time()
-        try await TestMicroblog.use(clock: ClusterClock { time.now }) { test in
+        try await TestMicroblog.use(clock: ClusterClock { time.now.milliseconds }) { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            _ = try await blog.posts.schedule(.init(message: "x"), at: time.now + 10 * Self.day, as: bob)
+            _ = try await blog.posts.schedule(.init(message: "x"), at: time.now + .days(10), as: bob)
             // Its own clock is wrong, and it has not heard the others'.
-            time.pass(400 * Self.day)
-            blog.clock.set(ahead: nil, isCertain: false, ClockCorrections())
+            time.pass(.days(400))
+            blog.clock.cluster.set(ahead: nil, isCertain: false, ClockCorrections())
             #expect(blog.clock.certainNow == nil)
             #expect(try await blog.posts.postScheduled(blog.database.permit()) == .zero)
             #expect(blog.posts.scheduledPosts(StatusPage(), of: bob).count == 1)

@@ -7,7 +7,6 @@ import TupleSpace
 
 @Suite("Moderators' decisions")
 struct DecisionTests {
-    private static let day = BlogIndex.State.day
     private let staff = Administrator.operator("a test")
 
     @Test("a timed suspension ends by itself with posts and follows intact, unless a later one has replaced it")
@@ -21,20 +20,20 @@ struct DecisionTests {
                 try await blog.decisions.decide(Measure(.suspension, days: 3), about: name, by: staff)
             }
             try await blog.decisions.decide(Measure(.suspension), about: "mallory", by: staff)
-            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            try await blog.decisions.endDecisions(at: blog.clock.now + .days(2))
             await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
             #expect(publicPosts() == 0)
 
             // Two servers do this at once.
-            async let other: Void = blog.decisions.endDecisions(at: blog.clock.now + 4 * Self.day)
-            try await blog.decisions.endDecisions(at: blog.clock.now + 4 * Self.day)
+            async let other: Void = blog.decisions.endDecisions(at: blog.clock.now + .days(4))
+            try await blog.decisions.endDecisions(at: blog.clock.now + .days(4))
             try await other
             _ = try await test.signIn("bob")
             #expect(publicPosts() == 1 && blog.relationships.relationship(of: "carol", to: "bob").isFollowing)
             #expect(try await blog.auditLog.entries(limit: 99).filter { $0.what == "expiry" }.count == 1)
             await expectProblem(.notAllowed) { _ = try await test.signIn("mallory") }
 
-            try await blog.decisions.prune(at: blog.clock.now + 400 * Self.day)
+            try await blog.decisions.prune(at: blog.clock.now + .days(400))
             #expect(try await blog.database.decisions(about: nil).map(\.name) == ["mallory"])
             _ = try await blog.accounts.change("mallory", byOperator: "a test", standing: .active)
             #expect(try await blog.database.decisionsInForce(.suspension, about: "mallory").isEmpty)
@@ -76,7 +75,7 @@ struct DecisionTests {
             #expect(try await blog.notifications.notificationRequests(of: bob).count == 1)
             let other = Microblog(store: test.store)
             try await test.following(other) { check(other, isLimited: true) }
-            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            try await blog.decisions.endDecisions(at: blog.clock.now + .days(2))
             check(blog, isLimited: false)
         }
     }
@@ -99,7 +98,7 @@ struct DecisionTests {
             #expect(site.blog.accounts.account(named: bea)?.standing == .suspended)
             try await decisions.lift(.suspension, of: bea, by: alice)
             #expect(decisions.isLimited(bea))
-            try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
+            try await decisions.endDecisions(at: site.blog.clock.now + .days(2))
             #expect(try await site.notifications(of: site.bob).count == 1)
         }
     }
@@ -112,7 +111,7 @@ struct DecisionTests {
             try await decisions.decide(Measure(.limit, days: 1), about: "bea@b.example", by: .user(site.alice))
             await site.receive(.move(to: .remote(FederatedMicroblog.person("bea", at: "c.example"))))
             #expect(decisions.isLimited("bea@c.example"))
-            try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
+            try await decisions.endDecisions(at: site.blog.clock.now + .days(2))
             #expect(!decisions.isLimited("bea@c.example"))
         }
     }
@@ -230,7 +229,7 @@ struct DecisionTests {
             try await blog.database.takeAll(Decision.template(about: nil), BlogSpaces.reports)
             for _ in 1...2 { try await blog.restoring.repeatDecisions(of: later, RestoreWriter(blog.database)) }
             #expect(try await blog.database.decisions(about: nil).count == 2 && blog.decisions.isLimited("carol"))
-            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            try await blog.decisions.endDecisions(at: blog.clock.now + .days(2))
             _ = try await test.signIn("bob")
         }
     }
@@ -241,7 +240,7 @@ struct DecisionTests {
             let (moderation, alice) = (test.microblog.moderation, try await test.signIn("alice"))
             let id = try await moderation.report("bob", [], category: "spam", comment: "look", as: alice)
             try await moderation.resolve(report: id, by: alice)
-            await test.store.pass(milliseconds: 20 * Self.day)
+            await test.store.pass(milliseconds: 20 * 86_400_000)
             try await moderation.reopen(report: id, by: alice)
             #expect(try await moderation.reports(for: alice).reports.map(\.comment) == ["look"])
         }
@@ -264,7 +263,7 @@ struct DecisionTests {
             }
             for number in 1..<BlogLimits.applicants { try await apply("guest\(number)") }
             await expectProblem(.tooMany) { try await apply("emil") }
-            await test.store.pass(milliseconds: 31 * Self.day)
+            await test.store.pass(milliseconds: 31 * 86_400_000)
             try await apply("dora")
         }
     }

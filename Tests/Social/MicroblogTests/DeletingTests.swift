@@ -103,7 +103,7 @@ struct DeletingTests {
             let blog = test.microblog
             try await blog.posts.delete(post, canUndo: canUndo, as: bob)
             if canUndo {
-                await test.store.pass(milliseconds: blog.posts.undoMilliseconds)
+                await test.store.pass(milliseconds: blog.posts.undoWindow.milliseconds)
                 let permit = try await blog.database.permit()
                 let seen = try await blog.posts.cleanUp.finishInterrupted(among: [], permit)
                 _ = try await blog.posts.cleanUp.finishInterrupted(among: seen, permit)

@@ -24,7 +24,7 @@ struct DemoSampleTests {
             let count = try await blog.demoSample.write()
             let posts = try await allPosts()
             #expect(posts.count == count && count >= 50)
-            let ages = posts.map { (blog.clock.now - blog.clock.time(of: $0.id)) / 60_000 }
+            let ages = posts.map { blog.clock.now.since(blog.clock.time(of: $0.id)).wholeMinutes }
             #expect(ages.count { $0 < 3 } == 1 && (2 * 1_440...4 * 1_440).contains(ages.last ?? 0))
             let pictures = posts.flatMap(\.original.post.details.images)
             #expect(pictures.count == 5 && pictures.allSatisfy { !$0.description.isEmpty })

@@ -38,16 +38,16 @@ struct IrreversibleJobTests {
         try await withDirectory { path in
             let (start, instant) = (1_000 * Self.day, ContinuousClock.now)
             func restart(onDay day: UInt64) -> TrustedTime {
-                TrustedTime(ClusterClock { start + day * Self.day }, directory: path, log: FailureLog())
+                TrustedTime(BlogClock(ClusterClock { start + day * Self.day }), directory: path, log: FailureLog())
             }
-            #expect(await restart(onDay: 1).now() == start + Self.day)
-            #expect(await restart(onDay: 0).now() == start)
-            #expect(await restart(onDay: 2).now() == start + 2 * Self.day)
-            for _ in 0..<3 { #expect(await restart(onDay: 30).now() == start + 2 * Self.day) }
+            #expect(await restart(onDay: 1).now().milliseconds == start + Self.day)
+            #expect(await restart(onDay: 0).now().milliseconds == start)
+            #expect(await restart(onDay: 2).now().milliseconds == start + 2 * Self.day)
+            for _ in 0..<3 { #expect(await restart(onDay: 30).now().milliseconds == start + 2 * Self.day) }
             let time = restart(onDay: 30)
             for (days, trusted) in [(0, 2), (1, 4), (14, 30)] {
                 let now = await time.now(at: instant + .seconds(days * 86_400))
-                #expect(now == start + UInt64(trusted) * Self.day)
+                #expect(now.milliseconds == start + UInt64(trusted) * Self.day)
             }
             try FileManager.default.removeItem(atPath: path + "/trusted-time")
             try FileManager.default.createDirectory(atPath: path + "/trusted-time", withIntermediateDirectories: false)
@@ -121,7 +121,7 @@ struct IrreversibleJobTests {
             #expect(try await !blog.database.facts(about: post.rawValue).isEmpty)
             try await finish()
             if deletion == .undone { try await blog.posts.restore(post, as: bob) }
-            await test.store.pass(milliseconds: blog.posts.undoMilliseconds)
+            await test.store.pass(milliseconds: blog.posts.undoWindow.milliseconds)
             try await finish()
             await test.letLooseImagesGo()
             let (facts, picture) = try await (

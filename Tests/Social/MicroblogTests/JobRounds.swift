@@ -7,9 +7,9 @@ import TupleSpace
 
 extension BlogDatabase {
     /// A permit from a runner that has always had this time.
-    func permit(at time: UInt64? = nil) async throws -> JobPermit {
+    func permit(at time: WallTime? = nil) async throws -> JobPermit {
         let now = time ?? clock.now
-        let runner = JobRunner(database: self, time: TrustedTime(ClusterClock { now }, directory: nil, log: log)) {
+        let runner = JobRunner(database: self, time: TrustedTime(BlogClock(ClusterClock { now.milliseconds }), directory: nil, log: log)) {
             true
         }
         guard let permit = await runner.permit() else { throw BlogError.reading }
@@ -18,20 +18,20 @@ extension BlogDatabase {
 }
 
 extension PostService {
-    func postScheduled(upTo time: UInt64) async throws { await postScheduled(upTo: time, try await database.permit()) }
+    func postScheduled(upTo time: WallTime) async throws { await postScheduled(upTo: time, try await database.permit()) }
 }
 
 extension DecisionService {
-    func endDecisions(at time: UInt64) async throws { try await endDecisions(database.permit(at: time)) }
-    func prune(at time: UInt64) async throws { try await prune(database.permit(at: time)) }
+    func endDecisions(at time: WallTime) async throws { try await endDecisions(database.permit(at: time)) }
+    func prune(at time: WallTime) async throws { try await prune(database.permit(at: time)) }
 }
 
 extension ModerationService {
-    func pruneReports(at time: UInt64) async throws { try await pruneReports(database.permit(at: time)) }
+    func pruneReports(at time: WallTime) async throws { try await pruneReports(database.permit(at: time)) }
 }
 
 extension PreviewService {
-    func prune(at time: UInt64) async throws { try await prune(database.permit(at: time)) }
+    func prune(at time: WallTime) async throws { try await prune(database.permit(at: time)) }
 }
 
 extension AccountService {
@@ -44,9 +44,9 @@ extension AutoDeletionWorker {
 
 extension FederationMaintenance {
     func runMaintenance() async throws { try await runMaintenance(database.permit()) }
-    func prune(at time: UInt64) async throws { try await prune(database.permit(at: time)) }
+    func prune(at time: WallTime) async throws { try await prune(database.permit(at: time)) }
 
-    func sweepPosts(_ limits: RetentionPlan.Limits, at time: UInt64) async throws {
+    func sweepPosts(_ limits: RetentionPlan.Limits, at time: WallTime) async throws {
         try await sweepPosts(limits, database.permit(at: time))
     }
 }

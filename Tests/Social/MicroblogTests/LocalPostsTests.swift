@@ -66,7 +66,7 @@ struct LocalPostsTests {
     func manyRemovals() {
         let posts = LocalPosts()
         posts.removalsSince.value = 0
-        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(id, at: id) }
+        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(id, at: WallTime(milliseconds: id)) }
         let forgotten = UInt64(LocalPosts.removalLimit / 4)
         #expect(posts.removalsSince.value == forgotten && posts.removals.oldest(1, above: 0) == [forgotten + 1])
     }
@@ -90,7 +90,7 @@ struct LocalPostsTests {
             #expect(policies(later.records.all) == [fields(.nobody)])
             // Now the site is as in a backup from before the change.
             try await blog.posts.setQuotePolicy(.followers, of: changed, as: bob)
-            let changes = try await blog.restoring.changes(toReach: later, at: .max)
+            let changes = try await blog.restoring.changes(toReach: later, at: .distantFuture)
             #expect(policies(changes.removed.map(\.record)) == [fields(.followers)])
             #expect(policies(changes.added) == [fields(.nobody)])
         }

@@ -232,7 +232,7 @@ struct ModerationTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let post = try await blog.posts.post(.init(message: "hi"), as: try await test.signIn("carol"))
-            let later = TupleID((try await blog.database.clusterTime() + 3_600_000) << 16)
+            let later = TupleID((try await blog.database.clusterTime().milliseconds + 3_600_000) << 16)
             _ = try await blog.moderation.report("carol", [post, later], category: "spam", comment: "", as: bob)
             #expect(
                 try await blog.moderation.reports(for: try await test.signIn("alice")).reports.map(\.posts) == [[post]])

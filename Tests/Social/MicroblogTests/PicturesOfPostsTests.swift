@@ -60,7 +60,7 @@ struct PicturesOfPostsTests {
             draft.visibility = .private
             await expectProblem(.invalid) { _ = try await blog.posts.post(draft, as: carol) }
             await expectProblem(.invalid) {
-                _ = try await blog.posts.schedule(draft, at: ClusterClock().now + 3_600_000, as: carol)
+                _ = try await blog.posts.schedule(draft, at: BlogClock().now + 3_600_000, as: carol)
             }
             await expectProblem(.invalid) { try await blog.posts.edit(post, "look", draft.details, as: carol) }
             var profile = carol.account.profile

@@ -6,7 +6,7 @@ import TupleSpace
 
 @Suite("Polls")
 struct PollTests {
-    private static let now = ClusterClock().now
+    private static let now = BlogClock().now
 
     /// Alice asks for tea or coffee.
     private static func use(
@@ -195,7 +195,7 @@ struct PollTests {
                     .poll))
         }
         var state = BlogIndex.State()
-        for time: UInt64 in 1...2_500 { state.polls.schedule(end: time, of: time, isPresent: true) }
+        for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: time, isPresent: true) }
         state.endPolls(upTo: 2_499)
         #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
     }
@@ -216,7 +216,7 @@ struct PollTests {
         known.forget(7)
         look()
         look("bob")
-        poll.end += 1
+        poll.end = poll.end + 1
         look("bob")
         #expect(count == 4)
     }

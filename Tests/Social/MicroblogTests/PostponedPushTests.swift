@@ -12,7 +12,7 @@ struct PostponedPushTests {
     private func postpone(_ test: TestMicroblog, by seconds: UInt64) async throws -> PostponedPush {
         let claim = notifications(test).claim(toPush: 2, to: TupleID(1))
         #expect(try await claim.take(for: .seconds(15)))
-        let push = Self.push.postponed(until: test.microblog.clock.now + seconds * 1_000)
+        let push = Self.push.postponed(until: test.microblog.clock.now + .seconds(seconds))
         #expect(try await notifications(test).postpone(push, after: claim))
         return push
     }
@@ -48,7 +48,7 @@ struct PostponedPushTests {
         #expect(try await service.replace(attempted, by: second))
         #expect(try await service.replace(second, by: nil))
         #expect(try await service.replace(attempted, by: attempted.postponed(until: push.due)) == false)
-        #expect(try await service.postponedPushes(dueBy: .max).isEmpty)
+        #expect(try await service.postponedPushes(dueBy: .distantFuture).isEmpty)
     }
 
     @Test("stay with another server if the claim has expired")
@@ -58,7 +58,7 @@ struct PostponedPushTests {
         #expect(try await claim.take(for: .seconds(15)))
         await test.store.pass(milliseconds: 15_000)
         #expect(try await notifications(test).postpone(Self.push, after: claim) == false)
-        #expect(try await notifications(test).postponedPushes(dueBy: .max).isEmpty)
+        #expect(try await notifications(test).postponedPushes(dueBy: .distantFuture).isEmpty)
     }
 
     @Test("do not crowd out those of other people")
@@ -78,7 +78,7 @@ struct PostponedPushTests {
     func tuple() async throws {
         let test = TestMicroblog()
         let push = try await postpone(test, by: 60)
-        let fields: [Value] = [.string("postponed push"), .string("bob"), .int(1), .int(2), .int(1), .id(push.due)]
+        let fields: [Value] = [.string("postponed push"), .string("bob"), .int(1), .int(2), .int(1), .time(push.due)]
         let template = Template(fields.map { .literal($0) })
         #expect(try await test.store.count(template, in: BlogSpaces.settings).count == 1)
     }
@@ -92,7 +92,7 @@ struct PostponedPushTests {
         #expect(try await Set(service.pushProblems()) == Set(problems))
         try await service.forget(problems[0])
         #expect(try await service.pushProblems() == [problems[1]])
-        await test.store.pass(milliseconds: PushProblem.milliseconds)
+        await test.store.pass(milliseconds: PushProblem.lifetime.milliseconds)
         #expect(try await service.pushProblems().isEmpty)
     }
 }

@@ -191,7 +191,7 @@ struct QuoteTests {
     func later() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
-            let time = ClusterClock().now + 3_600_000
+            let time = BlogClock().now + 3_600_000
             var posts: [TupleID] = []
             for word in ["one", "two"] {
                 let post = try await blog.posts.post(.init(message: word), as: bob)

@@ -227,7 +227,7 @@ struct ReportedPostTests {
             try await blog.moderation.copy([post], about: "bob", by: "carol")
             await test.store.pass(milliseconds: 7_200_000)
             #expect(try await copies(test) == 1)
-            try await blog.moderation.pruneReports(at: clock.now + 7_200_000)
+            try await blog.moderation.pruneReports(at: blog.clock.now + 7_200_000)
             try await eventually("the copy is gone") {
                 await test.store.pass(milliseconds: 500_000)
                 return try await copies(test) == 0

@@ -246,7 +246,7 @@ struct RestoringTests {
             let time = later.time + 1
             later.tokens.remove(revoked)
             let newer = try await PasswordHasher(cost: .init(rounds: 4)).hash("another horse on a battery")
-            later.passwords["carol"] = [.string("carol")] + newer.fields
+            later.passwords["carol"] = newer.fields(key: "carol")
             var settings = Microblog.Settings()
             settings.restored = RestoredData(
                 cluster: "c1", time: time, later: later.encoded(try await blog.database.clusterSecret()))
@@ -291,7 +291,7 @@ struct RestoringTests {
                 later.accounts["mallory"]?.standing = .suspended
                 later.accounts["dora"]?.role = .user
                 later.packedPosts = PackedIDs([stays.rawValue])
-                later.passwords["carol"] = [.string("carol")] + newer.fields
+                later.passwords["carol"] = newer.fields(key: "carol")
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
                 #expect(actions.map(\.kind) == [.password, .role, .suspension, .signOut, .deletedPosts], "\(actions)")
@@ -371,7 +371,7 @@ struct RestoringTests {
             }
             try await restore(test) { later in
                 later.sessions = [:]
-                later.time -= 86_400_000
+                later.time = later.time - .days(1)
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
                 #expect(actions.isEmpty)

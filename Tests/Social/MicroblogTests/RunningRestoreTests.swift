@@ -53,7 +53,7 @@ struct RunningRestoreTests {
             var later = try await test.microblog.restoring.latestState()
             let secret = Secret()
             var factors = SecondFactors(key: "dora")
-            (factors.version, factors.sealedKey) = (later.time, [1])
+            (factors.version, factors.sealedKey) = (later.time.milliseconds, [1])
             later.accounts["dora"] = .init(role: .user, standing: .active)
             later.factors["dora"] = factors
             later.sessions[secret.digest] = SessionRecord(

@@ -6,7 +6,7 @@ import TupleSpace
 
 @Suite("Scheduled posts")
 struct SchedulingTests {
-    private static let hour: UInt64 = 3_600_000
+    private static let hour: TimeSpan = 3_600_000
 
     private func posts(_ test: TestMicroblog, by name: AccountName = "bob") async throws -> [PostContent] {
         try await test.microblog.timelines.statuses(.by(name), StatusPage(), for: .member(name)).statuses.map(
@@ -17,7 +17,7 @@ struct SchedulingTests {
     func once() async throws {
         try await TestMicroblog.use { test in
             let (blog, other) = (test.microblog, Microblog(store: test.store))
-            let (bob, time) = (try await test.signIn("bob"), ClusterClock().now + Self.hour)
+            let (bob, time) = (try await test.signIn("bob"), BlogClock().now + Self.hour)
             try await test.following(other) {
                 var closed = Draft(message: "psst, @carol")
                 closed.visibility = .direct
@@ -46,7 +46,7 @@ struct SchedulingTests {
     func clocks() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "x"), at: time, as: bob)
             let pause = try await blog.posts.postScheduled(blog.database.permit(at: time + 1))
             #expect(try await posts(test).isEmpty && pause == .seconds(30))
@@ -59,7 +59,7 @@ struct SchedulingTests {
     func suspended() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "x"), at: time, as: bob)
             _ = try await blog.accounts.change("bob", byOperator: "a test", standing: .suspended)
             try await blog.posts.postScheduled(upTo: time)
@@ -87,7 +87,7 @@ struct SchedulingTests {
     func publishing() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
-            let later = try await blog.posts.schedule(.init(message: "x"), at: ClusterClock().now + Self.hour, as: bob)
+            let later = try await blog.posts.schedule(.init(message: "x"), at: BlogClock().now + Self.hour, as: bob)
             await expectProblem(.notFound) { _ = try await blog.posts.publish(scheduled: later.id, as: carol) }
             _ = try await blog.posts.publish(scheduled: later.id, as: bob)
             await expectProblem(.notFound) { _ = try await blog.posts.publish(scheduled: later.id, as: bob) }
@@ -99,9 +99,9 @@ struct SchedulingTests {
     func tooLate() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "open tonight"), at: time, as: bob)
-            try await blog.posts.postScheduled(upTo: time + 25 * Self.hour)
+            try await blog.posts.postScheduled(upTo: time + .hours(25))
             #expect(try await posts(test).isEmpty && blog.posts.scheduledPosts(StatusPage(), of: bob).count == 1)
         }
     }
@@ -110,9 +110,9 @@ struct SchedulingTests {
     func changing() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             var draft = Draft(message: "Tea?")
-            draft.details.poll = try Poll(options: ["yes", "no"], lasting: 600, from: ClusterClock().now)
+            draft.details.poll = try Poll(options: ["yes", "no"], lasting: 600, from: BlogClock().now)
             let later = try await blog.posts.schedule(draft, at: time, as: bob)
             #expect(later.pollSeconds == 600)
             let moved = try await blog.posts.reschedule(later.id, to: time + Self.hour, as: bob)
@@ -134,7 +134,7 @@ struct SchedulingTests {
             let store = LateStore(test.store, late: BlogSpaces.own)
             let other = Microblog(store: store)
             try await test.following(other, store) {
-                let time = ClusterClock().now + Self.hour
+                let time = BlogClock().now + Self.hour
                 let later = try await blog.posts.schedule(.init(message: "x"), at: time, as: bob)
                 try await eventually("it knows of it") { other.posts.scheduledPosts(StatusPage(), of: bob).count == 1 }
                 store.gate.open(false)
@@ -158,7 +158,7 @@ struct SchedulingTests {
             let gif = Array(smallGIF().utf8)
             var draft = Draft(message: "Tea!")
             draft.details.images = [try await blog.pictures.upload(gif, description: "a cup", as: bob)]
-            let later = try await blog.posts.schedule(draft, at: ClusterClock().now + Self.hour, as: bob)
+            let later = try await blog.posts.schedule(draft, at: BlogClock().now + Self.hour, as: bob)
             let id = draft.details.images[0].id
             await expectProblem(.invalid) { try await blog.pictures.removePicture(id, as: bob) }
             _ = try await blog.posts.describe(id, "two cups", as: bob)
@@ -173,7 +173,7 @@ struct SchedulingTests {
     func ownData() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "later"), at: time, as: bob)
             var reader = AccountFileReader(address: "https://starling.example")
             try reader.add(try await blog.exports.export(of: bob).json(of: "bob").bytes)
@@ -194,7 +194,7 @@ struct SchedulingTests {
             let own = try await blog.posts.post(.init(message: "one"), as: bob)
             for (message, answered) in [("yes", question), ("what slip?", gone), ("two", own)] {
                 let draft = Draft(message: message, answers: answered)
-                _ = try await blog.posts.schedule(draft, at: ClusterClock().now + Self.hour, as: bob)
+                _ = try await blog.posts.schedule(draft, at: BlogClock().now + Self.hour, as: bob)
             }
             var reader = AccountFileReader(address: "https://starling.example")
             try reader.add(try await blog.exports.export(of: bob).json(of: "bob").bytes)
@@ -211,12 +211,12 @@ struct SchedulingTests {
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            let noon = (ClusterClock().now / BlogIndex.State.day + 2) * BlogIndex.State.day + 12 * Self.hour
+            let noon = WallTime(dayNumber: BlogClock().now.dayNumber + 2) + .hours(12)
             for number in 1...BlogLimits.scheduledPostsPerDay {
                 _ = try await blog.posts.schedule(.init(message: "\(number)"), at: noon, as: bob)
             }
             await expectProblem(.invalid) { _ = try await blog.posts.schedule(.init(message: "x"), at: noon, as: bob) }
-            _ = try await blog.posts.schedule(.init(message: "x"), at: noon + BlogIndex.State.day, as: bob)
+            _ = try await blog.posts.schedule(.init(message: "x"), at: noon + .days(1), as: bob)
             await #expect(throws: PostError.self) {
                 _ = try await blog.posts.schedule(.init(message: ""), at: noon, as: bob)
             }
@@ -231,7 +231,7 @@ struct SchedulingTests {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
             let asked = try await blog.posts.post(.init(message: "between us", topic: "board"), as: alice)
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await blog.posts.schedule(.init(message: "yes", answers: asked), at: time, as: bob)
             try await blog.posts.delete(asked, as: alice)
             try await blog.posts.postScheduled(upTo: time)
@@ -246,7 +246,7 @@ struct SchedulingTests {
             let fields: [Value] = [.string("scheduled"), .string("mallory"), time, post]
             _ = try await test.raw("mallory").write(Tuple(fields), to: BlogSpaces.own, key: nil)
             let bob = try await test.signIn("bob")
-            let time = ClusterClock().now + Self.hour
+            let time = BlogClock().now + Self.hour
             _ = try await test.microblog.posts.schedule(.init(message: "on time"), at: time, as: bob)
             try await test.microblog.posts.postScheduled(upTo: time)
             #expect(try await posts(test).map(\.message) == ["on time"])

@@ -37,7 +37,7 @@ struct SearchFileTests {
         /// Runs a search index for the time of the body.
         /// - Parameter kept: one from `withIndex`; nil for an index that is built anew.
         func run(
-            following other: (any SharedTupleStore)? = nil, restored: UInt64? = nil, kept: BlogIndex? = nil,
+            following other: (any SharedTupleStore)? = nil, restored: WallTime? = nil, kept: BlogIndex? = nil,
             _ body: (SearchIndex) async throws -> Void
         ) async throws {
             let (store, index) = (other ?? self.store, kept ?? BlogIndex())
@@ -155,7 +155,7 @@ struct SearchFileTests {
         #expect(try words.file.read { try $0.search("hay", above: 10, below: 70, limit: 4) } == [60, 40, 30, 20])
         #expect(try words.file.read { try $0.searchedPosts(4, above: 15) } == [20, 30, 40, 60])
         #expect(try words.file.read { try $0.completions(of: "needle")?.count } == 7)
-        let due = UInt64(1_000 + SearchIndex.staleMilliseconds)
+        let due = WallTime(milliseconds: UInt64(1_000 + SearchIndex.staleMilliseconds))
         #expect(try await words.compact(at: due - 7, smallPart: 1) == .milliseconds(7) && stale() == [0, 1_000, 0])
         try await words.compact(at: due, smallPart: 1)
         #expect(try stale() == [0, 0, 0])

@@ -48,7 +48,7 @@ struct SecondFactorTests {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
             let ticket = try await enrolment.begin(for: bob, password: password)
-            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now / 30_000)
+            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000)
             _ = try await enrolment.addApp(for: bob, ticket: ticket, code: key.code(at: step) ?? "")
             for number in 0..<BlogLimits.wrongCodesPerDay {
                 await expectProblem(.notAllowed) { try await use("12345", at: number.isMultiple(of: 2) ? blog : other) }
@@ -70,7 +70,7 @@ struct SecondFactorTests {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
             let ticket = try await enrolment.begin(for: bob, password: password)
-            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now / 30_000)
+            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000)
             #expect(try await enrolment.addApp(for: bob, ticket: ticket, code: key.code(at: step) ?? "").isEmpty)
             await #expect(throws: BlogError.wrongCode) { try await use(key.code(at: step), at: other) }
             for code in [key.code(at: step + 1) ?? "", codes[0].lowercased()] {
@@ -130,7 +130,7 @@ struct SecondFactorTests {
     @Test("A ticket is for one account and one password, and expires")
     func tickets() async throws {
         let text = Ticket(key: [1], at: 0).text
-        #expect(throws: BlogError.expiredTicket) { try Ticket(text, key: [1], at: BlogLimits.ticketMilliseconds) }
+        #expect(throws: BlogError.expiredTicket) { try Ticket(text, key: [1], at: .epoch + BlogLimits.ticketLifetime) }
         try await withPasskey { test, bob, _, _ in
             let (sessions, ticket) = (test.microblog.sessions, try await pending(at: test.microblog).ticket)
             await #expect(throws: BlogError.expiredTicket) {

@@ -69,44 +69,44 @@ struct SharedCertificateTests {
     @Test("is ordered at most four times an hour without success, and less and less often")
     func attempts() throws {
         var attempts = OrderAttempts()
-        let (start, minute): (UInt64, UInt64) = (1_700_000_000_000, 60_000)
+        let start: WallTime = 1_700_000_000_000
         var times: [UInt64] = []
-        for now in stride(from: start, to: start + 48 * 60 * minute, by: Int(minute))
+        for now in (0..<48 * 60).map({ start + .minutes($0) })
         where attempts.mayTry(at: now, isPrompted: false) {
             attempts.begin(at: now)
             attempts.fail("no", at: now, pause: nil)
-            times.append((now - start) / minute)
+            times.append(now.since(start).wholeMinutes)
         }
         #expect(times == [0, 2, 10, 42, 170, 682, 1_402, 2_122, 2_842])
         // A server that has just started need not wait, but keeps to the limit.
         attempts = OrderAttempts()
         var prompted = 0
-        for second in 0..<3_600 where attempts.mayTry(at: start + UInt64(second) * 1_000, isPrompted: true) {
-            attempts.begin(at: start + UInt64(second) * 1_000)
+        for second in 0..<3_600 where attempts.mayTry(at: start + .seconds(second), isPrompted: true) {
+            attempts.begin(at: start + .seconds(second))
             prompted += 1
         }
         #expect(prompted == OrderAttempts.perHour)
         attempts = OrderAttempts()
         attempts.begin(at: start)
         attempts.fail("too many", at: start, pause: .seconds(86_400))
-        #expect(!attempts.mayTry(at: start + 1_439 * minute, isPrompted: true))
+        #expect(!attempts.mayTry(at: start + .minutes(1_439), isPrompted: true))
         // An authority may send any number.
         attempts.fail("too many", at: start, pause: .seconds(Int64.max))
         #expect(!attempts.mayTry(at: start + OrderAttempts.week - 1, isPrompted: true))
         #expect(attempts.mayTry(at: start + OrderAttempts.week, isPrompted: true))
         // A certificate for a day is renewed every 16 hours.
         attempts = OrderAttempts()
-        for now in stride(from: start, to: start + OrderAttempts.week, by: Int(960 * minute)) {
+        for now in stride(from: 0, to: OrderAttempts.week.wholeHours, by: 16).map({ start + .hours($0) }) {
             #expect(attempts.mayTry(at: now, isPrompted: false))
             attempts.begin(at: now)
-            attempts.succeed(at: now, validFor: 1_440 * minute)
+            attempts.succeed(at: now, validFor: .days(1))
         }
         // If something is wrong with each new certificate, the servers stop before the authority does.
         attempts = OrderAttempts()
         for _ in 0..<OrderAttempts.perWeek {
             #expect(attempts.mayTry(at: start, isPrompted: false))
             attempts.begin(at: start)
-            attempts.succeed(at: start, validFor: 90 * 1_440 * minute)
+            attempts.succeed(at: start, validFor: .days(90))
         }
         #expect(!attempts.mayTry(at: start + OrderAttempts.week - 1, isPrompted: true) && !attempts.problem.isEmpty)
         let stored = try #require(OrderAttempts(attempts.fields(for: "x")))

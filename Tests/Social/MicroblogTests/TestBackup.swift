@@ -28,7 +28,7 @@ struct TestBackup {
         let store = InMemoryTupleStore(holding: machine)
         var settings = Microblog.Settings()
         settings.backups = server
-        settings.restored = RestoredData(cluster: "c1", time: store.clock.now, later: later)
+        settings.restored = RestoredData(cluster: "c1", time: BlogClock(store.clock).now, later: later)
         let blog = Microblog(store: ActionCheckingStore(store, CommittedActions()), settings: settings)
         #expect(try await blog.restoring.stage() == .running)
         let running = Task { await blog.run() }

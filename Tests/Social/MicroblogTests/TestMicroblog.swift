@@ -72,7 +72,7 @@ struct TestMicroblog {
     }
 
     /// Lets so much time pass at once that unused images are deleted.
-    func letLooseImagesGo() async { await store.pass(milliseconds: microblog.pictures.looseImageMilliseconds) }
+    func letLooseImagesGo() async { await store.pass(milliseconds: microblog.pictures.looseImageLifetime.milliseconds) }
 
     /// The tuplespace as this user sees it, without the microblog.
     func raw(_ name: String?) -> any TupleStore { store.acting(as: name.map { .user($0) } ?? .anonymous) }

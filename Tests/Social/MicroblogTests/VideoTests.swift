@@ -21,7 +21,7 @@ struct VideoTests {
             let pictures = PictureService(
                 database: plain.database, blobs: plain.blobs, processor: plain.processor,
                 videos: VideoProcessor(launcher: nil), uploads: plain.uploads,
-                looseImageMilliseconds: 3_600_000)
+                looseImageLifetime: 3_600_000)
             var draft = Draft(message: "rowing")
             draft.details.images = [
                 try await pictures.upload(SampleVideo.bytes(SampleVideo.clip + " -c:v mpeg4"), description: "", as: bob)
@@ -129,7 +129,7 @@ struct VideoTests {
             let videos = try #require(VideoProcessor(launcher: nil, budget: MediaBudget(mebibytes: 1_024)))
             let small = PictureService(
                 database: large.database, blobs: large.blobs, processor: large.processor, videos: videos,
-                uploads: large.uploads, looseImageMilliseconds: 3_600_000)
+                uploads: large.uploads, looseImageLifetime: 3_600_000)
             let bytes = try SampleVideo.bytes("-f lavfi -i color=red:3840x2160:d=1:r=1 -c:v mpeg4")
             await expectProblem(.invalid) { _ = try await small.upload(bytes, description: "", as: bob) }
             let accepted = try await large.upload(bytes, description: "", as: bob)

@@ -127,7 +127,7 @@ final class RestorableSite {
         pass(milliseconds: Self.downtime)
         restores += 1
         // The name of Ada's cookie has the id of the first cluster.
-        restored = RestoredData(cluster: "00000000000000c1", time: clock.now, later: later)
+        restored = RestoredData(cluster: "00000000000000c1", time: WallTime(milliseconds: clock.now), later: later)
         store = InMemoryTupleStore(holding: backup, clock: clock)
         await store.pass(milliseconds: (restores + 1) * Self.downtime)
     }

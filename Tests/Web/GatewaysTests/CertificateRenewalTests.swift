@@ -238,10 +238,10 @@ struct CertificateRenewalTests {
     func page() async throws {
         let store = InMemoryTupleStore()
         let site = Microblog(store: store).site
-        var warning = ExpiringCertificate(server: "b", time: 1_700_000_000_000)
+        var warning = ExpiringCertificate(server: "b", time: WallTime(milliseconds: 1_700_000_000_000))
         warning.file = "/etc/starling/x.pem"
         try await site.warn(warning, of: "b")
-        warning = ExpiringCertificate(server: "c", time: 1_700_000_000_000)
+        warning = ExpiringCertificate(server: "c", time: WallTime(milliseconds: 1_700_000_000_000))
         warning.problem = "<nobody> answers"
         try await site.warn(warning, of: "c")
         try await withServer(store: store) { client in

@@ -78,7 +78,7 @@ struct ManualLimitTests {
         "characters of a passkey's name": BlogLimits.passkeyLabelLength,
         "recovery codes": BlogLimits.recoveryCodes,
         "wrong codes of an authenticator app in a day": BlogLimits.wrongCodesPerDay,
-        "minutes to enter or add a second factor": Int(BlogLimits.ticketMilliseconds / 60_000),
+        "minutes to enter or add a second factor": Int(BlogLimits.ticketLifetime.wholeMinutes),
         "people on all lists": BlogLimits.listMembers,
         "filters": BlogLimits.filters,
         "words and phrases of all filters": BlogLimits.filterWords,

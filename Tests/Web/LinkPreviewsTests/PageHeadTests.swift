@@ -25,7 +25,7 @@ struct PageHeadTests {
                 <link rel="canonical" href="/a/b"></head><body><meta property="og:site_name" content="a reader">
                 """.utf8))
         #expect(card.title == "Café & “thé”" && card.description == "What a > b means" && card.site == "Le Journal")
-        #expect(card.language == "fr-CA" && card.author == "Ann" && card.published == 1_772_323_147_000)
+        #expect(card.language == "fr-CA" && card.author == "Ann" && card.published?.milliseconds == 1_772_323_147_000)
         #expect(card.link == "https://short.example/1" && card.page == "https://news.example/a/b")
     }
 

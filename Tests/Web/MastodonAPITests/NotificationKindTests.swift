@@ -83,7 +83,7 @@ struct NotificationKindTests {
             case .poll:
                 // The API takes no poll as short as this.
                 var details = PostDetails()
-                details.poll = try Poll(options: ["a", "b"], lasting: 300, from: store.clock.now + 200 - 300_000)
+                details.poll = try Poll(options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000))
                 let post = try #require(UInt64(try await post(alice)))
                 try await write(Fact.details(by: "alice", post: post, details).fields, to: BlogSpaces.relations)
                 return "made a poll that has ended:"

@@ -12,7 +12,7 @@ struct SessionRenewalTests {
     @Test("has its session renewed once a day, and anew if that failed")
     func steps() {
         let (renewals, session, start) = (SessionRenewals(), Secret.digest("a session"), 100 * Self.day)
-        func visit(_ time: UInt64) -> SessionRenewals.Step { renewals.visit(session, since: start, at: time) }
+        func visit(_ time: UInt64) -> SessionRenewals.Step { renewals.visit(session, since: WallTime(milliseconds: start), at: WallTime(milliseconds: time)) }
         #expect(visit(start) == .nothing && visit(start + Self.day - 1) == .nothing)
         let first = start + Self.day
         #expect(visit(first) == .renew && visit(first + 1_000) == .repeatCookie && visit(first + 60_000) == .nothing)
@@ -26,7 +26,7 @@ struct SessionRenewalTests {
         let renewals = SessionRenewals()
         let sessions = (0..<20_000).map { Secret.digest("\($0)") }
         func renewed(at time: UInt64) -> Int {
-            sessions.count { renewals.visit($0, since: 0, at: time) == .renew }
+            sessions.count { renewals.visit($0, since: .epoch, at: WallTime(milliseconds: time)) == .renew }
         }
         #expect(renewed(at: Self.day) == sessions.count)
         #expect(renewed(at: Self.day + 3_600_000) == 0)

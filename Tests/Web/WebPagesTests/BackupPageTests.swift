@@ -22,9 +22,9 @@ private final class OneBackup: SiteBackups {
     private let picture = Array("a picture".utf8)
 
     func backups() async throws -> [SavedBackup] {
-        [.init(name: Self.name, time: 1_798_167_600_000, byteCount: 1_500_000)]
+        [.init(name: Self.name, time: WallTime(milliseconds: 1_798_167_600_000), byteCount: 1_500_000)]
     }
-    func make(at time: UInt64, kept: Int) async throws -> BackupReport {
+    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
         BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
     }
     func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
@@ -175,7 +175,7 @@ struct BackupPageTests {
         }
         // The fake cluster always has the same id. So let it be the new one, and the cookie and the ids those of a former cluster.
         let (new, former) = ("00000000000000c1", "00000000000000f0")
-        let restored = RestoredData(cluster: former, time: 1, later: [])
+        let restored = RestoredData(cluster: former, time: WallTime(milliseconds: 1), later: [])
         try await withServer(store: store, configured: { $0.microblog.restored = restored }) { client in
             let cookie = try #require(alice.withLock { $0 }).replacing("starling-\(new)", with: "starling-\(former)")
             #expect(try await client.get("/account", headers: ["Cookie": cookie]).status == 200)

@@ -20,7 +20,7 @@ struct LanguageTests {
 
     @Test("dates are written as people in each language do, and a time to come does not say that it has passed")
     func times() throws {
-        let (then, now) = (UInt64(1_788_652_800_000), UInt64(1_798_156_800_000))
+        let (then, now) = (WallTime(milliseconds: 1_788_652_800_000), WallTime(milliseconds: 1_798_156_800_000))
         for (code, date, left) in [
             ("en", "Sep 6, 2026", "5 minutes"), ("de", "6. Sept. 2026", "5 Minuten"),
             ("fr", "6 sept. 2026", "5 minutes"),

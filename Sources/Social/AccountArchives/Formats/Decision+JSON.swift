@@ -6,7 +6,7 @@ import WebBasics
 extension Decision {
     /// The decision as the person sees it, without the moderator's name.
     package var json: JSON {
-        func time(_ time: UInt64?) -> JSON { .text(time.map { Timestamp.iso8601(milliseconds: $0) }) }
+        func time(_ time: WallTime?) -> JSON { .text(time.map { Timestamp.iso8601($0) }) }
         let appeal: JSON? = appeal.map {
             ["text": .string($0.text), "state": .string($0.state.rawValue), "answer": .string($0.answer)]
         }

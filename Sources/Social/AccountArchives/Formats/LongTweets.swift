@@ -20,23 +20,23 @@ struct LongTweets: Sendable {
     mutating func add(_ entry: JSON) -> Int? {
         guard let note = entry["noteTweet"] else { return nil }
         guard let core = note["core"], var text = core["text"]?.string,
-            let time = note["createdAt"]?.string.flatMap(WrittenTime.milliseconds)
+            let time = note["createdAt"]?.string.flatMap(WallTime.init(written:))
         else { return 0 }
         // Unlike those of tweets.js, these texts are not escaped.
         TwitterFile.lengthen(core["urls"], ("shortUrl", "expandedUrl"), in: &text)
-        texts[time / 1_000, default: []].append(Whole(text: text.trimmed, signs: ShortenedText.signs(of: text)))
+        texts[time.seconds, default: []].append(Whole(text: text.trimmed, signs: ShortenedText.signs(of: text)))
         return 2 * text.utf8.count + 256
     }
 
     /// - Parameter beginning: the text from `data/tweets.js`, with complete links.
     /// - Returns: nil if there is no full text, or if several match.
-    func whole(_ beginning: String, at time: UInt64) -> String? {
+    func whole(_ beginning: String, at time: WallTime) -> String? {
         let cut = ShortenedText.cut(beginning)
         let (words, links) = cut ?? (beginning[...], [])
         let signs = ShortenedText.signs(of: words)
         guard signs.count >= ShortenedText.fewestSigns else { return nil }
         // Twitter stores the text first and then the post, so their times may differ by a second.
-        for second in [time / 1_000, time / 1_000 &- 1, time / 1_000 + 1] {
+        for second in [time.seconds, time.seconds &- 1, time.seconds + 1] {
             let found = (texts[second] ?? []).filter {
                 $0.signs.starts(with: signs) && (cut != nil || $0.signs.count > signs.count)
             }
@@ -52,12 +52,12 @@ struct LongTweets: Sendable {
     // MARK: - How a post is cut
 
     /// Long posts exist since February 2023.
-    private static let firstTime: UInt64 = 1_675_814_400_000
+    private static let firstTime = WallTime(seconds: 1_675_814_400)
     /// The minimum length of a shortened post, out of 280. Posts are cut after a word, and characters that are not Latin count twice.
     private static let fewestCut = 240
 
     /// Whether the post seems to be longer than this text.
-    static func isCut(_ message: String, at time: UInt64) -> Bool {
+    static func isCut(_ message: String, at time: WallTime) -> Bool {
         guard time >= firstTime, let words = ShortenedText.cut(message)?.words else { return false }
         return words.unicodeScalars.reduce(0) { $0 + ($1.value < 0x1100 ? 1 : 2) } >= fewestCut
     }

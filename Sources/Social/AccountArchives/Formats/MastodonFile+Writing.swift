@@ -16,8 +16,8 @@ extension MastodonFile {
 
     /// - Parameters:
     ///   - file: one of `names`.
-    ///   - now: milliseconds since 1970. Some polls show their votes only after the end.
-    static func json(_ file: String, _ export: AccountExport, of name: AccountName, _ links: SiteLinks, now: UInt64)
+    ///   - now: some polls show their votes only after the end.
+    static func json(_ file: String, _ export: AccountExport, of name: AccountName, _ links: SiteLinks, now: WallTime)
         -> JSON
     {
         func collection(_ items: [JSON]) -> JSON {
@@ -66,10 +66,10 @@ extension MastodonFile {
     // MARK: - Posts
 
     private static func activity(
-        _ post: AccountExport.Post, by name: AccountName, _ links: SiteLinks, _ now: UInt64
+        _ post: AccountExport.Post, by name: AccountName, _ links: SiteLinks, _ now: WallTime
     ) -> JSON {
         let (id, actor) = (links.post(post.id), links.person(name))
-        let time = post.time.map { JSON.string(Timestamp.precise(milliseconds: $0)) } ?? .null
+        let time = post.time.map { JSON.string(Timestamp.precise($0)) } ?? .null
         let (to, cc) = readers(of: post, followers: .string("\(actor)/followers"), links)
         let text = post.ownText
         let content = JSON.string(links.html(post.details.body(of: text)))
@@ -126,7 +126,7 @@ extension MastodonFile {
         }
     }
 
-    private static func poll(_ results: PollResults, _ now: UInt64) -> JSON {
+    private static func poll(_ results: PollResults, _ now: WallTime) -> JSON {
         let votes = results.votes(at: now)
         let options = results.poll.options.enumerated().map { place, title -> JSON in
             [
@@ -134,7 +134,7 @@ extension MastodonFile {
                 "replies": ["type": "Collection", "totalItems": .count(votes?[place] ?? 0)],
             ]
         }
-        let end = JSON.string(Timestamp.precise(milliseconds: results.poll.end))
+        let end = JSON.string(Timestamp.precise(results.poll.end))
         let poll: JSON = [
             "endTime": end, "votersCount": .count(results.voters),
         ]

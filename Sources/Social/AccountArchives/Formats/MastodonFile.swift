@@ -17,7 +17,7 @@ enum MastodonFile {
             leftOut.add("Entries that are not posts")
             return nil
         }
-        guard let time = note.published else {
+        guard let time = note.published.map(WallTime.init(milliseconds:)) else {
             leftOut.add("Posts without a date")
             return nil
         }
@@ -101,7 +101,7 @@ enum MastodonFile {
             .init(
                 title: title, places: (filter["context"]?.ids ?? []).compactMap(PostFilter.Place.init),
                 action: filter["action"]?.string.flatMap(PostFilter.Action.init) ?? .warn,
-                end: filter["expires_at"]?.string.flatMap(WrittenTime.milliseconds), words: words))
+                end: filter["expires_at"]?.string.flatMap(WallTime.init(written:)), words: words))
         if filter["statuses"]?.elements.isEmpty == false { leftOut.add("Single posts in filters", title) }
     }
 

@@ -109,7 +109,7 @@ extension PersonalExport.Filter {
     fileprivate var json: JSON {
         [
             "title": .string(title), "places": .array(places.map { .string($0.rawValue) }),
-            "action": .string(action.rawValue), "end": .text(end.map { Timestamp.precise(milliseconds: $0) }),
+            "action": .string(action.rawValue), "end": .text(end.map { Timestamp.precise($0) }),
             "words": .array(words.map { ["word": .string($0.text), "whole": .bool($0.isWhole)] }),
         ]
     }
@@ -119,7 +119,7 @@ extension PersonalExport.Filter {
         self.init(title: title)
         places = value["places"]?.elements.compactMap { $0.string.flatMap(PostFilter.Place.init) } ?? []
         action = value["action"]?.string.flatMap(PostFilter.Action.init) ?? .warn
-        end = value["end"]?.string.flatMap(WrittenTime.milliseconds)
+        end = value["end"]?.string.flatMap(WallTime.init(written:))
         words =
             value["words"]?.elements.compactMap { word in
                 word["word"]?.string.map { .init(text: $0, isWhole: word["whole"]?.isTrue ?? false) }

@@ -7,8 +7,8 @@ import WebBasics
 
 extension AccountExport {
     /// The account's data as a JSON file.
-    /// - Parameter now: milliseconds since 1970. Some polls show their votes only after the end.
-    package func json(of name: AccountName, now: UInt64 = ClusterClock().now) -> JSON {
+    /// - Parameter now: some polls show their votes only after the end.
+    package func json(of name: AccountName, now: WallTime = BlogClock().now) -> JSON {
         StarlingFile.json(self, of: name, now: now)
     }
 }
@@ -28,7 +28,7 @@ enum StarlingFile {
 
     // MARK: - Writing
 
-    static func json(_ export: AccountExport, of name: AccountName, now: UInt64) -> JSON {
+    static func json(_ export: AccountExport, of name: AccountName, now: WallTime) -> JSON {
         func texts(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
         func names(_ names: [AccountName]) -> JSON { .array(names.map { .name($0) }) }
         func references(_ posts: [AccountExport.Reference]) -> JSON { .array(posts.map(reference)) }
@@ -61,10 +61,10 @@ enum StarlingFile {
         ["id": .string(post.id), "user": .name(post.user)]
     }
 
-    private static func post(_ post: AccountExport.Post, _ now: UInt64) -> JSON {
+    private static func post(_ post: AccountExport.Post, _ now: WallTime) -> JSON {
         var members: [JSON.Member] = []
         func add(_ name: String, _ value: JSON?) { if let value { members.append(.init(name, value)) } }
-        add("time", post.time.map { .string(Timestamp.precise(milliseconds: $0)) })
+        add("time", post.time.map { .string(Timestamp.precise($0)) })
         add("topic", post.topic.map { .string($0) })
         add("message", .string(post.message))
         add("id", .string(post.id))
@@ -91,10 +91,10 @@ enum StarlingFile {
         return picture.path.map { description.adding(["file": .string($0)]) } ?? description
     }
 
-    private static func poll(_ results: PollResults, _ now: UInt64) -> JSON {
+    private static func poll(_ results: PollResults, _ now: WallTime) -> JSON {
         let votes = results.votes(at: now)
         return [
-            "end": .string(Timestamp.precise(milliseconds: results.poll.end)), "voters": .count(results.voters),
+            "end": .string(Timestamp.precise(results.poll.end)), "voters": .count(results.voters),
             "options": .array(
                 results.poll.options.enumerated().map { index, title in
                     ["title": .string(title), "votes": votes.map { .count($0[index]) } ?? .null]
@@ -142,7 +142,7 @@ enum StarlingFile {
 
     private static func post(_ value: JSON, _ number: Int) throws(BlogError) -> AccountExport.Post {
         guard let message = value["message"]?.string else { throw .unreadable("post \(number) has no message") }
-        var post = AccountExport.Post(time: value["time"]?.string.flatMap(WrittenTime.milliseconds), message: message)
+        var post = AccountExport.Post(time: value["time"]?.string.flatMap(WallTime.init(written:)), message: message)
         if let topic = value["topic"] {
             guard let name = topic.string else { throw .unreadable("the topic of post \(number) is not text") }
             post.topic = name
@@ -192,7 +192,7 @@ extension FollowOptions {
         if !languages.isEmpty { members.append(.init("languages", .array(languages.map { .string($0) }))) }
         if hearsMuted { members.append(.init("notifications", true)) }
         if let mutedUntil {
-            members.append(.init("muted_until", .string(Timestamp.precise(milliseconds: mutedUntil))))
+            members.append(.init("muted_until", .string(Timestamp.precise(mutedUntil))))
         }
         return .object(members)
     }
@@ -203,6 +203,6 @@ extension FollowOptions {
         hidesBoosts = json["boosts"].map { !$0.isTrue } ?? false
         languages = json["languages"]?.elements.compactMap(\.string) ?? []
         hearsMuted = json["notifications"]?.isTrue ?? false
-        mutedUntil = json["muted_until"]?.string.flatMap(WrittenTime.milliseconds)
+        mutedUntil = json["muted_until"]?.string.flatMap(WallTime.init(written:))
     }
 }

@@ -113,12 +113,12 @@ enum TwitterFile {
     }
 
     /// Reads `Wed Oct 10 20:19:24 +0000 2018`, or `2012-01-03 12:22:33 +0000` in older archives.
-    private static func time(_ text: String) -> UInt64? {
+    private static func time(_ text: String) -> WallTime? {
         let parts = text.split(separator: " ")
-        if parts.count == 3 { return WrittenTime.milliseconds("\(parts[0])T\(parts[1])\(parts[2])") }
+        if parts.count == 3 { return WallTime(written: "\(parts[0])T\(parts[1])\(parts[2])") }
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
         guard parts.count == 6, let month = months.firstIndex(of: String(parts[1])) else { return nil }
         let (tens, ones) = ((month + 1) / 10, (month + 1) % 10)
-        return WrittenTime.milliseconds("\(parts[5])-\(tens)\(ones)-\(parts[2])T\(parts[3])\(parts[4])")
+        return WallTime(written: "\(parts[5])-\(tens)\(ones)-\(parts[2])T\(parts[3])\(parts[4])")
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import Microblog
 
 /// Writes a zip file while it is sent. The files are not packed, because pictures would not become smaller.
 struct ZipWriter {
@@ -9,8 +10,7 @@ struct ZipWriter {
     private static let large = 0xFFFF_FFFF
 
     /// - Returns: the file's header. The file's bytes must follow it.
-    /// - Parameter time: milliseconds since 1970.
-    mutating func begin(_ name: String, byteCount: Int, checksum: UInt32, time: UInt64) -> [UInt8] {
+    mutating func begin(_ name: String, byteCount: Int, checksum: UInt32, time: WallTime) -> [UInt8] {
         let bytes = Array(name.utf8)
         // Numbers that are too large for their fields come after the name.
         let largeSizes = byteCount >= Self.large ? little(byteCount, 8) + little(byteCount, 8) : []
@@ -48,8 +48,8 @@ struct ZipWriter {
     }
 
     /// The date and time in the zip format: in steps of two seconds, from 1980.
-    private static func date(_ milliseconds: UInt64) -> [UInt8] {
-        var (seconds, parts) = (time_t(milliseconds / 1_000), tm())
+    private static func date(_ moment: WallTime) -> [UInt8] {
+        var (seconds, parts) = (time_t(moment.seconds), tm())
         gmtime_r(&seconds, &parts)
         let time = parts.tm_hour << 11 | parts.tm_min << 5 | parts.tm_sec / 2
         let date = max(0, parts.tm_year - 80) << 9 | (parts.tm_mon + 1) << 5 | parts.tm_mday

@@ -128,8 +128,8 @@ package struct Profile: Equatable, Sendable {
     package var header: TupleID?
     package var fields: [Field] = []
     package var isBot = false
-    /// The links in `fields` whose pages link back, each with the time at which a server first saw that, in milliseconds since 1970.
-    package internal(set) var verified: [String: UInt64] = [:]
+    /// The links in `fields` whose pages link back, each with the time at which a server first saw that.
+    package internal(set) var verified: [String: WallTime] = [:]
 
     package init() {}
 
@@ -139,7 +139,7 @@ package struct Profile: Equatable, Sendable {
         avatar = entries["avatar"]?.id.map(TupleID.init)
         header = entries["header"]?.id.map(TupleID.init)
         isBot = entries["bot"] == .bool(true)
-        for entry in entries["verified"]?.entries ?? [] { verified[entry.key] = entry.value.id }
+        for entry in entries["verified"]?.entries ?? [] { verified[entry.key] = entry.value.time }
         if case .list(let list)? = entries["fields"] {
             fields = list.compactMap { item in
                 guard case .list(let pair) = item, pair.count == 2, let name = pair[0].text, let value = pair[1].text
@@ -150,7 +150,7 @@ package struct Profile: Equatable, Sendable {
     }
 
     var value: Value {
-        let links = verified.map { Value.MapEntry(key: $0.key, value: .id($0.value)) }.sorted {
+        let links = verified.map { Value.MapEntry(key: $0.key, value: .time($0.value)) }.sorted {
             $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)
         }
         return .map([

@@ -35,13 +35,13 @@ extension AccountService {
         let hash = try await hash(password, ofNew: name)
         // Others may have joined the queue while the hash was computed.
         try await checkQueue(for: name)
-        let (same, lease) = (Applicant.template(named: name), UInt64(BlogLimits.applicantDays) * BlogIndex.State.day)
+        let (same, lease) = (Applicant.template(named: name), TimeSpan.days(BlogLimits.applicantDays))
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.accounts, .init(Account.template(named: name))),
             .absent(space: BlogSpaces.reports, .init(same)), .takeIfAny(space: BlogSpaces.credentials, .init(same)),
-            .write(applicant.fields, to: BlogSpaces.reports, lease: .milliseconds(lease)),
+            .write(applicant.fields, to: BlogSpaces.reports, lease: .lasting(lease)),
             // The password stays longer, so that a sign-in can tell of a rejection.
-            .write(applicant.credential(hash), to: BlogSpaces.credentials, lease: .milliseconds(2 * lease)),
+            .write(applicant.credential(hash), to: BlogSpaces.credentials, lease: .lasting(lease * 2)),
         ]
         do {
             try await database.commit(BlogTransaction(steps))

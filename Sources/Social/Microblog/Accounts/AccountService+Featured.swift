@@ -107,7 +107,7 @@ extension AccountService {
     }
 
     /// The topics of most of the user's newest posts, without those that are already featured.
-    package func topicsToFeature(of name: AccountName, limit: Int, now: UInt64) -> [TopicSummary] {
+    package func topicsToFeature(of name: AccountName, limit: Int, now: WallTime) -> [TopicSummary] {
         index.read { state in
             var (counts, rest) = ([Int32: Int](), 500)
             state.person(name)?.posts.forEach(newestFirst: true) { id in

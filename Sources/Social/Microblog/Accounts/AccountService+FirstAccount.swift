@@ -48,7 +48,7 @@ extension AccountService {
     }
 
     private static let turn = SetupTurn.layout.template()
-    private static let turnMilliseconds: UInt64 = 60_000
+    private static let turnLength = TimeSpan.minutes(1)
 
     /// Steps that fail once a setup has begun. So the setup deletes everything that their transaction writes to the spaces that it empties.
     static var beforeFirstAccount: [Transaction.Step] {
@@ -63,7 +63,7 @@ extension AccountService {
         let former = try await server.read(
             Self.turn, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable
         ).tuple
-        if let former, clock.time(of: former.id) + Self.turnMilliseconds < clock.now {
+        if let former, clock.time(of: former.id) + Self.turnLength < clock.now {
             _ = try await server.take(former.id, from: BlogSpaces.settings)
         }
         var transaction = BlogTransaction()
@@ -71,7 +71,7 @@ extension AccountService {
         let turn = transaction.add(
             .write(
                 SetupTurn.fields(first: .string(""), second: .string("")), to: BlogSpaces.settings,
-                lease: .milliseconds(Self.turnMilliseconds)))
+                lease: .lasting(Self.turnLength)))
         do {
             return try await database.commit(transaction).id(of: turn)
         } catch let failure as Failure where failure.code == .statementFailed {

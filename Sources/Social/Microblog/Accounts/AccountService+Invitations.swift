@@ -39,14 +39,14 @@ extension AccountService {
         invitation.digest = code.digest.text
         invitation.host = name
         invitation.used = 0
-        invitation.end = clock.now + UInt64(days) * Invitation.day
+        invitation.end = clock.now + .days(days)
         return invitation
     }
 
     private static func steps(of invitation: Invitation, days: Int, by name: AccountName) -> [Transaction.Step] {
         [
             .write(
-                invitation.fields, to: BlogSpaces.invitations, lease: .milliseconds(UInt64(days) * Invitation.day)),
+                invitation.fields, to: BlogSpaces.invitations, lease: .lasting(.days(days))),
             .auditEntry("invite", name, invitation.role.rawValue, invitation.note),
         ]
     }

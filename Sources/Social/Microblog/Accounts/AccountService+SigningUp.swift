@@ -44,14 +44,14 @@ extension AccountService {
     }
 
     private static let entranceTries = 20
-    private static let repeatMilliseconds: UInt64 = 300_000
+    private static let repeatWindow = TimeSpan.minutes(5)
 
     /// Whether this name was taken within the last minutes, perhaps by the same person: a form is sent again if a
     /// server dies before it responds.
     package func hasJustSignedUp(_ name: AccountName) async throws -> Bool {
         let name = name.plain
         guard let account = try await database.currentAccount(name), account.name == name else { return false }
-        return clock.time(of: account.id) + Self.repeatMilliseconds > clock.now
+        return clock.time(of: account.id) + Self.repeatWindow > clock.now
     }
 
     /// Makes an account for an operator, who needs no invitation. If there are no accounts yet, it makes the first one.

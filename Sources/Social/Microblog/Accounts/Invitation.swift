@@ -34,8 +34,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     package var used = 0
     /// The host's own note, for example for whom the invitation is.
     package var note = ""
-    /// Milliseconds since 1970.
-    package var end: UInt64 = 0
+    package var end: WallTime = .epoch
 
     package var isUsedUp: Bool { used >= places }
 
@@ -45,7 +44,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         self.note = PostRules.plain(title: note)
     }
 
-    init?(_ stored: StoredTuple, _ clock: ClusterClock) {
+    init?(_ stored: StoredTuple, _ clock: BlogClock) {
         let (row, former) = (Self.layout.row(stored), Self.formerLayout.row(stored))
         guard let role = (row?[.role] ?? former?[.role])?.text.flatMap(Account.Role.init),
             let host = (row?[.host] ?? former?[.host])?.name
@@ -55,7 +54,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         self.host = host
         digest = (row?[.digest] ?? former?[.digest])?.text ?? ""
         guard let row else {
-            end = clock.time(of: stored.id) + UInt64(Self.defaultDays) * Self.day
+            end = clock.time(of: stored.id) + .days(Self.defaultDays)
             return
         }
         guard let entries = row[.map].entries else { return nil }
@@ -63,10 +62,9 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         note = entries["note"]?.text ?? ""
         places = entries["places"]?.int ?? 1
         used = entries["used"]?.int ?? 0
-        end = entries["end"]?.id ?? 0
+        end = entries["end"]?.time ?? .epoch
     }
 
-    static let day: UInt64 = 86_400_000
 
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
     static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
@@ -84,7 +82,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
             case .host: .name(host)
             case .map: .map([
                 "places": .int(Int64(places)), "used": .int(Int64(used)),
-                "note": note.isEmpty ? nil : .string(note), "end": .id(end),
+                "note": note.isEmpty ? nil : .string(note), "end": .time(end),
             ])
             }
         }

@@ -6,9 +6,9 @@ package struct Announcement: Equatable, Sendable {
     package var id = TupleID(0)
     /// Markdown.
     package var text: String
-    /// When the text was last written, in milliseconds since 1970.
-    package var updated: UInt64
-    package var end: UInt64?
+    /// When the text was last written.
+    package var updated: WallTime
+    package var end: WallTime?
 
     static let layout = RecordLayout<MapColumn>(
         "announcement", in: BlogSpaces.settings,
@@ -17,11 +17,11 @@ package struct Announcement: Equatable, Sendable {
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        Self.layout.fields(map: .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }]))
+        Self.layout.fields(map: .map(["text": .string(text), "updated": .time(updated), "end": end.map { .time($0) }]))
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
-    func isCurrent(at now: UInt64) -> Bool { end.map { now < $0 } ?? true }
+    func isCurrent(at now: WallTime) -> Bool { end.map { now < $0 } ?? true }
 }
 
 extension Announcement {
@@ -29,7 +29,7 @@ extension Announcement {
         guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
             let text = entries["text"]?.text
         else { return nil }
-        self.init(id: stored.id, text: text, updated: entries["updated"]?.id ?? 0, end: entries["end"]?.id)
+        self.init(id: stored.id, text: text, updated: entries["updated"]?.time ?? .epoch, end: entries["end"]?.time)
     }
 }
 

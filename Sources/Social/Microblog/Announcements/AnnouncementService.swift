@@ -6,7 +6,6 @@ import TupleSpace
 package struct AnnouncementService: BlogService {
     let database: BlogDatabase
 
-    private static let day: UInt64 = 86_400_000
     private static let gone = BlogError(.notFound, "This announcement has ended, or was deleted.")
 
     // MARK: - Members
@@ -74,7 +73,7 @@ package struct AnnouncementService: BlogService {
         _ record: PersonalRecord, _ isSet: Bool, about announcement: Announcement, as user: SignedInUser
     ) async throws {
         let lease = announcement.end.map { end in
-            Timeout.milliseconds(min(end - min(end, clock.now) + Self.day, Limits.leaseMilliseconds))
+            Timeout.lasting(min(end.since(clock.now) + .days(1), .longestLease))
         }
         try await database.set(Fact.record(record), isSet, as: user, lease: lease ?? .forever)
     }
@@ -100,11 +99,11 @@ package struct AnnouncementService: BlogService {
         guard others.count < BlogLimits.announcements else {
             throw BlogError(.invalid, "A site has at most \(BlogLimits.announcements) announcements. Delete one first.")
         }
-        let (now, duration) = (clock.now, days.map { UInt64($0) * Self.day })
+        let (now, duration) = (clock.now, days.map { TimeSpan.days($0) })
         let new = Announcement(text: text, updated: now, end: duration.map { now + $0 })
         try await database.commit(
             [
-                .write(new.fields, to: BlogSpaces.settings, lease: duration.map { .milliseconds($0) } ?? .forever),
+                .write(new.fields, to: BlogSpaces.settings, lease: duration.map { .lasting($0) } ?? .forever),
                 .auditEntry("announce", admin.name, "", text.clipped(to: 100)),
             ], byAdmin: admin)
     }

@@ -12,7 +12,7 @@ package struct AutoDeletionRule: Equatable, Sendable {
     package init(days: Int) { self.days = days }
 
     /// The time before which posts are too old.
-    package func cutoff(at now: UInt64) -> UInt64 { now - min(now, UInt64(days) * 86_400_000) }
+    package func cutoff(at now: WallTime) -> WallTime { now - .days(days) }
 }
 
 /// A rule that its owner confirmed. Kept as `("auto-deletion", user, map)`.
@@ -21,7 +21,7 @@ struct ConfirmedRule: Sendable {
     let record: PersonalRecord
     let rule: AutoDeletionRule
     /// The time of the site's last restore before the confirmation, or 0.
-    let restored: UInt64
+    let restored: WallTime
 
     init?(_ record: PersonalRecord, id: UInt64) {
         guard record.kind == .autoDeletion, record.isWellFormed, let entries = record[.map].entries,
@@ -34,21 +34,21 @@ struct ConfirmedRule: Sendable {
         self.id = TupleID(id)
         self.record = record
         self.rule = rule
-        restored = entries["restored"]?.id ?? 0
+        restored = entries["restored"]?.time ?? .epoch
     }
 
-    static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: UInt64) -> PersonalRecord {
+    static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: WallTime) -> PersonalRecord {
         let map = Value.map([
             "days": .int(Int64(rule.days)), "keep pinned": .bool(rule.keepsPinned),
             "keep bookmarked": .bool(rule.keepsBookmarked), "keep direct": .bool(rule.keepsDirect),
-            "restored": .id(restored),
+            "restored": .time(restored),
         ])
         return PersonalRecord.autoDeletion(by: name, map: map)
     }
 }
 
 extension BlogIndex.State {
-    var lastRestore: UInt64 { settings.origin.value?.restored ?? 0 }
+    var lastRestore: WallTime { settings.origin.value?.restored ?? .epoch }
 
     mutating func change(autoDeletion record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         guard let rule = ConfirmedRule(record, id: id), isPresent || autoDeletions[record.by]?.id == rule.id else {

@@ -54,7 +54,7 @@ package struct AutoDeletionService: BlogService {
     }
 
     /// The posts to delete next, oldest first.
-    func due(by confirmed: ConfirmedRule, at now: UInt64, limit: Int) -> [TupleID] {
+    func due(by confirmed: ConfirmedRule, at now: WallTime, limit: Int) -> [TupleID] {
         var due: [TupleID] = []
         visitOldPosts(confirmed.rule, of: confirmed.record.by, confirmed: confirmed.id.rawValue, at: now) {
             id, verdict in
@@ -90,19 +90,19 @@ package struct AutoDeletionService: BlogService {
     /// Calls `visit` under the index's lock, until it returns false.
     /// - Parameter confirmed: the id of the rule's tuple.
     private func visitOldPosts(
-        _ rule: AutoDeletionRule, of name: AccountName, confirmed: UInt64, at now: UInt64,
+        _ rule: AutoDeletionRule, of name: AccountName, confirmed: UInt64, at now: WallTime,
         _ visit: (TupleID, Verdict) -> Bool
     ) {
         let (cutoff, corrections) = (rule.cutoff(at: now), clock.corrections)
         // A post that was written while the clock was behind has too early a time, but its id is above this bound.
-        let bound = (cutoff + corrections.ahead) << 16
+        let bound = (cutoff.milliseconds + corrections.ahead) << 16
         var (last, hasMore): (UInt64?, Bool) = (nil, true)
         while hasMore {
             hasMore = index.read { state in
                 guard let person = state.person(name) else { return false }
                 var count = 0
                 person.posts.forEach(above: last, below: bound, newestFirst: false) { id in
-                    if corrections.time(of: TupleID(id)) < cutoff {
+                    if corrections.wallTime(of: TupleID(id)) < cutoff {
                         let limited = state.limited[id]
                         var verdict = Verdict.due
                         if state.keeps(id, of: person, by: rule, at: now) {
@@ -123,13 +123,13 @@ package struct AutoDeletionService: BlogService {
 }
 
 extension BlogIndex.State {
-    fileprivate func keeps(_ post: UInt64, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: UInt64)
+    fileprivate func keeps(_ post: UInt64, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime)
         -> Bool
     {
         if rule.keepsPinned, personal[author.name]?.pins[post] != nil { return true }
         if rule.keepsBookmarked, hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, limited.visibility(of: post) == .direct { return true }
         // People may still vote.
-        return details(of: post)?.poll?.end ?? 0 > now
+        return details(of: post)?.poll?.end ?? .epoch > now
     }
 }

@@ -9,8 +9,8 @@ struct AutoDeletionWorker: BlogService {
     let database: BlogDatabase
     let posts: PostService
 
-    /// The pauses after a full round and after any other, in milliseconds.
-    private static let pauses: (busy: UInt64, idle: UInt64) = (60_000, 600_000)
+    /// The pauses after a full round and after any other.
+    private static let pauses: (busy: TimeSpan, idle: TimeSpan) = (.minutes(1), .minutes(10))
     private static let lease = Duration.seconds(60)
     private static let horizon = AutoDeletionHorizon.layout.template()
 
@@ -31,9 +31,9 @@ struct AutoDeletionWorker: BlogService {
         let stored = try await server.read(Self.horizon, from: BlogSpaces.settings, timeout: .none, consistency: .local)
         // A user who confirms a rule sees its effect at that time, so the time needs no further proof.
         let horizon = max(
-            AutoDeletionHorizon.layout.row(stored.tuple)?[.time].id ?? 0, rules.map { clock.time(of: $0.id) }.min() ?? 0
+            AutoDeletionHorizon.layout.row(stored.tuple)?[.time].time ?? .epoch, rules.map { clock.time(of: $0.id) }.min() ?? .epoch
         )
-        if now > horizon + 86_400_000 { log.record(ClockJump(), failingTo: "delete old posts on time") }
+        if now > horizon + .days(1) { log.record(ClockJump(), failingTo: "delete old posts on time") }
         let isFull = await claim.extended(by: Self.lease) {
             var left = BlogLimits.autoDeletionsPerMinute
             for rule in rules.shuffled() where left > 0 && !Task.isCancelled {
@@ -42,28 +42,28 @@ struct AutoDeletionWorker: BlogService {
             return left == 0
         }
         let pause = isFull ? Self.pauses.busy : Self.pauses.idle
-        let next = max(horizon, min(now, horizon) + 2 * pause)
+        let next = max(horizon, min(now, horizon) + pause * 2)
         try await claim.finish(
-            rememberedFor: .milliseconds(pause),
+            rememberedFor: pause.duration,
             [
                 .takeIfAny(space: BlogSpaces.settings, .init(Self.horizon)),
-                .write(AutoDeletionHorizon.layout.fields(time: .id(next)), to: BlogSpaces.settings),
+                .write(AutoDeletionHorizon.layout.fields(time: .time(next)), to: BlogSpaces.settings),
             ])
     }
 
     /// The rules that are in force. The posts of suspended users stay, because those users cannot change their rules.
-    private func rules(at now: UInt64) -> [ConfirmedRule] {
+    private func rules(at now: WallTime) -> [ConfirmedRule] {
         index.read { state in
             // A rule that was confirmed while the clock was ahead has a time in the future, and must not wait for it.
             state.autoDeletions.values.filter {
                 $0.restored == state.lastRestore && state.accounts[$0.record.by.key]?.standing == .active
-                    && abs(Int(now) - Int(clock.time(of: $0.id))) >= BlogLimits.autoDeletionDelayMinutes * 60_000
+                    && now.distance(to: clock.time(of: $0.id)) >= .minutes(BlogLimits.autoDeletionDelayMinutes)
             }
         }
     }
 
     /// - Returns: the number of attempts.
-    private func apply(_ rule: ConfirmedRule, at now: UInt64, limit: Int) async -> Int {
+    private func apply(_ rule: ConfirmedRule, at now: WallTime, limit: Int) async -> Int {
         let due = AutoDeletionService(database: database).due(by: rule, at: now, limit: limit)
         for post in due where !Task.isCancelled {
             do {

@@ -29,8 +29,8 @@ package struct Backup: Equatable, Sendable {
         }
     }
 
-    /// Milliseconds since 1970, by the cluster's clock. A record that is saved with 0 gets the time at which it is saved.
-    package var time: UInt64 = 0
+    /// By the cluster's clock. A record that is saved with `epoch` gets the time at which it is saved.
+    package var time: WallTime = .epoch
     package var file: String
     /// The name of the machine with the file.
     package var machine: String
@@ -47,7 +47,7 @@ package struct Backup: Equatable, Sendable {
         guard let entries = (Self.layout.row(fields) ?? Self.lostLayout.row(fields))?[.map].entries else { return nil }
         file = entries["file"]?.text ?? ""
         machine = entries["machine"]?.text ?? ""
-        time = entries["time"]?.id ?? 0
+        time = entries["time"]?.time ?? .epoch
         guard let member = entries["member"]?.text else { return }
         keeper = Keeper(member: member, place: entries["place"]?.text, mountPoint: entries["mount"]?.text)
         keeper?.canCheck = entries["unchecked"] != .bool(true)
@@ -62,7 +62,7 @@ package struct Backup: Equatable, Sendable {
         let mount = keeper?.mountPoint
         let unchecked: Value? = keeper?.canCheck == false ? .bool(true) : nil
         return .map([
-            "file": .string(file), "machine": .string(machine), "time": time == 0 ? nil : .id(time),
+            "file": .string(file), "machine": .string(machine), "time": time == .epoch ? nil : .time(time),
             "member": member.map(Value.string), "place": place.map(Value.string), "mount": mount.map(Value.string),
             "unchecked": unchecked,
         ])
@@ -102,7 +102,7 @@ extension SiteService {
         let page = Page(limit: 1, order: .newest)
         let found = try await server.readAll(template, from: BlogSpaces.settings, page: page, consistency: consistency)
         guard let stored = found.tuples.first, var backup = Backup(stored.tuple.fields) else { return nil }
-        if backup.time == 0 { backup.time = clock.time(of: stored.id) }
+        if backup.time == .epoch { backup.time = clock.time(of: stored.id) }
         return (backup, stored.tuple.fields)
     }
 

@@ -39,17 +39,16 @@ package struct BackupPlan: Equatable, Sendable {
 
     /// The last time that it was three o'clock at night.
     /// - Parameters:
-    ///   - now: milliseconds since 1970.
     ///   - secondsEast: the difference between the local time and UTC.
-    static func lastNight(before now: UInt64, secondsEast: Int) -> UInt64 {
-        let local = Int64(now / 1_000) + Int64(secondsEast) - 3 * hour
+    static func lastNight(before now: WallTime, secondsEast: Int) -> WallTime {
+        let local = Int64(now.seconds) + Int64(secondsEast) - 3 * hour
         let night = local - local % day + 3 * hour - Int64(secondsEast)
-        return UInt64(max(0, night)) * 1_000
+        return WallTime(seconds: UInt64(max(0, night)))
     }
 
     /// This machine's difference from UTC at this time.
-    static func secondsEast(at now: UInt64) -> Int {
-        var (seconds, parts) = (time_t(now / 1_000), tm())
+    static func secondsEast(at now: WallTime) -> Int {
+        var (seconds, parts) = (time_t(now.seconds), tm())
         localtime_r(&seconds, &parts)
         return parts.tm_gmtoff
     }
@@ -64,8 +63,8 @@ package struct BackupAge: Equatable, Sendable {
     package let days: Int?
     package let isOld: Bool
 
-    package init(_ backup: Backup?, _ plan: BackupPlan, now: UInt64) {
-        days = backup.map { Int((max(now, $0.time) - $0.time) / 86_400_000) }
+    package init(_ backup: Backup?, _ plan: BackupPlan, now: WallTime) {
+        days = backup.map { Int(now.since($0.time).wholeDays) }
         let limit = plan.isNightly ? Self.daysIfNightly : Self.daysByHand
         isOld = days.map { $0 >= limit } ?? true
     }

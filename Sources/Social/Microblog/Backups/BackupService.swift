@@ -14,8 +14,8 @@ package final class BackupService: BlogService {
     private let watch: BackupWatch?
 
     private struct State {
-        /// When the backup in progress began, in milliseconds since 1970.
-        var workingSince: UInt64?
+        /// When the backup in progress began.
+        var workingSince: WallTime?
         /// Copies of the latest state in progress.
         var copies = 0
         /// Results of this server's last backup: why earlier ones cannot be read, by their names.
@@ -23,18 +23,18 @@ package final class BackupService: BlogService {
         var restore = RestoreState.none
         /// The last backup, as this server last read it.
         var lastBackup: Backup?
-        /// When to try again after a failure, and when to warn again, in milliseconds since 1970.
-        var (retriesAt, warnsAt): (UInt64, UInt64) = (0, 0)
+        /// When to try again after a failure, and when to warn again.
+        var (retriesAt, warnsAt): (WallTime, WallTime) = (.epoch, .epoch)
     }
 
-    private static let retryMilliseconds: UInt64 = 3_600_000
-    private static let clusterRetryMilliseconds: UInt64 = 60_000
+    private static let retryDelay = TimeSpan.hours(1)
+    private static let clusterRetryDelay = TimeSpan.minutes(1)
     /// The next server makes the nightly backup if this one has not done so within this time.
-    private static let turnMilliseconds: UInt64 = 600_000
+    private static let turnLength = TimeSpan.minutes(10)
     /// If a server dies during the nightly backup, another one can make it after this time. A working server renews its claim every minute.
     private static let lease = Duration.seconds(600)
     /// A backup that takes longer probably hangs. Then other servers can make one, and the warnings go on.
-    private static let longestMilliseconds: UInt64 = 6 * 3_600_000
+    private static let longestBackup = TimeSpan.hours(6)
     /// How long people, and a server that stops, wait for the disk.
     private let timeout: Duration
     /// More copies would only wait for the same disk.
@@ -195,7 +195,7 @@ package final class BackupService: BlogService {
     }
 
     /// Runs the body every minute until the task is cancelled, because only the clock tells when it is time.
-    private func everyMinute(after first: Duration, _ body: @Sendable (_ now: UInt64) async -> Void) async {
+    private func everyMinute(after first: Duration, _ body: @Sendable (_ now: WallTime) async -> Void) async {
         var pause = first
         while await Task.pause(for: pause) {
             pause = .seconds(60)
@@ -205,8 +205,7 @@ package final class BackupService: BlogService {
     }
 
     /// Makes the nightly backup if it is time for one.
-    /// - Parameter now: milliseconds since 1970.
-    func look(_ now: UInt64) async {
+    func look(_ now: WallTime) async {
         guard store != nil else { return }
         await copyLatestState()
         // After an error, the next look comes a minute later.
@@ -218,8 +217,7 @@ package final class BackupService: BlogService {
     }
 
     /// Makes a new backup if the last one is gone.
-    /// - Parameter now: milliseconds since 1970.
-    func replaceLostBackup(_ now: UInt64) async {
+    func replaceLostBackup(_ now: WallTime) async {
         guard let watch else { return }
         await log.attempt(to: "replace a lost backup") {
             guard let lost = try await site.lostBackup(), watch.isTurn(toReplace: lost, at: now) else { return }
@@ -231,47 +229,45 @@ package final class BackupService: BlogService {
 
     /// Makes a backup, unless another server is making one, or this one has just failed to.
     /// - Returns: whether this server has made one.
-    private func makeForCluster(after last: Backup?, at now: UInt64) async throws -> Bool {
+    private func makeForCluster(after last: Backup?, at now: WallTime) async throws -> Bool {
         // A new server waits for its first account, or for a restore. Its empty backup would take the place of one that is to be restored.
         guard now >= state.withLock({ $0.retriesAt }), !isWorking, try await site.accounts.hasAccounts(),
             try await claim.state() == .free, try await claim.take(for: Self.lease)
         else { return false }
         let renewal = Task { await everyMinute(after: .seconds(60)) { await self.renewClaim($0) } }
         defer { renewal.cancel() }
-        var pause: UInt64?
+        var pause: TimeSpan?
         do { _ = try await make(in: try enter(), after: last) } catch {
             // `make` has logged the error. A cluster that is busy or has no leader recovers sooner than a disk.
-            pause = error is Failure ? Self.clusterRetryMilliseconds : Self.retryMilliseconds
+            pause = error is Failure ? Self.clusterRetryDelay : Self.retryDelay
         }
-        let retry = pause.map { now + $0 } ?? 0
+        let retry = pause.map { now + $0 } ?? .epoch
         state.withLock { $0.retriesAt = retry }
         await log.attempt(to: "release a claim") { try await BackOff.whileBusy { try await claim.release() } }
         return pause == nil
     }
 
     /// Keeps other servers from making the nightly backup, unless the one in progress hangs.
-    /// - Parameter now: milliseconds since 1970.
-    func renewClaim(_ now: UInt64) async {
+    func renewClaim(_ now: WallTime) async {
         guard mayEnd(now) else { return }
         // If too few servers answer, the next attempt comes a minute later.
         await log.attempt(to: "renew a claim") { try await claim.renew(for: Self.lease) }
     }
 
     /// Whether a backup is in progress and does not seem to hang.
-    private func mayEnd(_ now: UInt64) -> Bool {
+    private func mayEnd(_ now: WallTime) -> Bool {
         guard let since = state.withLock({ $0.workingSince }) else { return false }
-        return now <= since + Self.longestMilliseconds
+        return now <= since + Self.longestBackup
     }
 
-    private func isDue(_ last: Backup?, _ now: UInt64) -> Bool {
-        let waits = UInt64(store?.turn ?? 0) * Self.turnMilliseconds
+    private func isDue(_ last: Backup?, _ now: WallTime) -> Bool {
+        let waits = Self.turnLength * UInt64(store?.turn ?? 0)
         let night = BackupPlan.lastNight(before: now, secondsEast: BackupPlan.secondsEast(at: now))
-        return now >= night + waits && (last?.time ?? 0) < night
+        return now >= night + waits && (last?.time ?? .epoch) < night
     }
 
     /// Warns once a day if the last good backup is too old.
-    /// - Parameter now: milliseconds since 1970.
-    func warnIfOld(_ now: UInt64) async {
+    func warnIfOld(_ now: WallTime) async {
         // The backup in progress may be a good one.
         guard let store, now >= state.withLock({ $0.warnsAt }), !mayEnd(now) else { return }
         // If too few servers answer, the next look comes a minute later.
@@ -282,8 +278,8 @@ package final class BackupService: BlogService {
         let age = BackupAge(last, plan, now: now)
         // A new site needs no backup in its first week.
         let first = index.read { $0.accounts.values.map(\.id).min() }.map(clock.time) ?? now
-        guard age.isOld, last != nil || now > first + UInt64(BackupAge.daysByHand) * 86_400_000 else { return }
-        state.withLock { $0.warnsAt = now + 86_400_000 }
+        guard age.isOld, last != nil || now > first + .days(BackupAge.daysByHand) else { return }
+        state.withLock { $0.warnsAt = now + .days(1) }
         let what = age.days.map { "the last good backup is \($0) days old" } ?? "there is no backup"
         store.warn("\(what): see /admin/backups")
     }

@@ -7,18 +7,18 @@ final class BackupWatch: Sendable {
     private struct State {
         /// A disk that hangs gets no second request.
         var isLooking = false
-        /// The lost backup, and when this server first saw that, in milliseconds since 1970.
-        var loss: (backup: Backup, seen: UInt64)?
+        /// The lost backup, and when this server first saw that.
+        var loss: (backup: Backup, seen: WallTime)?
         /// The replacements that this server has made since its last nightly backup, and when it made the last one.
-        var replacements: (count: UInt64, last: UInt64) = (0, 0)
+        var replacements: (count: UInt64, last: WallTime) = (0, .epoch)
     }
 
     /// The time between the turns of two servers. The claim keeps the second one from working at the same time.
-    private static let turnMilliseconds: UInt64 = 5_000
+    private static let turnLength = TimeSpan.seconds(5)
     /// Servers without a configured folder or bucket wait for so many turns more.
     private static let turnsOfNamedPlaces: UInt64 = 3
     /// The pause between replacements doubles up to 15 times, which makes it 18 hours.
-    private static let (firstPauseMilliseconds, doublings): (UInt64, UInt64) = (2_000, 15)
+    private static let (firstPause, doublings): (TimeSpan, UInt64) = (.seconds(2), 15)
 
     private let site: SiteService
     private let store: any SiteBackups
@@ -55,20 +55,18 @@ final class BackupWatch: Sendable {
     }
 
     /// Whether it is this server's turn to replace a lost backup.
-    /// - Parameter now: milliseconds since 1970.
-    func isTurn(toReplace lost: Backup, at now: UInt64) -> Bool {
+    func isTurn(toReplace lost: Backup, at now: WallTime) -> Bool {
         let turns = UInt64(store.turn) + (store.isNamed ? 0 : Self.turnsOfNamedPlaces)
         return state.withLock { state in
             if state.loss?.backup != lost { state.loss = (lost, now) }
             // A program may move each backup away as soon as it is there. That must not keep the server busy.
-            let pause = Self.firstPauseMilliseconds << min(state.replacements.count, Self.doublings)
-            return now >= (state.loss?.seen ?? now) + turns * Self.turnMilliseconds
+            let pause = Self.firstPause * (1 << min(state.replacements.count, Self.doublings))
+            return now >= (state.loss?.seen ?? now) + Self.turnLength * turns
                 && now >= state.replacements.last + pause
         }
     }
 
-    /// - Parameter now: milliseconds since 1970.
-    func noteReplacement(at now: UInt64) { state.withLock { $0.replacements = ($0.replacements.count + 1, now) } }
+    func noteReplacement(at now: WallTime) { state.withLock { $0.replacements = ($0.replacements.count + 1, now) } }
 
-    func noteNightlyBackup() { state.withLock { $0.replacements = (0, 0) } }
+    func noteNightlyBackup() { state.withLock { $0.replacements = (0, .epoch) } }
 }

@@ -5,12 +5,11 @@ import Glibc
 /// A backup in the folder or bucket of a server.
 package struct SavedBackup: Equatable, Sendable {
     package var name: String
-    /// Milliseconds since 1970.
-    package var time: UInt64
+    package var time: WallTime
     /// The size without the pictures.
     package var byteCount: Int
 
-    package init(name: String, time: UInt64, byteCount: Int) {
+    package init(name: String, time: WallTime, byteCount: Int) {
         self.name = name
         self.time = time
         self.byteCount = byteCount
@@ -19,8 +18,8 @@ package struct SavedBackup: Equatable, Sendable {
     private static let (prefix, suffix, format) = ("starling-", ".snapshot", "%Y-%m-%d-%H%M%S")
 
     /// The name of a backup that a server makes at this time, in UTC.
-    package static func name(at time: UInt64) -> String {
-        var (seconds, parts) = (time_t(time / 1_000), tm())
+    package static func name(at time: WallTime) -> String {
+        var (seconds, parts) = (time_t(time.seconds), tm())
         gmtime_r(&seconds, &parts)
         var text = [CChar](repeating: 0, count: 32)
         let count = strftime(&text, text.count, format, &parts)
@@ -28,7 +27,7 @@ package struct SavedBackup: Equatable, Sendable {
     }
 
     /// The time in such a name; nil for a file that people named themselves. Servers delete only their own backups.
-    package static func time(ofName name: String) -> UInt64? {
+    package static func time(ofName name: String) -> WallTime? {
         guard name.hasPrefix(prefix), name.hasSuffix(suffix) else { return nil }
         let text = name.dropFirst(prefix.count).dropLast(suffix.count)
         let numbers = text.split(separator: "-").compactMap { Int32($0) }
@@ -40,7 +39,7 @@ package struct SavedBackup: Equatable, Sendable {
         parts.tm_hour = numbers[3] / 10_000
         parts.tm_min = numbers[3] / 100 % 100
         parts.tm_sec = numbers[3] % 100
-        return UInt64(max(0, timegm(&parts))) * 1_000
+        return WallTime(seconds: UInt64(max(0, timegm(&parts))))
     }
 }
 
@@ -94,7 +93,7 @@ package protocol SiteBackups: Sendable {
     func confirm(_ last: Backup) async throws
     /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
     /// - Parameter kept: the number of backups of servers that stay.
-    func make(at time: UInt64, kept: Int) async throws -> BackupReport
+    func make(at time: WallTime, kept: Int) async throws -> BackupReport
     /// Copies the latest state of the site beside the backups, if it has changed: see `RestoreService`.
     /// - Parameter last: the last backup. Somebody may have made it by hand, in another folder of this machine.
     func copyLatestState(beside last: Backup?) async throws

@@ -5,8 +5,7 @@ import TupleSpace
 /// warn of it.
 package struct ExpiringCertificate: Equatable, Sendable {
     package var server: String
-    /// Milliseconds since 1970.
-    package var time: UInt64
+    package var time: WallTime
     /// The file that somebody has to replace; nil if the servers renew the certificate themselves.
     package var file: String?
     /// Why the servers could not renew the certificate; empty if they have not tried.
@@ -18,14 +17,14 @@ package struct ExpiringCertificate: Equatable, Sendable {
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
     static let all = layout.template(matching: [.server: .type(.string), .map: .type(.map)])
 
-    package init(server: String, time: UInt64) {
+    package init(server: String, time: WallTime) {
         self.server = server
         self.time = time
     }
 
     init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let server = row[.server].text,
-            let entries = row[.map].entries, let time = entries["time"]?.id
+            let entries = row[.map].entries, let time = entries["time"]?.time
         else { return nil }
         self.server = server
         self.time = time
@@ -43,7 +42,7 @@ package struct ExpiringCertificate: Equatable, Sendable {
             case .server: .string(server)
             case .map: .map([
                 "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
-                "time": .id(time),
+                "time": .time(time),
             ])
             }
         }

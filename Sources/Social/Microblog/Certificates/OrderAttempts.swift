@@ -4,44 +4,43 @@ import TupleSpace
 /// The latest attempts to order a certificate. All servers share them, because authorities limit them for a name. Let's Encrypt allows five failures
 /// in an hour, and five certificates in a week.
 package struct OrderAttempts: Equatable, Sendable {
-    /// The attempts since the last certificate, the oldest first. All times are in milliseconds since 1970, by the cluster's clock.
-    private var times: [UInt64] = []
+    /// The attempts since the last certificate, the oldest first. All times are by the cluster's clock.
+    private var times: [WallTime] = []
     /// When the authority issued certificates, the oldest first.
-    private var issued: [UInt64] = []
+    private var issued: [WallTime] = []
     /// Why there is no new certificate; empty while a server orders one.
     package private(set) var problem = ""
     /// There is no attempt before this time.
-    private var notBefore: UInt64 = 0
+    private var notBefore: WallTime = .epoch
 
     package static let perHour = 4
     package static let perWeek = 4
-    private static let hour: UInt64 = 3_600_000
-    static let week = 7 * 24 * hour
-    private static let firstPause: UInt64 = 120_000
-    private static let longestPause = 12 * hour
+    static let week = TimeSpan.days(7)
+    private static let firstPause = TimeSpan.minutes(2)
+    private static let longestPause = TimeSpan.hours(12)
     /// After so many attempts, the pause does not get longer.
     private static let remembered = 6
 
     package init() {}
 
     /// Notes an attempt before it is made, so that it counts even if the server crashes meanwhile.
-    package mutating func begin(at now: UInt64) {
+    package mutating func begin(at now: WallTime) {
         times = times.suffix(Self.remembered - 1) + [now]
         problem = ""
     }
 
     /// - Parameter pause: the time that the authority wants to pass before the next attempt.
-    package mutating func fail(_ problem: String, at now: UInt64, pause: Duration?) {
+    package mutating func fail(_ problem: String, at now: WallTime, pause: Duration?) {
         self.problem = problem
-        notBefore = now + min(UInt64(clamping: pause?.components.seconds ?? 0), Self.week / 1_000) * 1_000
+        notBefore = now + .seconds(min(UInt64(clamping: pause?.components.seconds ?? 0), Self.week.wholeSeconds))
     }
 
     /// Only a fault makes the servers order certificates without end. They stop before the authority refuses others for the name, too.
     /// - Parameter lifetime: the time for which the new certificate is valid.
-    package mutating func succeed(at now: UInt64, validFor lifetime: UInt64) {
+    package mutating func succeed(at now: WallTime, validFor lifetime: TimeSpan) {
         times = []
         // Some authorities issue certificates for a day. The servers order two at most within a certificate's lifetime.
-        let period = min(max(lifetime, Self.hour), Self.week)
+        let period = min(max(lifetime, .hours(1)), Self.week)
         issued = issued.filter { $0 <= now && $0 + period > now } + [now]
         guard issued.count >= Self.perWeek else { return }
         problem = "the servers got \(issued.count) certificates in a short time, and now wait"
@@ -49,12 +48,13 @@ package struct OrderAttempts: Equatable, Sendable {
     }
 
     /// - Parameter isPrompted: whether there is a reason to hope for another result. A server that has just started may answer the authority.
-    package func mayTry(at now: UInt64, isPrompted: Bool) -> Bool {
+    package func mayTry(at now: WallTime, isPrompted: Bool) -> Bool {
         // A wrong clock may have been set back.
         let (past, isPaused) = (times.filter { $0 <= now }, notBefore > now && notBefore <= now + Self.week)
-        guard !isPaused, past.count(where: { $0 + Self.hour > now }) < Self.perHour else { return false }
+        guard !isPaused, past.count(where: { $0 + .hours(1) > now }) < Self.perHour else { return false }
         guard !isPrompted, let last = past.last else { return true }
-        return now >= last + min(Self.firstPause << UInt64(2 * (past.count - 1)), Self.longestPause)
+        let pause = TimeSpan(milliseconds: Self.firstPause.milliseconds << UInt64(2 * (past.count - 1)))
+        return now >= last + min(pause, Self.longestPause)
     }
 
     // MARK: - The tuple
@@ -66,10 +66,10 @@ package struct OrderAttempts: Equatable, Sendable {
 
     init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let entries = row[.map].entries else { return nil }
-        if case .list(let list)? = entries["times"] { times = list.compactMap(\.id) }
-        if case .list(let list)? = entries["issued"] { issued = list.compactMap(\.id) }
+        if case .list(let list)? = entries["times"] { times = list.compactMap(\.time) }
+        if case .list(let list)? = entries["issued"] { issued = list.compactMap(\.time) }
         problem = entries["problem"]?.text ?? ""
-        notBefore = entries["notBefore"]?.id ?? 0
+        notBefore = entries["notBefore"]?.time ?? .epoch
     }
 
     static func template(for name: String) -> Template {
@@ -81,8 +81,8 @@ package struct OrderAttempts: Equatable, Sendable {
             switch $0 {
             case .host: .string(name)
             case .map: .map([
-                "issued": .list(issued.map { .id($0) }), "notBefore": .id(notBefore),
-                "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .id($0) }),
+                "issued": .list(issued.map { .time($0) }), "notBefore": .time(notBefore),
+                "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .time($0) }),
             ])
             }
         }

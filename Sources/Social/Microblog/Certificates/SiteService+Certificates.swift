@@ -11,12 +11,10 @@ extension SiteService {
     }
 
     /// Passes a certificate on to all servers.
-    /// - Parameter expires: milliseconds since 1970.
-    package func share(_ certificate: SharedCertificate, for name: String, until expires: UInt64) async throws {
-        let now = clock.now
-        let lease = min(max(expires, now + 1) - now, Limits.leaseMilliseconds)
+    package func share(_ certificate: SharedCertificate, for name: String, until expires: WallTime) async throws {
+        let lease = min(max(expires.since(clock.now), .milliseconds(1)), .longestLease)
         try await replace(
-            SharedCertificate.template(for: name), by: certificate.fields(for: name), for: .milliseconds(lease))
+            SharedCertificate.template(for: name), by: certificate.fields(for: name), for: .lasting(lease))
     }
 
     /// The work of ordering a certificate.
@@ -33,13 +31,13 @@ extension SiteService {
 
     package func remember(_ attempts: OrderAttempts, for name: String) async throws {
         try await replace(
-            OrderAttempts.template(for: name), by: attempts.fields(for: name), for: .milliseconds(OrderAttempts.week))
+            OrderAttempts.template(for: name), by: attempts.fields(for: name), for: .lasting(OrderAttempts.week))
     }
 
     // MARK: - Certificates that expire soon
 
     /// A server repeats its warning after this time. So the warnings of removed servers disappear.
-    private static let warningMilliseconds: UInt64 = 86_400_000
+    private static let warningLifetime = TimeSpan.days(1)
 
     package func expiringCertificates() async throws(Failure) -> [ExpiringCertificate] {
         try await server.readAll(
@@ -54,7 +52,7 @@ extension SiteService {
         let known = try await settings(template, .local).flatMap { ExpiringCertificate($0) }
         guard known != warning else { return }
         if let warning {
-            try await replace(template, by: warning.fields, for: .milliseconds(Self.warningMilliseconds))
+            try await replace(template, by: warning.fields, for: .lasting(Self.warningLifetime))
         } else {
             let steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(template))]
             try await database.submit(BlogTransaction(steps))

@@ -1,8 +1,8 @@
 import TupleSpace
 
 extension BlogDatabase {
-    /// The leader's time, from which all ids are made, in milliseconds since 1970. It costs the same as `nextID`.
-    package func clusterTime() async throws -> UInt64 { clock.time(of: try await nextID()) }
+    /// The leader's time, from which all ids are made. It costs the same as `nextID`.
+    package func clusterTime() async throws -> WallTime { clock.time(of: try await nextID()) }
 
     /// An id above all existing ones. This costs the cluster a write, but leaves no tuple.
     func nextID() async throws -> TupleID {

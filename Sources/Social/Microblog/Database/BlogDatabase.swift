@@ -9,7 +9,7 @@ import TupleSpace
 package final class BlogDatabase: Sendable {
     package let store: any SharedTupleStore
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
-    package let clock: ClusterClock
+    package let clock: BlogClock
     package let index: BlogIndex
     /// See `Microblog.Settings.foundPosition`.
     let foundPosition: (@Sendable () -> Position)?
@@ -28,7 +28,7 @@ package final class BlogDatabase: Sendable {
         self.index = index
         self.foundPosition = foundPosition
         self.log = log
-        clock = store.clock
+        clock = BlogClock(store.clock)
     }
 
     /// The tuplespace with the rights of a server, for actions that no user may take.

@@ -9,7 +9,7 @@ protocol BlogService: Sendable {
 
 extension BlogService {
     var index: BlogIndex { database.index }
-    var clock: ClusterClock { database.clock }
+    var clock: BlogClock { database.clock }
     var log: FailureLog { database.log }
     var server: any TupleStore { database.server }
     var admin: any TupleStore { database.admin }

@@ -31,7 +31,7 @@ package struct BlogView: BlogService {
     }
 
     /// The leader's time, which this server's clock only estimates. It costs the cluster a write.
-    package func clusterTime() async throws -> UInt64 { try await database.clusterTime() }
+    package func clusterTime() async throws -> WallTime { try await database.clusterTime() }
 
     /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the
     /// index is rebuilt.

@@ -98,7 +98,7 @@ package struct Claim: Sendable {
     private func write(
         _ state: State, _ lease: Duration, if guarded: Transaction.Guard, _ before: [Transaction.Step] = []
     ) async throws(Failure) -> Bool {
-        let lease = Timeout.milliseconds(UInt64(lease / .milliseconds(1)))
+        let lease = Timeout.lasting(TimeSpan(lease))
         let steps = before + [.write(fields(state), to: space, lease: lease)]
         return try await database.submit(BlogTransaction(if: guarded, steps)) != nil
     }

@@ -66,7 +66,7 @@ private struct SampleWriter {
         let author = try user(post.user)
         var draft = Draft(message: post.message, answers: parent)
         // The account's time is the same in every attempt, so a second attempt imports no post twice.
-        draft.written = post.minutesAgo.map { service.clock.time(of: author.account.id) - $0 * 60_000 }
+        draft.written = post.minutesAgo.map { service.clock.time(of: author.account.id) - .minutes($0) }
         draft.details.language = post.language ?? "en"
         if let picture = post.picture {
             let file = try service.pictures.uploads.file(of: DemoSample.file(picture.file))

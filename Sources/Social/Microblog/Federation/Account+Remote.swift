@@ -31,15 +31,15 @@ extension Account {
     /// The description in the profile.
     package var bio: FormattedText { FormattedText(shownProfile.note, storedSpans: remote?.noteSpans) }
 
-    /// The fields of the profile. `verified` tells when the linked page was seen to link back, in milliseconds since 1970.
-    package var formattedFields: [(name: String, value: FormattedText, verified: UInt64?)] {
+    /// The fields of the profile. `verified` tells when the linked page was seen to link back.
+    package var formattedFields: [(name: String, value: FormattedText, verified: WallTime?)] {
         shownProfile.fields.enumerated().map { offset, field in
             guard let remote, remote.noteSpans != nil else {
                 return (field.name, FormattedText(plain: field.value), profile.verified[field.value])
             }
             let row = remote.properties[offset]
             let isVerified = row.verifiableLink != nil && remote.survey?.verified.contains(row.value) == true
-            return (row.name, FormattedText(row.value, spans: row.spans), isVerified ? remote.survey?.time : nil)
+            return (row.name, FormattedText(row.value, spans: row.spans), isVerified ? remote.survey.map { WallTime(milliseconds: $0.time) } : nil)
         }
     }
 

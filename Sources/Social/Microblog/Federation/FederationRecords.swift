@@ -41,11 +41,11 @@ enum FederationMark {
     static func digest(ofPost uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
 
     /// The steps that keep a deleted post from being stored again for some time.
-    static func steps(toMarkDeleted uri: String, for lease: UInt64) -> [Transaction.Step] {
+    static func steps(toMarkDeleted uri: String, for lease: TimeSpan) -> [Transaction.Step] {
         let mark = [Value.bytes(digest(ofPost: uri))]
         return [
             .takeIfAny(space: FederationSpaces.marks, .init(exactly: mark)),
-            .write(mark, to: FederationSpaces.marks, lease: .milliseconds(lease)),
+            .write(mark, to: FederationSpaces.marks, lease: .lasting(lease)),
         ]
     }
 }

@@ -30,15 +30,15 @@ package enum RemoteFinding: Equatable, Sendable {
 
 /// Finds remote actors and posts. Only signed-in users can make this server contact other instances.
 extension FederationService {
-    /// The maximum number of remote searches by one user within `searchMilliseconds`.
+    /// The maximum number of remote searches by one user within `searchPeriod`.
     private static let searches = 30
-    private static let searchMilliseconds: UInt64 = 300_000
+    private static let searchPeriod = TimeSpan.minutes(5)
     /// How long users wait for another instance. The search continues, so the next one may find the result locally.
     private static let timeout = Duration.seconds(10)
     /// The same for pages that can be shown without the result.
     private static let shortTimeout = Duration.seconds(2)
     /// The same profile or thread is fetched at most once in this time.
-    private static let refreshMilliseconds: UInt64 = 600_000
+    private static let refreshInterval = TimeSpan.minutes(10)
 
     /// Sets the finder for as long as the caller keeps it.
     package func use(_ finder: any RemoteFinder) { memory.finder = finder }
@@ -67,7 +67,7 @@ extension FederationService {
         guard let finder = memory.finder else { throw BlogError.reading }
         let isAllowed = memory.searches.withLock {
             $0.add(
-                "search by \(user.name)", upTo: Self.searches, within: Self.searchMilliseconds, at: clock.now)
+                "search by \(user.name)", upTo: Self.searches, within: Self.searchPeriod, at: clock.now)
         }
         guard isAllowed else {
             throw BlogError(
@@ -156,7 +156,7 @@ extension FederationService {
         let now = clock.now
         let isNew = memory.refreshes.withLock { requests in
             var isNew = false
-            for reason in reasons where requests.add(reason, upTo: 1, within: Self.refreshMilliseconds, at: now) {
+            for reason in reasons where requests.add(reason, upTo: 1, within: Self.refreshInterval, at: now) {
                 isNew = true
             }
             return isNew

@@ -46,7 +46,7 @@ extension FederationService {
         let (space, known) = (FederationSpaces.people, RemotePerson.template(id: person.id))
         let found = try await server.read(known, from: space, timeout: .none, consistency: .local).tuple
         let former = found.flatMap { RemotePerson($0.tuple.fields) }
-        if !isChange, let former, person.fetched < former.fetched, former.fetched <= clock.now { return }
+        if !isChange, let former, person.fetched < former.fetched, former.fetched <= clock.now.milliseconds { return }
         // An actor's document does not have the survey.
         if person.survey?.time ?? 0 < former?.survey?.time ?? 0 { person.survey = former?.survey }
         if former?.isSame(as: person) == true { return }

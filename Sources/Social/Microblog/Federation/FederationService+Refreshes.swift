@@ -15,7 +15,7 @@ extension FederationService {
     }
 
     /// Notes that polls have ended. After a start, these include polls that ended earlier, because the site may have been down then.
-    func sendTotalsSoon(of polls: [UInt64: UInt64]) {
+    func sendTotalsSoon(of polls: [UInt64: WallTime]) {
         memory.endedPolls.withLock { $0.merge(polls) { $1 } }
     }
 
@@ -24,7 +24,7 @@ extension FederationService {
         for (post, end) in memory.endedPolls.withLock({ $0 }) {
             let digest = SHA256.hash("final totals \(post) \(end)")
             if try await !isMarked(digest) {
-                try await refresh(post, marking: digest, for: .milliseconds(BlogLimits.finalTotalsMilliseconds))
+                try await refresh(post, marking: digest, for: .lasting(BlogLimits.finalTotalsWindow))
             }
             memory.endedPolls.withLock { if $0[post] == end { $0[post] = nil } }
         }

@@ -32,7 +32,7 @@ extension BlogDatabase {
         try await commitUnlessChanged(
             BlogTransaction([
                 .absent(space: BlogSpaces.settings, .init(FollowersOnlyChange.layout.template())),
-                .write(FollowersOnlyChange.fields(time: .id(clock.now)), to: BlogSpaces.settings),
+                .write(FollowersOnlyChange.fields(time: .time(clock.now)), to: BlogSpaces.settings),
             ]))
     }
 }

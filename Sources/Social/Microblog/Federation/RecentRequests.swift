@@ -4,28 +4,27 @@ struct RecentRequests: Sendable {
     private static let limit = 10_000
 
     private struct Entry: Sendable {
-        /// The times of the requests, in milliseconds since 1970.
-        var times: [UInt64]
+        /// The times of the requests.
+        var times: [WallTime]
         /// When the last of them no longer counts.
-        var end: UInt64
+        var end: WallTime
     }
 
     /// By the hash of the reason, which may be a long address.
     private var entries: [Int: Entry] = [:]
     /// Before this time, the table is too full for another reason.
-    private var fullUntil: UInt64 = 0
+    private var fullUntil: WallTime = .epoch
 
     /// Notes a request.
     /// - Parameters:
     ///   - reason: requests for the same reason are counted together.
-    ///   - now: milliseconds since 1970.
     /// - Returns: false if there were too many, so that this one must not be sent.
-    mutating func add(_ reason: String, upTo limit: Int, within period: UInt64, at now: UInt64) -> Bool {
+    mutating func add(_ reason: String, upTo limit: Int, within period: TimeSpan, at now: WallTime) -> Bool {
         if entries.count >= Self.limit {
             guard now >= fullUntil else { return false }
             entries = entries.filter { $0.value.end > now }
             guard entries.count < Self.limit else {
-                fullUntil = entries.values.reduce(.max) { min($0, $1.end) }
+                fullUntil = entries.values.reduce(.distantFuture) { min($0, $1.end) }
                 return false
             }
         }

@@ -6,25 +6,25 @@ package struct RemoteOrigin: Hashable, Sendable {
     package var uri: String
     /// The address of the post's page; nil if it is the same.
     package var url: String?
-    /// When the author edited the post last, in milliseconds since 1970; nil: never.
-    var updated: UInt64?
+    /// When the author edited the post last; nil: never.
+    var updated: WallTime?
     /// The id of the parent post if that is remote, too. In a `PostContent`, it is nil if this instance has the parent.
     package var answers: String?
-    /// When the post was written, in milliseconds since 1970; nil if the time in the post's id is right.
-    var written: UInt64?
+    /// When the post was written; nil if the time in the post's id is right.
+    var written: WallTime?
 
     /// Whether only a relay offered the post. Then it expires sooner.
     var isRelayed = false
     /// The numbers by the post's own instance. They change without an edit.
     var likes = 0
     var boosts = 0
-    /// When these two last changed, in milliseconds since 1970; nil if they never have.
-    var reacted: UInt64?
-    /// The number of voters, followed by the votes for each option, and when they arrived, in milliseconds since 1970.
+    /// When these two last changed; nil if they never have.
+    var reacted: WallTime?
+    /// The number of voters, followed by the votes for each option, and when they arrived.
     var totals: [Int] = []
-    var counted: UInt64?
+    var counted: WallTime?
 
-    init(uri: String, url: String? = nil, updated: UInt64? = nil) {
+    init(uri: String, url: String? = nil, updated: WallTime? = nil) {
         self.uri = uri
         self.url = url == uri ? nil : url
         self.updated = updated
@@ -33,27 +33,27 @@ package struct RemoteOrigin: Hashable, Sendable {
     /// Returns nil for a local post.
     init?(_ entries: [Value.MapEntry]) {
         guard let uri = entries["uri"]?.text else { return nil }
-        self.init(uri: uri, url: entries["url"]?.text, updated: entries["updated"]?.id)
+        self.init(uri: uri, url: entries["url"]?.text, updated: entries["updated"]?.time)
         likes = entries["likes"]?.int ?? 0
         boosts = entries["boosts"]?.int ?? 0
-        reacted = entries["reacted"]?.id
+        reacted = entries["reacted"]?.time
         isRelayed = entries["relayed"] == .bool(true)
         if case .list(let list)? = entries["totals"] {
             totals = list.compactMap(\.int)
-            counted = entries["counted"]?.id
+            counted = entries["counted"]?.time
         }
         answers = entries["answers"]?.text
-        written = entries["written"]?.id
+        written = entries["written"]?.time
     }
 
     var entries: [Value.MapEntry] {
         Value.map([
-            "uri": .string(uri), "url": url.map { .string($0) }, "updated": updated.map { .id($0) },
-            "answers": answers.map { .string($0) }, "written": written.map { .id($0) },
+            "uri": .string(uri), "url": url.map { .string($0) }, "updated": updated.map { .time($0) },
+            "answers": answers.map { .string($0) }, "written": written.map { .time($0) },
             "relayed": isRelayed ? .bool(true) : nil,
             "likes": likes == 0 ? nil : .int(Int64(likes)), "boosts": boosts == 0 ? nil : .int(Int64(boosts)),
-            "reacted": reacted.map { .id($0) },
-            "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }), "counted": counted.map { .id($0) },
+            "reacted": reacted.map { .time($0) },
+            "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }), "counted": counted.map { .time($0) },
         ]).entries ?? []
     }
 

@@ -6,8 +6,8 @@ package struct AccountExport: Equatable, Sendable {
     package struct Post: Equatable, Sendable {
         /// The id by which other posts of the same file refer to this one, or empty if there is none.
         package var id = ""
-        /// Milliseconds since 1970, or nil if the time is unknown.
-        package var time: UInt64?
+        /// Nil if the time is unknown.
+        package var time: WallTime?
         /// Nil if the post's text determines the topic.
         package var topic: String?
         package var message: String
@@ -32,7 +32,7 @@ package struct AccountExport: Equatable, Sendable {
         /// The quoted post, whose address is also in the message. An import repeats only the quotes of the account's own posts.
         package var quotes: Reference?
 
-        package init(time: UInt64?, topic: String? = nil, message: String) {
+        package init(time: WallTime?, topic: String? = nil, message: String) {
             self.time = time
             self.topic = topic
             self.message = message

@@ -28,7 +28,7 @@ package final class ExportService: BlogService {
         self.memory = memory
     }
 
-    package var clock: ClusterClock { database.clock }
+    package var clock: BlogClock { database.clock }
 
     /// Exports everything that the user has written and saved here.
     package func export(of user: SignedInUser) async throws -> AccountExport {
@@ -161,7 +161,7 @@ package final class ExportService: BlogService {
 }
 
 extension AccountExport.Post {
-    fileprivate init(_ post: Post, _ content: PostContent, at time: UInt64) {
+    fileprivate init(_ post: Post, _ content: PostContent, at time: WallTime) {
         // The content lacks the address of a quoted post that its author has withdrawn.
         self.init(time: time, topic: post.topic, message: content.message)
         id = post.id.description

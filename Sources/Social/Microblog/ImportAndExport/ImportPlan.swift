@@ -21,7 +21,7 @@ struct ImportPlan {
     ///   - clock: finds the times of these posts.
     ///   - hasPictures: whether the pictures that have a path are included.
     init(
-        _ posts: [AccountExport.Post], here: [(id: TupleID, message: String)], _ clock: ClusterClock = ClusterClock(),
+        _ posts: [AccountExport.Post], here: [(id: TupleID, message: String)], _ clock: BlogClock = BlogClock(),
         hasPictures: Bool = false, postLength: Int = Site.postLengths.lowerBound
     ) {
         splitter = MessageSplitter(characters: postLength)
@@ -58,14 +58,14 @@ struct ImportPlan {
 
     /// A post's id is made of its text and time. So different posts that share both get times that are a millisecond apart.
     private static func distinguished(_ posts: [AccountExport.Post]) -> [AccountExport.Post] {
-        var twins: [UInt64: [String: [String: UInt64]]] = [:]
+        var twins: [WallTime: [String: [String: UInt64]]] = [:]
         return posts.map { post in
             guard let time = post.time else { return post }
             let count = UInt64(twins[time]?[post.message]?.count ?? 0)
             let offset = twins[time]?[post.message]?[post.id] ?? count
             twins[time, default: [:]][post.message, default: [:]][post.id] = offset
             var post = post
-            post.time = time + offset
+            post.time = time + .milliseconds(offset)
             return post
         }
     }
@@ -99,7 +99,7 @@ struct ImportPlan {
             part.pictures = index == 0 ? pictures : []
             if let previous {
                 part.id = " \(number) \(index)"
-                part.time = post.time.map { $0 + UInt64(index) }
+                part.time = post.time.map { $0 + .milliseconds(index) }
                 part.answers = .init(id: previous.id, user: "")
                 part.quotes = nil
             } else if part.id.isEmpty {
@@ -127,7 +127,7 @@ struct ImportPlan {
         let parts = splitter.split(Self.message(post.message, describing: post.pictures))
         var before = here
         for (index, text) in parts.enumerated() {
-            guard let id = before.take(text, at: post.time.map { $0 + UInt64(index) }) else { return false }
+            guard let id = before.take(text, at: post.time.map { $0 + .milliseconds(index) }) else { return false }
             if index == 0 { _ = isKnown(post, id) }
         }
         guard !parts.isEmpty else { return false }
@@ -188,7 +188,7 @@ private struct KnownMessages {
     /// The messages of each second.
     private lazy var messages = Dictionary(
         grouping: ids.flatMap { message, ids in
-            ids.map { [corrections] in (second: corrections.time(of: $0) / 1_000, message: message) }
+            ids.map { [corrections] in (second: corrections.wallTime(of: $0).seconds, message: message) }
         },
         by: \.second)
 
@@ -208,17 +208,17 @@ private struct KnownMessages {
     mutating func take(_ message: String) -> TupleID? { ids[Self.key(PostRules.plain(message: message))]?.popLast() }
 
     /// Compares times by the second, because other services do not export more.
-    mutating func take(_ message: String, at time: UInt64?) -> TupleID? {
+    mutating func take(_ message: String, at time: WallTime?) -> TupleID? {
         let message = Self.key(PostRules.plain(message: message))
-        guard let time, let index = ids[message]?.lastIndex(where: { corrections.time(of: $0) / 1_000 == time / 1_000 })
+        guard let time, let index = ids[message]?.lastIndex(where: { corrections.wallTime(of: $0).seconds == time.seconds })
         else {
             return nil
         }
         return ids[message]?.remove(at: index)
     }
 
-    mutating func take(wholeOf beginning: String, at time: UInt64?) -> TupleID? {
-        let then = time.flatMap { messages[$0 / 1_000] } ?? []
+    mutating func take(wholeOf beginning: String, at time: WallTime?) -> TupleID? {
+        let then = time.flatMap { messages[$0.seconds] } ?? []
         return then.first { ShortenedText.isBeginning(beginning, of: $0.message) }.flatMap {
             take($0.message, at: time)
         }

@@ -291,7 +291,7 @@ package final class ImportService: BlogService {
             // The file with the lists may have made the follow already.
             try await relationships.setFollowOptions(all, about: name, as: user)
         case .relation(.mute, let name, let options?):
-            let seconds = options.mutedUntil.map { ($0 - min($0, clock.now)) / 1_000 + 1 }
+            let seconds = options.mutedUntil.map { $0.since(clock.now).wholeSeconds + 1 }
             try await relationships.mute(name, hearsThem: options.hearsMuted, seconds: seconds, as: user)
         case .relation(let relation, let name, _): try await relationships.relate(name, relation, true, as: user)
         case .topic(let topic): try await relationships.follow(topic: topic, true, as: user)

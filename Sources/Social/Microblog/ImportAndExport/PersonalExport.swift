@@ -33,12 +33,11 @@ package struct PersonalExport: Equatable, Sendable {
         package var title: String
         package var places: [PostFilter.Place] = []
         package var action = PostFilter.Action.warn
-        /// Milliseconds since 1970.
-        package var end: UInt64?
+        package var end: WallTime?
         package var words: [Word] = []
 
         package init(
-            title: String, places: [PostFilter.Place] = [], action: PostFilter.Action = .warn, end: UInt64? = nil,
+            title: String, places: [PostFilter.Place] = [], action: PostFilter.Action = .warn, end: WallTime? = nil,
             words: [Word] = []
         ) {
             self.title = title

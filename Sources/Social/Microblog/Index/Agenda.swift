@@ -2,26 +2,27 @@ import TupleSpace
 
 /// Items by the time at which they are due.
 struct Agenda: Sendable {
-    /// Milliseconds since 1970.
+    /// The keys of `items` in order, as milliseconds.
     private var times = IDList()
-    private var items: [UInt64: Set<UInt64>] = [:]
+    private var items: [WallTime: Set<UInt64>] = [:]
 
-    mutating func add(_ item: UInt64, at time: UInt64) {
-        if items[time] == nil { times.insert(time) }
+    mutating func add(_ item: UInt64, at time: WallTime) {
+        if items[time] == nil { times.insert(time.milliseconds) }
         items[time, default: []].insert(item)
     }
 
-    mutating func remove(_ item: UInt64, at time: UInt64) {
+    mutating func remove(_ item: UInt64, at time: WallTime) {
         items[time]?.remove(item)
         guard items[time]?.isEmpty ?? false else { return }
         items[time] = nil
-        times.remove(time)
+        times.remove(time.milliseconds)
     }
 
     /// The items that are due by now, earliest first.
-    func due(at now: UInt64, limit: Int = 1_000) -> [(item: UInt64, time: UInt64)] {
-        var due: [(item: UInt64, time: UInt64)] = []
-        times.forEach(below: now + 1, newestFirst: false) { time in
+    func due(at now: WallTime, limit: Int = 1_000) -> [(item: UInt64, time: WallTime)] {
+        var due: [(item: UInt64, time: WallTime)] = []
+        times.forEach(below: now.milliseconds + 1, newestFirst: false) { milliseconds in
+            let time = WallTime(milliseconds: milliseconds)
             for item in items[time] ?? [] { due.append((item, time)) }
             return due.count < limit
         }

@@ -44,15 +44,15 @@ extension BlogIndex.State {
     /// The number of posts of each list that count for a hashtag's history.
     private static let countedUses = 5_000
 
-    func history(of key: String, for reader: Reader?, now: UInt64) -> [(uses: Int, people: Int)] {
+    func history(of key: String, for reader: Reader?, now: WallTime) -> [(uses: Int, people: Int)] {
         var days = Array(repeating: (uses: 0, people: Set<Int32>()), count: 7)
-        let (today, readerContext) = (now / Self.day, readerContext(of: reader))
-        let start = clock.firstID(at: (today - min(today, 6)) * Self.day).rawValue
+        let (today, readerContext) = (now.dayNumber, readerContext(of: reader))
+        let start = clock.firstID(at: WallTime(dayNumber: today) - .days(6)).rawValue
         let remote = reader == nil ? nil : remotePosts(under: key)
         for list in localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
             var rest = Self.countedUses
             list.forEach(above: start, newestFirst: true) { id in
-                let age = Int(today - min(today, clock.time(of: TupleID(id)) / Self.day))
+                let age = Int(today - min(today, clock.time(of: TupleID(id)).dayNumber))
                 if age < days.count, canRead(id, readerContext), !onlyInherits(key, id), let post = posts[id] {
                     days[age].uses += 1
                     days[age].people.insert(post.author)

@@ -16,10 +16,10 @@ package struct PollResults: Equatable, Sendable {
         votes = poll.options.map { _ in 0 }
     }
 
-    package func isOver(at now: UInt64) -> Bool { poll.end <= now }
+    package func isOver(at now: WallTime) -> Bool { poll.end <= now }
 
     /// The number of votes for each option; nil while readers see only the sum.
-    package func votes(at now: UInt64) -> [Int]? { poll.hidesTotals && !isOver(at: now) ? nil : votes }
+    package func votes(at now: WallTime) -> [Int]? { poll.hidesTotals && !isOver(at: now) ? nil : votes }
 
     package var voteCount: Int { votes.reduce(0, +) }
 }
@@ -77,21 +77,21 @@ extension BlogIndex.State {
     // MARK: - The end of polls
 
     /// Notifies the authors and voters of polls that have ended.
-    mutating func endPolls(upTo now: UInt64) {
-        polls.forgetEnds(upTo: now - min(now, BlogLimits.finalTotalsMilliseconds))
+    mutating func endPolls(upTo now: WallTime) {
+        polls.forgetEnds(upTo: now - BlogLimits.finalTotalsWindow)
         // All polls are handled now. If some were left over when the index is built, they would count as news a second later.
         while case let due = polls.ends.due(at: now), !due.isEmpty {
             for (post, end) in due {
                 polls.schedule(end: end, of: post, isPresent: false)
                 notifyOfEnd(end, ofPollIn: post)
-                if federation.isOn, federation.posts[post] == nil, now - end < BlogLimits.finalTotalsMilliseconds {
+                if federation.isOn, federation.posts[post] == nil, now.since(end) < BlogLimits.finalTotalsWindow {
                     polls.noteEnd(end, of: post)
                 }
             }
         }
     }
 
-    private mutating func notifyOfEnd(_ end: UInt64, ofPollIn post: UInt64) {
+    private mutating func notifyOfEnd(_ end: WallTime, ofPollIn post: UInt64) {
         guard let author = author(ofPost: post), let poll = details(of: post)?.poll, poll.end == end else { return }
         // The notification needs an id of its own. The ids of tuples from the same millisecond are lower.
         let id = clock.firstID(at: end).rawValue | 0x8000 | (post >> 16 ^ post) & 0x7fff
@@ -104,7 +104,7 @@ extension BlogIndex.State {
 
 extension BlogIndex {
     /// Notifies people of the polls that have ended by now.
-    package func endPolls(upTo now: UInt64) {
+    package func endPolls(upTo now: WallTime) {
         // This runs every second, and a change would have to wait for readers of the disk.
         guard read({ !$0.polls.ends.due(at: now, limit: 1).isEmpty }) else { return }
         change { $0.endPolls(upTo: now) }

@@ -38,7 +38,7 @@ extension BlogIndex.State {
     /// Whether a new post may get a preview within seconds.
     func awaitsCard(_ post: UInt64) -> Bool {
         guard let link = previews.links[post], previews.cards[link] == nil, maySendLink(of: post) else { return false }
-        return clock.time(of: TupleID(post)) + 20_000 > clock.now
+        return clock.time(of: TupleID(post)) + .seconds(20) > clock.now
     }
 
     /// The card with its picture.
@@ -71,6 +71,6 @@ extension BlogIndex.State {
     /// Whether the preview of a link is missing or old.
     func lacksPreview(_ link: PreviewedLink) -> Bool {
         guard let id = previews.cards[link.digest]?.id else { return true }
-        return clock.time(of: TupleID(id)) + PreviewCard.refreshMilliseconds < clock.now
+        return clock.time(of: TupleID(id)) + PreviewCard.refreshInterval < clock.now
     }
 }

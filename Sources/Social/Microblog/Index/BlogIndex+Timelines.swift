@@ -91,8 +91,8 @@ extension BlogIndex.State {
         canRead(id, tests.readerContext) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
     }
 
-    /// For so many milliseconds, nobody needs to see a post again because somebody boosted it.
-    private static let rememberedPost: UInt64 = 12 * 3_600_000
+    /// For so long, nobody needs to see a post again because somebody boosted it.
+    private static let rememberedPost = TimeSpan.hours(12)
 
     /// Whether a boost shows a post that came to somebody's home timeline not long before: by itself, or by an earlier boost. Pages name all who boosted
     /// a post, but apps would show it once for each of them.

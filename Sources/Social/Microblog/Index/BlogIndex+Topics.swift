@@ -95,9 +95,9 @@ extension BlogIndex.State {
         members.posts.isEmpty ? [topic.posts] : localLists(under: topic.key, for: reader)
     }
 
-    func summary(of topic: TopicTable.Topic, for reader: Reader?, now: UInt64) -> TopicSummary {
+    func summary(of topic: TopicTable.Topic, for reader: Reader?, now: WallTime) -> TopicSummary {
         var summary = TopicSummary(name: topic.name)
-        let midnight = now / Self.day * Self.day
+        let midnight = WallTime(dayNumber: now.dayNumber)
         var people: Set<AccountName> = []
         let canRead = canRead(reader)
         for list in lists(of: topic, for: reader.name) {
@@ -130,5 +130,4 @@ extension BlogIndex.State {
         return summary
     }
 
-    static let day: UInt64 = 86_400_000
 }

@@ -15,7 +15,7 @@ import TupleSpace
 package final class BlogIndex: Sendable {
     /// One server's view at one moment. All its functions run under one lock, so they must be quick.
     struct State {
-        var clock = ClusterClock()
+        var clock = BlogClock()
         var people: [Person] = []
         var numbers: [AccountName: Int32] = [:]
         let personTables = PersonTables()
@@ -135,7 +135,7 @@ package final class BlogIndex: Sendable {
     /// `lock` guards the state. The results of `read` and `write` are `Sendable`, so no stored table can leave it.
     private nonisolated(unsafe) let state = UnsafeMutablePointer<State>.allocate(capacity: 1)
     let lock = IndexLock()
-    let clock: ClusterClock
+    let clock: BlogClock
     private let changes = Atomic<UInt64>(0)
     /// Changes whenever visible content changes. A caller that reads the revision before the index sees at least all changes up to it.
     package var revision: UInt64 { changes.load(ordering: .acquiring) }
@@ -152,7 +152,7 @@ package final class BlogIndex: Sendable {
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     init(
-        blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock(), keeper: IndexKeeper? = nil,
+        blobs: any BlobStore = BlobsInMemory(), clock: BlogClock = BlogClock(), keeper: IndexKeeper? = nil,
         log: FailureLog = FailureLog(), shares: IndexShares? = nil, patience: Duration = .zero,
         onAbsentRead: (@Sendable (String) -> Void)? = nil
     ) {

@@ -6,8 +6,8 @@ package struct BlogNotification: Equatable, Sendable {
     package var kind: NotificationKind
     package var from: AccountName
     package var post: UInt64?
-    /// The end of the poll, in milliseconds since 1970; nil for other kinds.
-    var pollEnd: UInt64?
+    /// The end of the poll; nil for other kinds.
+    var pollEnd: WallTime?
 
     /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
     /// index has both the edit and the new text. So the post's id counts.
@@ -17,7 +17,7 @@ package struct BlogNotification: Equatable, Sendable {
     /// - Parameter kinds: the kinds to group.
     package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
         guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
-        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(TupleID(id).milliseconds / BlogIndex.State.day)"
+        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: TupleID(id).milliseconds).dayNumber)"
     }
 }
 

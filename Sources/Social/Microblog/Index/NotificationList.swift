@@ -14,7 +14,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
         /// The index in `BlogIndex.State.people` of the person who caused the notification.
         var from: Int32
         var post: UInt64?
-        var pollEnd: UInt64?
+        var pollEnd: WallTime?
 
         func isMention(in post: UInt64) -> Bool { kind == .mention && self.post == post }
     }
@@ -36,7 +36,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// The length after the last shortening.
     private var kept = 0
     /// The ends of polls, by the id of the notification.
-    private var pollEnds: [UInt64: UInt64] = [:]
+    private var pollEnds: [UInt64: WallTime] = [:]
 
     /// The index file lacks the changes from this id on; nil if it has all. It is `max` if only old notifications were dropped.
     var unsavedFrom: UInt64?
@@ -136,7 +136,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
         _ = insert(item)
     }
 
-    mutating func setPollEnd(_ end: UInt64, of id: UInt64) { pollEnds[id] = end }
+    mutating func setPollEnd(_ end: WallTime, of id: UInt64) { pollEnds[id] = end }
 
     /// Adds many notifications of a kind that is not stored.
     /// - Parameter items: in ascending order, with ids that the list does not have.

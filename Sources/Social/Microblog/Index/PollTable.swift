@@ -7,26 +7,26 @@ struct PollTable {
     /// Posts with polls, by the end of the poll.
     let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
-    private var ended: [UInt64: UInt64] = [:]
+    private var ended: [UInt64: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
     let known = KnownVotes()
 
     var hasEnded: Bool { !ended.isEmpty }
 
-    mutating func noteEnd(_ end: UInt64, of post: UInt64) {
+    mutating func noteEnd(_ end: WallTime, of post: UInt64) {
         ended[post] = end
         over.set(end, of: post, isPresent: true)
     }
 
     /// Forgets the polls that have ended by this time.
-    func forgetEnds(upTo time: UInt64) {
+    func forgetEnds(upTo time: WallTime) {
         for (post, end) in over.due(at: time, limit: .max) { over.set(end, of: post, isPresent: false) }
     }
 
-    mutating func reopen() { for (post, end) in over.due(at: .max, limit: .max) { ended[post] = end } }
+    mutating func reopen() { for (post, end) in over.due(at: .distantFuture, limit: .max) { ended[post] = end } }
 
-    mutating func takeEnded() -> [UInt64: UInt64] {
+    mutating func takeEnded() -> [UInt64: WallTime] {
         defer { ended = [:] }
         return ended
     }
@@ -45,7 +45,7 @@ struct PollTable {
     }
 
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
-    mutating func schedule(end: UInt64?, of post: UInt64, isPresent: Bool) {
+    mutating func schedule(end: WallTime?, of post: UInt64, isPresent: Bool) {
         guard let end else { return }
         ends.set(end, of: post, isPresent: isPresent)
         if !isPresent { over.set(end, of: post, isPresent: false) }
@@ -55,8 +55,7 @@ struct PollTable {
 /// Posts in the order in which their polls end.
 struct PollEnds {
     private struct Row: FlatRow, FlatKey {
-        /// Milliseconds since 1970.
-        var end: UInt64
+        var end: WallTime
         var post: UInt64
 
         var key: Self { self }
@@ -66,14 +65,14 @@ struct PollEnds {
 
     private let rows = StoredTable<Row>()
 
-    func set(_ end: UInt64, of post: UInt64, isPresent: Bool) {
+    func set(_ end: WallTime, of post: UInt64, isPresent: Bool) {
         if isPresent { rows.set(Row(end: end, post: post)) } else { rows.remove(Row(end: end, post: post)) }
     }
 
     /// The polls that have ended by now, earliest first.
-    func due(at now: UInt64, limit: Int = 1_000) -> [(post: UInt64, time: UInt64)] {
-        var due: [(post: UInt64, time: UInt64)] = []
-        rows.forEach(from: Row(end: 0, post: 0), to: Row(end: now, post: .max)) { row in
+    func due(at now: WallTime, limit: Int = 1_000) -> [(post: UInt64, time: WallTime)] {
+        var due: [(post: UInt64, time: WallTime)] = []
+        rows.forEach(from: Row(end: .epoch, post: 0), to: Row(end: now, post: .max)) { row in
             due.append((row.post, row.end))
             return due.count < limit
         }

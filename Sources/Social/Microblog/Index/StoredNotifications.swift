@@ -52,7 +52,7 @@ struct StoredNotifications {
             rows.set(Row(key: .init(person: person, id: row.id, tag: row.tag), post: row.post))
             growth += 1
             guard let end = list[position].pollEnd else { continue }
-            rows.set(Row(key: .init(person: person, id: row.id, tag: Self.pollEnd), post: Halves(end)))
+            rows.set(Row(key: .init(person: person, id: row.id, tag: Self.pollEnd), post: Halves(end.milliseconds)))
             growth += 1
         }
         return growth
@@ -87,7 +87,7 @@ extension BlogIndex.State {
         rows.forEach { stored in
             let (person, id) = (Int(stored.key.person), stored.key.id)
             if stored.key.tag == StoredNotifications.pollEnd {
-                return people[person].notifications.setPollEnd(stored.post.value, of: id.value)
+                return people[person].notifications.setPollEnd(WallTime(milliseconds: stored.post.value), of: id.value)
             }
             let row = NotificationList.Row(id: id, post: stored.post, tag: stored.key.tag)
             // A sender without a name has no posts or marks left, so the notification is no longer true. The number will go to somebody else.

@@ -4,14 +4,14 @@ import TupleSpace
 /// Allows one round of background work that cannot be undone. Only `JobRunner` can make one, so a function that takes a permit runs neither by an
 /// old index nor on a site that a restore has closed.
 struct JobPermit: Sendable {
-    /// The time by which data expires, in milliseconds since 1970. It does not follow a clock that jumps ahead: see `TrustedTime`.
-    let time: UInt64
+    /// The time by which data expires. It does not follow a clock that jumps ahead: see `TrustedTime`.
+    let time: WallTime
     /// The cluster's clock before the view was confirmed. The index has everything that was written until then.
-    let clockTime: UInt64
+    let clockTime: WallTime
     /// The same moment on this machine's monotonic clock.
     let instant: ContinuousClock.Instant
 
-    fileprivate init(time: UInt64, clockTime: UInt64, instant: ContinuousClock.Instant) {
+    fileprivate init(time: WallTime, clockTime: WallTime, instant: ContinuousClock.Instant) {
         (self.time, self.clockTime, self.instant) = (time, clockTime, instant)
     }
 }
@@ -33,7 +33,7 @@ struct JobRunner: Sendable {
         guard (try? await database.confirmView()) != nil, (try? await isOpen()) == true else { return nil }
         // A new machine may not have set its clock yet, and nothing expires on a site without accounts.
         let isInUse = database.index.read { !$0.accounts.byKey.isEmpty }
-        return JobPermit(time: isInUse ? await time.now() : 0, clockTime: clockTime, instant: instant)
+        return JobPermit(time: isInUse ? await time.now() : .epoch, clockTime: clockTime, instant: instant)
     }
 
     /// Repeats a job until the task is cancelled.

@@ -7,16 +7,16 @@ import WriteAheadLog
 /// It follows the cluster's clock, unless that jumps ahead by more than a day. Then it advances twice as fast as the monotonic clock until it has
 /// caught up. A file carries it across restarts, so a long outage counts as a jump.
 actor TrustedTime {
-    nonisolated let clock: ClusterClock
+    nonisolated let clock: BlogClock
     private let file: String?
     private let log: FailureLog
     /// The highest time that was trusted, and when it was last compared with the clock.
-    private var last: (time: UInt64, instant: ContinuousClock.Instant)?
-    private var saved: UInt64 = 0
+    private var last: (time: WallTime, instant: ContinuousClock.Instant)?
+    private var saved: WallTime = .epoch
     private var isLagging = false
 
-    private static let believedMilliseconds: UInt64 = 86_400_000
-    private static let savingMilliseconds: UInt64 = 600_000
+    private static let believedJump = TimeSpan.days(1)
+    private static let saveInterval = TimeSpan.minutes(10)
 
     private struct ClockJump: Error, CustomStringConvertible {
         let hours: UInt64
@@ -28,15 +28,15 @@ actor TrustedTime {
     }
 
     /// - Parameter directory: the data directory; nil to remember nothing.
-    init(_ clock: ClusterClock, directory: String?, log: FailureLog) {
+    init(_ clock: BlogClock, directory: String?, log: FailureLog) {
         self.clock = clock
         self.log = log
         file = directory.map { "\($0)/trusted-time" }
     }
 
-    /// Milliseconds since 1970; 0 while the time is unknown, so that nothing is old.
-    func now(at instant: ContinuousClock.Instant = .now) async -> UInt64 {
-        guard let now = clock.certainNow else { return min(clock.now, last?.time ?? 0) }
+    /// The trusted time; `epoch` while it is unknown, so that nothing is old.
+    func now(at instant: ContinuousClock.Instant = .now) async -> WallTime {
+        guard let now = clock.certainNow else { return min(clock.now, last?.time ?? .epoch) }
         if last == nil {
             do {
                 let stored = try await blocking { [file] () throws in try file.flatMap(Self.read) }
@@ -45,11 +45,11 @@ actor TrustedTime {
                 log.record(error, failingTo: "read the trusted time")
             }
         }
-        guard let former = last else { return 0 }
-        let reached = former.time + 2 * UInt64(max(0, (instant - former.instant) / .milliseconds(1)))
-        let hasJumped = now > reached + Self.believedMilliseconds
+        guard let former = last else { return .epoch }
+        let reached = former.time + TimeSpan(instant - former.instant) * 2
+        let hasJumped = now > reached + Self.believedJump
         if hasJumped, !isLagging {
-            log.record(ClockJump(hours: (now - reached) / 3_600_000, file: file ?? ""), failingTo: "trust the clock")
+            log.record(ClockJump(hours: now.since(reached).wholeHours, file: file ?? ""), failingTo: "trust the clock")
         }
         isLagging = hasJumped
         // If a clock is behind for a while, its correction is no jump.
@@ -60,18 +60,18 @@ actor TrustedTime {
     }
 
     /// Nil if the file is missing or damaged.
-    private static func read(_ file: String) throws -> UInt64? {
+    private static func read(_ file: String) throws -> WallTime? {
         do throws(FileSystemError) {
             let digits = try PosixFileSystem().open(file, .read).readRange(0, count: 16).prefix { $0 != 10 }
-            return UInt64(String(decoding: digits, as: UTF8.self))
+            return WallTime(digits: String(decoding: digits, as: UTF8.self))
         } catch {
             guard error.code == .notFound else { throw error }
             return nil
         }
     }
 
-    private func save(_ time: UInt64) async {
-        guard let file, time >= saved + Self.savingMilliseconds else { return }
+    private func save(_ time: WallTime) async {
+        guard let file, time >= saved + Self.saveInterval else { return }
         saved = time
         do {
             try await blocking { () throws in try NewFile.replace(file, Array("\(time)\n".utf8), mode: 0o600) }

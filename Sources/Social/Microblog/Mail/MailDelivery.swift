@@ -33,7 +33,7 @@ struct MailDelivery: BlogService {
         guard !waiting.isEmpty, let settings = try await queue.storedSettings(.local) else { return false }
         let now = clock.now
         let due = waiting.filter { $0.due <= now || $0.settings < settings.id.rawValue }
-        func rank(_ mail: QueuedMail) -> (Int, UInt64) { (mail.isTest ? -1 : mail.attempts, mail.time) }
+        func rank(_ mail: QueuedMail) -> (Int, WallTime) { (mail.isTest ? -1 : mail.attempts, mail.time) }
         for mail in due.sorted(by: { rank($0) < rank($1) }) {
             let claim = Claim(.mailing(mail: .id(mail.number)), of: database)
             guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { continue }
@@ -69,7 +69,7 @@ struct MailDelivery: BlogService {
             return try await queue.replace(mail, by: queue.steps(toGiveUp: next, problem))
         }
         log.record(problem.error, failingTo: "send a mail, and will try again")
-        next.due = clock.now + transport.retrySeconds[mail.attempts] * 1_000
+        next.due = clock.now + .seconds(transport.retrySeconds[mail.attempts])
         next.settings = stored.id.rawValue
         next.problem = problem
         try await queue.replace(mail, by: [.write(next.fields, to: BlogSpaces.credentials)])
@@ -79,7 +79,7 @@ struct MailDelivery: BlogService {
         guard let sender = MailAddress(settings.sender), let recipient = MailAddress(mail.address), let body
         else { return SMTPFailure(.refused, "the stored mail is damaged") }
         let message = MailMessage(
-            from: sender, to: recipient, subject: mail.subject, body: body, id: mail.number, seconds: mail.time / 1_000,
+            from: sender, to: recipient, subject: mail.subject, body: body, id: mail.number, seconds: mail.time.seconds,
             unsubscribe: MissedMails.stopLink(in: body))
         return await transport.send(settings.server, message, .seconds(mail.isTest ? 15 : 60))
     }

@@ -10,13 +10,13 @@ struct MailQueue: BlogService {
     struct Quota {
         var kind: String
         var mails: Int
-        var milliseconds: UInt64
+        var period: TimeSpan
 
         static func daily(_ kind: String) -> Quota {
-            Quota(kind: kind, mails: BlogLimits.mailedLinksPerDay, milliseconds: 86_400_000)
+            Quota(kind: kind, mails: BlogLimits.mailedLinksPerDay, period: .days(1))
         }
 
-        static func hourly(_ kind: String) -> Quota { Quota(kind: kind, mails: 1, milliseconds: 3_600_000) }
+        static func hourly(_ kind: String) -> Quota { Quota(kind: kind, mails: 1, period: .hours(1)) }
     }
 
     /// Reads the store, because commands have no index.
@@ -94,7 +94,7 @@ struct MailQueue: BlogService {
     }
 
     /// Gives up the waiting mails that were queued before a time.
-    func giveUp(before time: UInt64 = .max, _ problem: MailProblem) async throws {
+    func giveUp(before time: WallTime = .distantFuture, _ problem: MailProblem) async throws {
         for mail in try await read(QueuedMail.waiting()).compactMap({ QueuedMail($0) }) where mail.time < time {
             try await replace(mail, by: steps(toGiveUp: mail, problem))
         }
@@ -116,7 +116,7 @@ struct MailQueue: BlogService {
         let fields = UsedMailQuota.fields(user: .name(name), kind: .string(quota.kind), number: .int(Int64(free)))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: fields)),
-            .write(fields, to: BlogSpaces.credentials, lease: .milliseconds(quota.milliseconds)),
+            .write(fields, to: BlogSpaces.credentials, lease: .lasting(quota.period)),
         ]
     }
 

@@ -17,7 +17,7 @@ package struct MailService: BlogService {
     let sessions: SessionService
     let transport: MailTransport
     /// The time of the restore with which this server began, if any.
-    let restored: UInt64?
+    let restored: WallTime?
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
     package var missed: MissedMails { MissedMails(database: database) }
@@ -111,13 +111,13 @@ package struct MailService: BlogService {
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
             // Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
-            guard isOn, index.read({ $0.settings.origin.value?.restored ?? 0 }) >= restored ?? 0 else { continue }
+            guard isOn, index.read({ $0.settings.origin.value?.restored ?? .epoch }) >= restored ?? .epoch else { continue }
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
             await log.attempt(to: "mail moderators") { try await reports.announce() }
             if .now - lastLook > .seconds(300) {
                 lastLook = .now
                 await log.attempt(to: "mail missed mentions") {
-                    try await missed.announce(olderThan: clock.now - MissedMails.delayMilliseconds)
+                    try await missed.announce(olderThan: clock.now - MissedMails.delay)
                 }
             }
             hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext() } ?? false

@@ -7,7 +7,7 @@ package struct MailboxService: BlogService {
     let database: BlogDatabase
     let sessions: SessionService
 
-    static let linkMilliseconds: UInt64 = 86_400_000
+    static let linkLifetime = TimeSpan.days(1)
 
     private var queue: MailQueue { MailQueue(database: database) }
 
@@ -52,7 +52,7 @@ package struct MailboxService: BlogService {
             proof.step, .remove(credential: Mailbox.unconfirmed(of: user.name)),
             .write(
                 mailbox.fields(confirmedBy: code), to: BlogSpaces.credentials,
-                lease: .milliseconds(Self.linkMilliseconds)),
+                lease: .lasting(Self.linkLifetime)),
         ]
         try await commit(steps + queue.steps(toSend: letter, to: mailbox), by: .user(user))
     }

@@ -9,19 +9,19 @@ package struct MissedMails: BlogService {
     /// The page that stops these mails. It needs no password, because its address has a code.
     package static let stopPath = "/stop-mail"
     /// The time for which a notification may be unread before it counts as missed.
-    static let delayMilliseconds: UInt64 = 3_600_000
-    private static let quota = MailQueue.Quota(kind: "missed", mails: 1, milliseconds: 86_400_000)
+    static let delay = TimeSpan.hours(1)
+    private static let quota = MailQueue.Quota(kind: "missed", mails: 1, period: .days(1))
 
     private var queue: MailQueue { MailQueue(database: database) }
 
-    func announce(olderThan time: UInt64) async throws {
+    func announce(olderThan time: WallTime) async throws {
         for mailbox in try await queue.read(Mailbox.template(), .local).compactMap({ Mailbox($0) })
         where mailbox.getsMissedMail {
             try await announce(to: mailbox, olderThan: time)
         }
     }
 
-    private func announce(to mailbox: Mailbox, olderThan time: UInt64) async throws {
+    private func announce(to mailbox: Mailbox, olderThan time: WallTime) async throws {
         var selection = NotificationSelection()
         selection.kinds = [.mention]
         let unread: [UInt64] = index.read { state in

@@ -11,7 +11,7 @@ package struct PasswordResets: BlogService {
     let database: BlogDatabase
 
     private static let requests = PasswordRequest.layout.template()
-    private static let requestMilliseconds: UInt64 = 3_600_000
+    private static let requestLifetime = TimeSpan.hours(1)
 
     private var queue: MailQueue { MailQueue(database: database) }
 
@@ -25,7 +25,7 @@ package struct PasswordResets: BlogService {
             String(text.trimmed.unicodeScalars.prefix(MailAddress.maximumLength)))
         let step = Transaction.Step.write(
             PasswordRequest.fields(sealed: sealed), to: BlogSpaces.credentials,
-            lease: .milliseconds(Self.requestMilliseconds))
+            lease: .lasting(Self.requestLifetime))
         try await database.submit(BlogTransaction([step]))
     }
 
@@ -77,7 +77,7 @@ package struct PasswordResets: BlogService {
             .write(
                 PasswordLink.fields(digest: .string(code.digest.text), user: .name(name), maker: .name(name)),
                 to: BlogSpaces.credentials,
-                lease: .milliseconds(MailboxService.linkMilliseconds)),
+                lease: .lasting(MailboxService.linkLifetime)),
         ]
         return try await quota + link + queue.steps(toSend: letter, to: mailbox)
     }

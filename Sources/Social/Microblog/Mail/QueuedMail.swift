@@ -23,13 +23,13 @@ package struct QueuedMail: Equatable, Sendable {
     package var subject: String
     /// The text, sealed by `MailSeal`; nil if the mail was given up.
     var body: Value?
-    /// When the mail was queued, in milliseconds since 1970.
-    package var time: UInt64
+    /// When the mail was queued.
+    package var time: WallTime
     /// An admin waits for the result, so there is only one attempt.
     var isTest = false
     package var attempts = 0
     /// The time of the next attempt, unless the settings change before.
-    var due: UInt64 = 0
+    var due: WallTime = .epoch
     /// The id of the settings with which the last attempt failed.
     var settings: UInt64 = 0
     package var problem: MailProblem?
@@ -41,8 +41,8 @@ package struct QueuedMail: Equatable, Sendable {
 
     var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
-            "address": .string(address), "subject": .string(subject), "body": body, "time": .id(time),
-            "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .id(due), "settings": .id(settings),
+            "address": .string(address), "subject": .string(subject), "body": body, "time": .time(time),
+            "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .time(due), "settings": .id(settings),
             "placeholder": placeholder.map { .string($0) }, "cause": problem.map { .string($0.cause) },
             "detail": problem.map { .string($0.detail) },
         ]
@@ -62,11 +62,11 @@ extension QueuedMail {
         self.init(
             name: name, number: number, address: entries["address"]?.text ?? "",
             subject: entries["subject"]?.text ?? "",
-            body: entries["body"], time: entries["time"]?.id ?? 0)
+            body: entries["body"], time: entries["time"]?.time ?? .epoch)
         isTest = entries["test"] == .bool(true)
         placeholder = entries["placeholder"]?.text
         attempts = entries["attempts"]?.int ?? 0
-        due = entries["due"]?.id ?? 0
+        due = entries["due"]?.time ?? .epoch
         settings = entries["settings"]?.id ?? 0
         problem = entries["cause"]?.text.map { MailProblem(cause: $0, detail: entries["detail"]?.text ?? "") }
     }

@@ -105,7 +105,7 @@ extension InboxService {
             do {
                 let whole = try await moderation.file(new, in: &transaction).report
                 try await moderation.copy(shown, about: name, by: reporter)
-                try await moderation.holdPosts(of: whole, for: Limits.leaseMilliseconds)
+                try await moderation.holdPosts(of: whole, for: .longestLease)
             } catch let problem as BlogError where problem.kind == .tooMany {
                 // The other instance knows that it has sent many.
                 return !transaction.steps.isEmpty

@@ -61,11 +61,11 @@ extension ModerationService {
     }
 
     /// Keeps the copies of a report's posts for this time from now on.
-    func holdPosts(of report: Report, for lease: UInt64) async throws {
+    func holdPosts(of report: Report, for lease: TimeSpan) async throws {
         guard !report.posts.isEmpty else { return }
         for copy in try await copies(ReportedPost.template(about: report.name, by: report.reporter))
         where report.posts.contains(copy.id) {
-            _ = try await server.renew(copy.tuple, in: BlogSpaces.reports, lease: .milliseconds(lease))
+            _ = try await server.renew(copy.tuple, in: BlogSpaces.reports, lease: .lasting(lease))
         }
     }
 
@@ -78,7 +78,7 @@ extension ModerationService {
     private func release(_ copies: [ReportedPost], unlessIn reports: [Report]) async throws {
         for copy in copies where !reports.contains(where: copy.isPart) {
             _ = try await server.renew(
-                copy.tuple, in: BlogSpaces.reports, lease: .milliseconds(posts.undoMilliseconds * 3 / 2))
+                copy.tuple, in: BlogSpaces.reports, lease: .lasting(posts.undoWindow * 3 / 2))
         }
     }
 
@@ -118,7 +118,7 @@ extension ModerationService {
             }
         }
         // A server may have crashed just after somebody resolved a report there. Leave new copies alone: their report may be on its way.
-        let before = clock.firstID(at: now - min(now, pictures.looseImageMilliseconds))
+        let before = clock.firstID(at: now - pictures.looseImageLifetime)
         for (reporter, copies) in copies {
             try await log.leftOut.skipIfRefused("reported post", of: nil, from: .job) {
                 try await release(copies.filter { $0.tuple < before }, unlessIn: reports[reporter] ?? [])

@@ -35,7 +35,7 @@ extension ModerationService {
         let (report, written) = try await file(new, in: &transaction)
         try await copy(posts, about: name, by: user.name)
         let id = try await commit(transaction, writing: report, at: written)
-        try await holdPosts(of: report, for: Limits.leaseMilliseconds)
+        try await holdPosts(of: report, for: .longestLease)
         return id
     }
 
@@ -198,12 +198,12 @@ extension ModerationService {
     private func steps(toResolve report: Report, by user: SignedInUser) throws -> [Transaction.Step] {
         // An older server's Undo reopens all resolved reports about a person. Nothing is kept about deleted accounts.
         let isKept = try database.supports(.reportHistory) && !accounts.isDeleted(report.name)
-        let lease = isKept ? UInt64(BlogLimits.resolvedReportDays) * BlogIndex.State.day : posts.undoMilliseconds
+        let lease = isKept ? .days(BlogLimits.resolvedReportDays) : posts.undoWindow
         return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),
             .write(
                 report.fields + [.id(report.id.rawValue)], to: BlogSpaces.reports,
-                lease: .milliseconds(lease)),
+                lease: .lasting(lease)),
             .auditEntry("resolve", user.name, report.name, report.category),
         ]
     }
@@ -220,7 +220,7 @@ extension ModerationService {
     package func reopenReports(about name: AccountName, by user: SignedInUser) async throws {
         try await reopen(
             Report.resolvedLayout.template([.user: .name(name)]),
-            after: clock.firstID(at: clock.now - min(clock.now, posts.undoMilliseconds)), by: user)
+            after: clock.firstID(at: clock.now - posts.undoWindow), by: user)
     }
 
     private func reopen(_ resolved: Template, after: TupleID? = nil, by user: SignedInUser) async throws {
@@ -235,7 +235,7 @@ extension ModerationService {
             if database.offers(.reopenedReports) { report?.isReopened = true }
             if let report {
                 try await copy(report.posts, about: report.name, by: report.reporter)
-                try await holdPosts(of: report, for: Limits.leaseMilliseconds)
+                try await holdPosts(of: report, for: .longestLease)
             }
             do {
                 try await database.commit(

@@ -6,7 +6,7 @@ struct ModerationTable: Sendable {
     /// By tuple id, which is also the id of the notification.
     private(set) var decisions: [UInt64: Decision] = [:]
     /// The ends of the timed decisions that are in force, by tuple id.
-    private(set) var ends: [UInt64: UInt64] = [:]
+    private(set) var ends: [UInt64: WallTime] = [:]
     /// The authors of open appeals, by tuple id.
     private(set) var appeals: [UInt64: AccountName] = [:]
     /// By account and tuple id, the id since which a limit is in force.

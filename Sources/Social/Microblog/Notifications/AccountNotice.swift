@@ -13,7 +13,7 @@ package enum AccountNotice: Equatable, Sendable {
     /// Notices with the same event and key are shown once.
     case event(AccountEvent, key: UInt64, detail: Phrase?)
 
-    static let lease = Timeout.milliseconds(366 * BlogIndex.State.day)
+    static let lease = Timeout.lasting(.days(366))
     /// The characters that are shown of a stored text.
     private static let textLimit = 400
 
@@ -81,7 +81,7 @@ extension BlogDatabase {
     /// Tells a member of something that is done already. So an error is only logged.
     func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
         await log.attempt(to: "notify a member") {
-            let record = AccountNotice.event(event, key: key ?? clock.now, detail: detail).record(for: name)
+            let record = AccountNotice.event(event, key: key ?? clock.now.milliseconds, detail: detail).record(for: name)
             let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(ignoring: .detail)))
             try await commitUnlessChanged(BlogTransaction([isNew] + (await steps(toTell: name, record, event))))
         }
@@ -89,7 +89,7 @@ extension BlogDatabase {
 
     /// The steps by which a transaction tells a member of its own change, so that neither happens without the other.
     func steps(toTell name: AccountName, of event: AccountEvent) async -> [Transaction.Step] {
-        await steps(toTell: name, AccountNotice.event(event, key: clock.now, detail: nil).record(for: name), event)
+        await steps(toTell: name, AccountNotice.event(event, key: clock.now.milliseconds, detail: nil).record(for: name), event)
     }
 
     private func steps(toTell name: AccountName, _ record: PersonalRecord, _ event: AccountEvent) async -> [Transaction

@@ -85,8 +85,8 @@ struct PolicyHistory: Sendable {
 }
 
 extension BlogIndex.State {
-    private static let newFollower: UInt64 = 3 * day
-    private static let newAccount: UInt64 = 30 * day
+    private static let newFollower = TimeSpan.days(3)
+    private static let newAccount = TimeSpan.days(30)
 
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
     func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
@@ -105,7 +105,7 @@ extension BlogIndex.State {
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
         if person.following[from.name] == nil {
             about.append(.notFollowing)
-            let created = from.remote == nil ? clock.time(of: from.id) : from.remote?.created
+            let created = from.remote == nil ? clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
             if let created, time < created + Self.newAccount { about.append(.newAccounts) }
             if let post = notification.post, notification.kind == .mention, limited[post]?.visibility == .direct,
                 claims(of: post)?.parent?.author != person.name

@@ -72,12 +72,12 @@ extension NotificationService {
     // MARK: - Which server sends it
 
     /// How long servers remember that a notification was sent. Stop trying to send it before then. Otherwise it could be sent twice.
-    package static let sentPushMilliseconds: UInt64 = 600_000
+    package static let sentPushMemory = TimeSpan.minutes(10)
 
     /// Recent notifications that may still have to be sent, for users with a push subscription. Like `BlogChange.notified`, it includes those that
     /// the user does not want, so that the caller can record that they are not to be sent.
-    package func notificationsToPush(now: UInt64) -> [(name: AccountName, notification: BlogNotification)] {
-        let earliest = clock.firstID(at: now - min(now, Self.sentPushMilliseconds / 2)).rawValue
+    package func notificationsToPush(now: WallTime) -> [(name: AccountName, notification: BlogNotification)] {
+        let earliest = clock.firstID(at: now - Self.sentPushMemory / 2).rawValue
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
                 person.notifications[person.notifications.position(of: earliest + 1)...].map {
@@ -96,7 +96,7 @@ extension NotificationService {
     // MARK: - Notifications that push services want later
 
     /// The notifications that are due, as this server knows them.
-    package func postponedPushes(dueBy now: UInt64) async throws -> [PostponedPush] {
+    package func postponedPushes(dueBy now: WallTime) async throws -> [PostponedPush] {
         try await database.readAll(PostponedPush.template(dueBy: now), from: BlogSpaces.settings).compactMap {
             PostponedPush($0.tuple.fields)
         }
@@ -121,7 +121,7 @@ extension NotificationService {
     /// - Returns: false if the claim had expired.
     package func postpone(_ push: PostponedPush, after claim: Claim) async throws -> Bool {
         try await claim.finish(
-            rememberedFor: .milliseconds(Self.sentPushMilliseconds), [push.written(at: clock.now)])
+            rememberedFor: Self.sentPushMemory.duration, [push.written(at: clock.now)])
     }
 
     /// Changes a postponed notification; nil removes it.

@@ -10,8 +10,8 @@ package struct PostponedPush: Hashable, Sendable {
     package let notification: UInt64
     /// The number of attempts that have begun.
     package private(set) var attempts = 1
-    /// The time from which any server may make the next attempt, in milliseconds since 1970.
-    package private(set) var due: UInt64
+    /// The time from which any server may make the next attempt.
+    package private(set) var due: WallTime
 
     enum Column: Int, CaseIterable { case user, subscription, notification, attempts, due }
     static let layout = RecordLayout<Column>(
@@ -20,9 +20,9 @@ package struct PostponedPush: Hashable, Sendable {
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
     /// The time that servers have for the next attempt. After that, the notification is too old to be sent.
-    private static let timeout: UInt64 = 3_600_000
+    private static let timeout = TimeSpan.hours(1)
 
-    package init(of user: AccountName, to subscription: TupleID, _ notification: UInt64, due: UInt64) {
+    package init(of user: AccountName, to subscription: TupleID, _ notification: UInt64, due: WallTime) {
         self.user = user
         self.subscription = subscription
         self.notification = notification
@@ -31,7 +31,7 @@ package struct PostponedPush: Hashable, Sendable {
 
     init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].id,
-            let notification = row[.notification].id, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].id
+            let notification = row[.notification].id, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].time
         else { return nil }
         self.init(of: user, to: TupleID(subscription), notification, due: due)
         self.attempts = attempts
@@ -44,19 +44,19 @@ package struct PostponedPush: Hashable, Sendable {
             case .subscription: .id(subscription.rawValue)
             case .notification: .id(notification)
             case .attempts: .id(UInt64(attempts))
-            case .due: .id(due)
+            case .due: .time(due)
             }
         }
     }
 
     /// The same notification while a server makes the next attempt. If that server dies, others can take over at this time.
-    package func attempted(until time: UInt64) -> PostponedPush {
+    package func attempted(until time: WallTime) -> PostponedPush {
         var new = postponed(until: time)
         new.attempts += 1
         return new
     }
 
-    package func postponed(until time: UInt64) -> PostponedPush {
+    package func postponed(until time: WallTime) -> PostponedPush {
         var new = self
         new.due = time
         return new
@@ -67,8 +67,8 @@ package struct PostponedPush: Hashable, Sendable {
     /// Finds exactly this state. Another server may have begun an attempt.
     var template: Template { Template(exactly: fields) }
 
-    static func template(dueBy now: UInt64) -> Template {
-        let due = TemplateField.range(lower: .int(0), upper: .id(now), open: false)
+    static func template(dueBy now: WallTime) -> Template {
+        let due = TemplateField.range(lower: .int(0), upper: .time(now), open: false)
         return layout.template(matching: [.due: due])
     }
 
@@ -77,8 +77,8 @@ package struct PostponedPush: Hashable, Sendable {
         layout.template([.user: name.map { .name($0) }])
     }
 
-    func written(at now: UInt64) -> Transaction.Step {
-        let lease = max(now, due) - now + Self.timeout
-        return .write(fields, to: BlogSpaces.settings, lease: .milliseconds(lease))
+    func written(at now: WallTime) -> Transaction.Step {
+        let lease = due.since(now) + Self.timeout
+        return .write(fields, to: BlogSpaces.settings, lease: .lasting(lease))
     }
 }

@@ -20,7 +20,7 @@ package struct PushProblem: Hashable, Sendable {
     package var cause: Cause
 
     /// The time for which a problem is shown, unless it is solved before.
-    package static let milliseconds: UInt64 = 3_600_000
+    package static let lifetime = TimeSpan.hours(1)
     enum Column: Int, CaseIterable { case server, host, cause }
     static let layout = RecordLayout<Column>(
         "push problem", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server and push service")),
@@ -64,7 +64,7 @@ extension NotificationService {
     package func remember(_ problem: PushProblem) async throws {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(problem.template)),
-            .write(problem.fields, to: BlogSpaces.settings, lease: .milliseconds(PushProblem.milliseconds)),
+            .write(problem.fields, to: BlogSpaces.settings, lease: .lasting(PushProblem.lifetime)),
         ]
         try await database.submit(BlogTransaction(steps))
     }

@@ -106,15 +106,15 @@ extension PictureService {
     }
 
     /// Lets those of the user's images expire that nothing else shows. An old index may not know of a newer post, so this confirms the view.
-    /// - Parameter milliseconds: nil for the time that any unused picture stays.
-    func expire(_ images: [TupleID], of post: TupleID, by name: AccountName, after milliseconds: UInt64? = nil)
+    /// - Parameter delay: nil for the time that any unused picture stays.
+    func expire(_ images: [TupleID], of post: TupleID, by name: AccountName, after delay: TimeSpan? = nil)
         async throws
     {
         guard !images.isEmpty else { return }
         try await database.confirmView()
         let unused = Array(onlyShown(by: post, images, of: name).prefix(BlogLimits.picturesPerPost))
         for id in unused where try await image(id)?.owner == name {
-            let lease = Timeout.milliseconds(milliseconds ?? looseImageMilliseconds)
+            let lease = Timeout.lasting(delay ?? looseImageLifetime)
             _ = try await server.renew(id, in: BlogSpaces.media, lease: lease)
             try await release(id, by: name)
         }

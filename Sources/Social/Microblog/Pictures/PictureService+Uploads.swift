@@ -104,7 +104,7 @@ extension PictureService {
         // The server writes the tuple, because it has checked the bytes.
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         let written = transaction.add(
-            .write(record.fields(content), to: BlogSpaces.media, lease: lease ?? .milliseconds(looseImageMilliseconds)))
+            .write(record.fields(content), to: BlogSpaces.media, lease: lease ?? .lasting(looseImageLifetime)))
         return AttachedPicture(try await database.commit(transaction).id(of: written), record)
     }
 

@@ -15,7 +15,7 @@ package final class PictureService: BlogService {
     /// Files during their upload.
     package let uploads: UploadSpace
     /// How long a picture stays that nothing shows.
-    let looseImageMilliseconds: UInt64
+    let looseImageLifetime: TimeSpan
     /// Limits how many pictures are processed at once, because each may take much memory.
     let turns = FairSemaphore.forPictures(permits: 2, waiting: 64)
     /// The same for video and audio, which take seconds to store.
@@ -25,14 +25,14 @@ package final class PictureService: BlogService {
 
     init(
         database: BlogDatabase, blobs: any BlobStore, processor: PictureProcessor, videos: VideoProcessor?,
-        withoutVideo: VideoObstacle = .noProgram, uploads: UploadSpace, looseImageMilliseconds: UInt64
+        withoutVideo: VideoObstacle = .noProgram, uploads: UploadSpace, looseImageLifetime: TimeSpan
     ) {
         self.database = database
         self.blobs = blobs
         self.processor = processor
         self.videos = videos
         self.uploads = uploads
-        self.looseImageMilliseconds = looseImageMilliseconds
+        self.looseImageLifetime = looseImageLifetime
         videoCheck = VideoCheck(videos, withoutVideo: withoutVideo, pictures: processor, directory: uploads.directory)
     }
 }

@@ -14,8 +14,8 @@ package struct Draft: Equatable, Sendable {
     /// The post that this one quotes.
     package var quoted: QuotedAddress?
     package var quotePolicy = QuotePolicy.everybody
-    /// The original time of an imported post, in milliseconds since 1970. The post is sorted by this time, and nobody is notified of it.
-    package var written: UInt64?
+    /// The original time of an imported post. The post is sorted by this time, and nobody is notified of it.
+    package var written: WallTime?
 
     package init(message: String, topic: String? = nil, answers: TupleID? = nil) {
         self.message = message

@@ -15,34 +15,33 @@ package struct Poll: Hashable, Sendable {
     package var isMultiple: Bool
     /// Whether the votes for each option stay hidden until the end.
     package var hidesTotals: Bool
-    /// Milliseconds since 1970.
-    package var end: UInt64
+    package var end: WallTime
 
     /// Creates a new poll.
     /// - Throws: `invalid` if the poll breaks a limit, which the message names.
     package init(
-        options: [String], isMultiple: Bool = false, hidesTotals: Bool = false, lasting seconds: Int, from now: UInt64
+        options: [String], isMultiple: Bool = false, hidesTotals: Bool = false, lasting seconds: Int, from now: WallTime
     ) throws(BlogError) {
         // Forms also send their empty fields.
         self.options = options.map(PostRules.plain(title:)).filter { !$0.isEmpty }
         self.isMultiple = isMultiple
         self.hidesTotals = hidesTotals
-        end = 0
+        end = .epoch
         if let problem = problem(lasting: seconds) { throw BlogError(.invalid, problem) }
-        end = now + UInt64(seconds) * 1_000
+        end = now + .seconds(seconds)
     }
 
     /// The poll of a remote post; nil if it exceeds the limits.
-    init?(_ remote: NotePoll, now: UInt64) {
+    init?(_ remote: NotePoll, now: WallTime) {
         options = remote.options.map { RemoteText.cut($0.replacing("\n", with: " "), toBytes: Self.optionBytes) }
         isMultiple = remote.isMultiple
         hidesTotals = false
-        end = min(remote.end ?? .max, remote.isClosed ? now : Self.endLimit - 1)
+        end = min(remote.end.map(WallTime.init(milliseconds:)) ?? .distantFuture, remote.isClosed ? now : Self.endLimit - .milliseconds(1))
         guard options.count <= FederationLimits.pollOptions else { return nil }
     }
 
     /// Remote polls may be open for ever.
-    package var hasEnd: Bool { end < Self.endLimit - 1 }
+    package var hasEnd: Bool { end < Self.endLimit - .milliseconds(1) }
 
     private func problem(lasting seconds: Int) -> Phrase? {
         let count = Self.optionCount
@@ -76,12 +75,12 @@ package struct Poll: Hashable, Sendable {
 
     private static let optionBytes = 1_000
     /// More than a thousand years. The end must be limited, because the notification's id is computed from it.
-    private static let endLimit: UInt64 = 1 << 45
+    private static let endLimit = WallTime(milliseconds: 1 << 45)
 
     /// Reads a poll from a post's tuple. Any program may write such a map, so this returns nil if it could not have been made here.
     init?(_ entries: [Value.MapEntry], isRemote: Bool = false) {
         guard case .list(let list)? = entries["options"], isRemote || Self.optionCount.contains(list.count),
-            let end = entries["end"]?.id, end < Self.endLimit
+            let end = entries["end"]?.time, end < Self.endLimit
         else { return nil }
         options = list.compactMap(\.text)
         isMultiple = entries["multiple"] == .bool(true)
@@ -93,7 +92,7 @@ package struct Poll: Hashable, Sendable {
     var value: Value {
         .map([
             "options": .list(options.map { .string($0) }), "multiple": isMultiple ? .bool(true) : nil,
-            "hidden": hidesTotals ? .bool(true) : nil, "end": .id(end),
+            "hidden": hidesTotals ? .bool(true) : nil, "end": .time(end),
         ])
     }
 

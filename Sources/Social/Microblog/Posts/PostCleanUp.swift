@@ -48,8 +48,8 @@ struct PostCleanUp: BlogService {
     /// Safe to repeat. The record goes last.
     /// - Parameters:
     ///   - canUndo: leaves likes, replies and edits to `finishInterrupted`. Leases would move them from the disk to the memory.
-    ///   - picturesStay: the milliseconds for which pictures stay; nil for the time that any unused picture stays.
-    func finish(_ remains: PostRemains, canUndo: Bool = false, picturesStay: UInt64? = nil) async throws {
+    ///   - picturesStay: how long pictures stay; nil for the time that any unused picture stays.
+    func finish(_ remains: PostRemains, canUndo: Bool = false, picturesStay: TimeSpan? = nil) async throws {
         // A post that can be restored contains its details.
         try await remove(FactKind.details.template(about: .id(remains.post.rawValue)), BlogSpaces.relations)
         if !canUndo {

@@ -25,8 +25,8 @@ package struct PostDetails: Hashable, Sendable {
     package internal(set) var needsQuoteApproval = false
     /// Proves that the parent's rule allowed this reply when it was written. It then stays if its author unfollows.
     var replySeal: UInt64?
-    /// When a stored remote post got its first `quoteRule`, in milliseconds since 1970. Older quotes stay.
-    var quoteRuleSince: UInt64?
+    /// When a stored remote post got its first `quoteRule`. Older quotes stay.
+    var quoteRuleSince: WallTime?
     @Boxed var remote: RemoteContent?
 
     /// The people who may reply. Mentioned people always may.
@@ -45,7 +45,7 @@ package struct PostDetails: Hashable, Sendable {
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
         replySeal = entries["seal"]?.id
         if isRemote {
-            quoteRuleSince = entries["ruled"]?.id
+            quoteRuleSince = entries["ruled"]?.time
             quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
             remote = RemoteContent(entries)
         }
@@ -103,7 +103,7 @@ package struct PostDetails: Hashable, Sendable {
     private var commonValue: Value {
         .map([
             "format": isMarkdown ? .string("markdown") : nil, "asks": needsQuoteApproval ? .bool(true) : nil,
-            "seal": replySeal.map { .id($0) }, "ruled": quoteRuleSince.map { .id($0) },
+            "seal": replySeal.map { .id($0) }, "ruled": quoteRuleSince.map { .time($0) },
             "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),

@@ -7,7 +7,7 @@ import TupleSpace
 /// post. It expires by itself.
 extension PostService {
     /// Pictures stay a little longer than the deleted post, so that it is restored with all of them or not at all.
-    private var picturesMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
+    private var pictureLifetime: TimeSpan { undoWindow * 3 / 2 }
 
     var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
 
@@ -62,7 +62,7 @@ extension PostService {
             // Otherwise, the post would be fetched again with its thread.
             if let uri = post.limited?.remote?.uri {
                 steps += FederationMark.steps(
-                    toMarkDeleted: uri, for: FederationLimits.moderatedPostMilliseconds)
+                    toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
             }
         }
         let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
@@ -80,7 +80,7 @@ extension PostService {
         let mayCopy = canUndo && fields.encodedBytes <= Limits.statementBytes / 2
         // The copy counts against its author's share, also if a moderator deletes the post.
         if mayCopy, await database.canUseLimited(), try await database.hasMemory(for: post.user) {
-            let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .milliseconds(undoMilliseconds))
+            let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .lasting(undoWindow))
             isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
         }
         // Deleting must work when there is no room for the copy, or even for the record.
@@ -91,7 +91,7 @@ extension PostService {
             try await database.takeAll(LimitedPost.template(called: id), BlogSpaces.limited)
         }
         await log.attempt(to: "finish the deletion of a post") {
-            let stay = isKept ? picturesMilliseconds : 0
+            let stay = isKept ? pictureLifetime : .zero
             // Authors who delete a post to write it anew still need its pictures.
             try await cleanUp.finish(remains, canUndo: isKept, picturesStay: isOwn ? nil : stay)
         }

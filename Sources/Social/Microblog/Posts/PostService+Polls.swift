@@ -59,7 +59,7 @@ extension PostService {
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow {
-                index.endPolls(upTo: now - min(now, 1_000))
+                index.endPolls(upTo: now - .seconds(1))
                 if index.read(\.polls.hasEnded) { federation.sendTotalsSoon(of: index.write { $0.polls.takeEnded() }) }
             }
             await Task.pause(for: .seconds(1))

@@ -245,11 +245,11 @@ extension PostService {
     /// Writes an imported post, with an id made of its original time. The lowest 15 bits tell apart posts of the same moment. The bit above them is
     /// set, which no tuple's own id reaches: those bits only count the tuples of one millisecond.
     private func write(
-        _ post: Post, of draft: Draft, from written: UInt64, answering parent: Post?, _ rights: [Transaction.Step],
+        _ post: Post, of draft: Draft, from written: WallTime, answering parent: Post?, _ rights: [Transaction.Step],
         _ showing: [Transaction.Step], as user: SignedInUser
     ) async throws -> TupleID {
         // A reply must be later than its parent, but many services give times in whole seconds.
-        let earliest = parent.map { clock.time(of: $0.id) + 1 } ?? 0
+        let earliest = parent.map { clock.time(of: $0.id) + .milliseconds(1) } ?? .epoch
         let time = clock.firstID(at: min(max(written, earliest), clock.now)).rawValue
         var hash = StableHash()
         Array("\(post.user) \(post.message)".utf8).withUnsafeBytes { hash.mix($0) }

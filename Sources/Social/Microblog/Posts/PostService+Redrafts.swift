@@ -21,7 +21,7 @@ enum RedraftMark {
 /// "Delete and re-draft" in an app sends a members-only post again as one for followers: see `PostContent.visibilityForApps`. Local followers are
 /// members. But on a site that federates, such posts also go to other instances, so the copy must stay members-only.
 extension PostService {
-    private static let redraftMilliseconds: UInt64 = 3_600_000
+    private static let redraftLifetime = TimeSpan.hours(1)
 
     /// Call this before an app deletes a post.
     package func expectRedraft(of post: PostContent, by user: SignedInUser) async throws {
@@ -32,7 +32,7 @@ extension PostService {
                 for: user,
                 [
                     .takeIfAny(space: BlogSpaces.settings, .init(exactly: mark)),
-                    .write(mark, to: BlogSpaces.settings, lease: .milliseconds(Self.redraftMilliseconds)),
+                    .write(mark, to: BlogSpaces.settings, lease: .lasting(Self.redraftLifetime)),
                 ]
             ).essential)
     }

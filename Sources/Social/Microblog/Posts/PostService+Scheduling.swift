@@ -3,10 +3,9 @@ import TupleSpace
 
 /// Scheduled posts. Any server that runs at the given time publishes them.
 extension PostService {
-    /// - Parameter time: milliseconds since 1970.
     /// - Parameter key: a second call with the same key schedules nothing more.
     package func schedule(
-        _ draft: Draft, at time: UInt64, as user: SignedInUser, key: IdempotencyKey? = nil
+        _ draft: Draft, at time: WallTime, as user: SignedInUser, key: IdempotencyKey? = nil
     ) async throws -> ScheduledPost {
         var draft = draft
         // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
@@ -47,7 +46,7 @@ extension PostService {
         return post
     }
 
-    package func reschedule(_ id: TupleID, to time: UInt64, as user: SignedInUser) async throws -> ScheduledPost {
+    package func reschedule(_ id: TupleID, to time: WallTime, as user: SignedInUser) async throws -> ScheduledPost {
         try await database.change(id, as: user) {
             $0.time = time
             $0.isHeld = false
@@ -84,17 +83,17 @@ extension PostService {
         guard clock.certainNow != nil, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,
             let now = await log.attempt(to: "read the leader's time", { try await database.clusterTime() })
         else { return .zero }
-        guard first.time <= now else { return .milliseconds(min(first.time - now, 30_000)) }
+        guard first.time <= now else { return min(first.time.since(now), .seconds(30)).duration }
         await postScheduled(upTo: min(own, now), permit)
         return .zero
     }
 
-    func postScheduled(upTo now: UInt64, _: JobPermit) async {
+    func postScheduled(upTo now: WallTime, _: JobPermit) async {
         for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
             guard await !post(scheduled: TupleID(id), at: now) else {
                 // A post may fail for long, for example while its author's share is full. No others may wait behind it.
                 index.write { state in
-                    guard state.scheduled(id)?.time ?? .max <= time else { return }
+                    guard state.scheduled(id)?.time ?? .distantFuture <= time else { return }
                     state.scheduledPosts.remove(id, at: time)
                     state.scheduledPosts.add(id, at: now)
                 }
@@ -106,19 +105,19 @@ extension PostService {
     }
 
     /// - Returns: false if the post must not be tried again for this time.
-    private func post(scheduled id: TupleID, at now: UInt64) async -> Bool {
+    private func post(scheduled id: TupleID, at now: WallTime) async -> Bool {
         do {
             guard let later = index.read({ $0.scheduled(id.rawValue) }), later.time <= now, !later.isHeld else {
                 return false
             }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
-            guard now - min(now, later.time) < BlogLimits.latestPostMilliseconds else {
+            guard now.since(later.time) < BlogLimits.latestPostDelay else {
                 await tellAuthor(of: later, Phrase("No server was running at its time."))
                 return false
             }
             guard !later.awaitsConversion else {
                 // The post goes to the end of the line, so that no others wait behind it.
-                index.change { $0.scheduledPosts.add(id.rawValue, at: now + 2_000) }
+                index.change { $0.scheduledPosts.add(id.rawValue, at: now + .seconds(2)) }
                 return false
             }
             guard let account = try await database.currentAccount(later.by) else {
@@ -146,7 +145,7 @@ extension PostService {
             guard kind != .signedOut else { return false }
             if let code = (error as? Failure)?.code, code == .limitReached || code == .busy {
                 // Other people's posts must not wait for this author's shares.
-                index.change { $0.scheduledPosts.add(id.rawValue, at: now + (code == .busy ? 1_000 : 10_000)) }
+                index.change { $0.scheduledPosts.add(id.rawValue, at: now + .seconds(code == .busy ? 1 : 10)) }
                 return false
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }
@@ -173,7 +172,7 @@ extension PostService {
 
     /// All servers do this, and the author hears of it once for each time at which the post was due.
     private func tellAuthor(of later: ScheduledPost, _ reason: Phrase) async {
-        await database.tell(later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time, reason)
+        await database.tell(later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time.milliseconds, reason)
     }
 
     /// Keeps a post that cannot be published. The author decides about it later.
@@ -185,7 +184,7 @@ extension PostService {
         try await database.commit(transaction)
     }
 
-    private func publish(_ later: ScheduledPost, as user: SignedInUser, at time: UInt64) async throws -> Status {
+    private func publish(_ later: ScheduledPost, as user: SignedInUser, at time: WallTime) async throws -> Status {
         let taken = Transaction.Guard.take(space: BlogSpaces.own, .init(later.template))
         var now = later
         // The post is late if no server was running. The end of its poll moves, too.

@@ -5,16 +5,16 @@ package final class PostService: BlogService {
     let timelines: TimelineService
     let federation: FederationService
     /// How long somebody can undo the deletion of a post.
-    let undoMilliseconds: UInt64
+    let undoWindow: TimeSpan
 
     init(
         database: BlogDatabase, pictures: PictureService, timelines: TimelineService, federation: FederationService,
-        undoMilliseconds: UInt64
+        undoWindow: TimeSpan
     ) {
         self.database = database
         self.pictures = pictures
         self.timelines = timelines
         self.federation = federation
-        self.undoMilliseconds = undoMilliseconds
+        self.undoWindow = undoWindow
     }
 }

@@ -5,11 +5,10 @@ import TupleSpace
 package struct ScheduledPost: Equatable, Sendable, Identifiable {
     package var id = TupleID(0)
     package var by: AccountName
-    /// Milliseconds since 1970.
-    package var time: UInt64 {
+    package var time: WallTime {
         // The poll will be open as long as before.
         didSet {
-            let end = time + pollMilliseconds(from: oldValue)
+            let end = time + pollLength(from: oldValue)
             draft.details.poll?.end = end
         }
     }
@@ -21,26 +20,25 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
     private var mark: UInt64
 
-    init(by name: AccountName, _ draft: Draft, at time: UInt64) {
+    init(by name: AccountName, _ draft: Draft, at time: WallTime) {
         by = name
         self.draft = draft
         self.time = time
         mark = .random(in: 0..<1 << 62)
     }
 
-    private func pollMilliseconds(from start: UInt64) -> UInt64 {
-        let end = draft.details.poll?.end ?? start
-        return end - min(start, end)
+    private func pollLength(from start: WallTime) -> TimeSpan {
+        draft.details.poll?.end.since(start) ?? .zero
     }
 
     /// How long the poll will be open.
-    package var pollSeconds: Int { Int((pollMilliseconds(from: time) + 500) / 1_000) }
+    package var pollSeconds: Int { Int((pollLength(from: time) + .milliseconds(500)).wholeSeconds) }
 
     /// Whether the post was not published at its time.
-    package func isMissed(at now: UInt64) -> Bool { isHeld || !awaitsConversion && time + Self.defaultDelay < now }
+    package func isMissed(at now: WallTime) -> Bool { isHeld || !awaitsConversion && time + Self.defaultDelay < now }
 
     /// The time that publishing takes at most while all servers run.
-    private static let defaultDelay: UInt64 = 60_000
+    private static let defaultDelay = TimeSpan.minutes(1)
 
     var template: Template { record(by: by).template }
 }
@@ -48,7 +46,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
 extension ScheduledPost {
     /// Returns nil also for a record that is no valid post.
     init?(_ record: PersonalRecord, id: TupleID) {
-        guard record.kind == .scheduled, record.isWellFormed, let time = record[.time].id,
+        guard record.kind == .scheduled, record.isWellFormed, let time = record[.time].time,
             let entries = record[.map].entries, let message = (entries["message"] ?? entries["text"])?.text,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
@@ -80,7 +78,7 @@ extension ScheduledPost {
             "quoted-address": draft.quoted.map { .string($0.url) },
             "quote-policy": draft.quotePolicy == .everybody ? nil : .string(draft.quotePolicy.rawValue),
         ])
-        return PersonalRecord.scheduled(by: name, time: .id(time), map: post)
+        return PersonalRecord.scheduled(by: name, time: .time(time), map: post)
     }
 }
 
@@ -127,8 +125,8 @@ extension ScheduledPost: ChangeableRecord {
             throw BlogError(
                 .invalid, "You already have \(BlogLimits.scheduledPosts) scheduled posts, the most you can.")
         }
-        let day = time / BlogIndex.State.day
-        guard times.count(where: { $0 / BlogIndex.State.day == day }) < BlogLimits.scheduledPostsPerDay else {
+        let day = time.dayNumber
+        guard times.count(where: { $0.dayNumber == day }) < BlogLimits.scheduledPostsPerDay else {
             throw BlogError(
                 .invalid,
                 "You already have \(BlogLimits.scheduledPostsPerDay) scheduled posts on that day, the most you can.")

@@ -21,8 +21,7 @@ package struct PreviewCard: Equatable, Sendable {
     package var author = ""
     /// An ISO 639 code, perhaps with a country.
     package var language: String?
-    /// Milliseconds since 1970.
-    package var published: UInt64?
+    package var published: WallTime?
     /// A description of the picture; empty if there is none.
     package var pictureDescription = ""
     /// The picture with its address. It is nil until the card is shown.
@@ -85,7 +84,7 @@ package struct PreviewCard: Equatable, Sendable {
         site = text("site")
         author = text("author")
         language = entries["language"]?.text
-        published = entries["published"]?.id
+        published = entries["published"]?.time
         pictureDescription = text("picture")
     }
 
@@ -95,7 +94,7 @@ package struct PreviewCard: Equatable, Sendable {
         let preview = Value.map([
             "page": page == link ? nil : .string(page), "title": entry(title), "description": entry(description),
             "site": entry(site), "author": entry(author), "language": language.map { .string($0) },
-            "published": published.map { .id($0) }, "picture": entry(pictureDescription),
+            "published": published.map { .time($0) }, "picture": entry(pictureDescription),
         ])
         var record = picture ?? PictureRecord(owner: Self.owner, type: "", description: "", width: 0, height: 0)
         record.description = link
@@ -104,5 +103,5 @@ package struct PreviewCard: Equatable, Sendable {
     }
 
     /// After this time, a page is fetched again if somebody posts the link again.
-    static let refreshMilliseconds: UInt64 = 14 * 86_400_000
+    static let refreshInterval = TimeSpan.days(14)
 }

@@ -4,8 +4,7 @@ import TupleSpace
 package struct TrendingPage: Sendable {
     /// The posts and people of one day, UTC.
     package struct Day: Sendable {
-        /// Seconds since 1970.
-        package var begin: UInt64
+        package var begin: WallTime
         package var posts = 0
         package var people: Set<AccountName> = []
     }
@@ -44,18 +43,18 @@ extension PreviewService {
 
 extension BlogIndex.State {
     fileprivate func linkedPages(for reader: Reader?) -> [TrendingPage] {
-        let today = clock.now / Self.day
+        let today = clock.now.dayNumber
         var pages: [String: TrendingPage] = [:]
         let isListed = isListed(for: reader)
         for id in newestLocal(StatusPage.lookedAt, for: reader.name) {
-            let day = min(clock.time(of: TupleID(id)) / Self.day, today)
+            let day = min(clock.time(of: TupleID(id)).dayNumber, today)
             guard day + 7 > today else { break }
             guard let card = previews.links[id].flatMap({ previews.cards[$0]?.card }), !card.title.isEmpty,
                 !isQuote(id), isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable
             else { continue }
             var page =
                 pages[card.page]
-                ?? TrendingPage(card: card, days: (0..<7).map { .init(begin: (today - $0) * Self.day / 1_000) })
+                ?? TrendingPage(card: card, days: (0..<7).map { .init(begin: WallTime(dayNumber: today - $0)) })
             page.days[Int(today - day)].posts += 1
             page.days[Int(today - day)].people.insert(author)
             pages[card.page] = page

@@ -6,9 +6,9 @@ import TupleSpace
 /// Previews of the pages to which posts link. Servers fetch the pages (`PreviewFetcher`). Here are the rules, and what all servers share.
 package struct PreviewService: BlogService {
     /// The time for which no server asks again for a page without a preview.
-    private static let emptyMilliseconds: UInt64 = 86_400_000
+    private static let emptyLifetime = TimeSpan.days(1)
     /// New previews stay for this time, even if no post has the link: somebody may undo the deletion of the post.
-    private static let looseMilliseconds: UInt64 = 3_600_000
+    private static let looseLifetime = TimeSpan.hours(1)
     /// The time for which servers remember that one of them has made a preview.
     package static let memory = Duration.seconds(600)
     /// Pages ask for pictures of 1200 by 630 pixels. Posts show a small version.
@@ -38,7 +38,7 @@ package struct PreviewService: BlogService {
 
     /// The latest posts with links. A server that starts looks at those of the last minutes.
     package var latestPosts: [TupleID] {
-        let first = clock.firstID(at: clock.now - UInt64(Self.memory / .milliseconds(1)) / 2)
+        let first = clock.firstID(at: clock.now - TimeSpan(Self.memory) / 2)
         return index.read { $0.previews.latest.map { TupleID($0) } }.filter { $0 >= first }
     }
 
@@ -69,7 +69,7 @@ package struct PreviewService: BlogService {
         } catch {
             log.record(error, failingTo: "store the picture of a link preview")
         }
-        let lease: Timeout = card.title.isEmpty ? .milliseconds(Self.emptyMilliseconds) : .forever
+        let lease: Timeout = card.title.isEmpty ? .lasting(Self.emptyLifetime) : .forever
         return try await claim.finish(
             rememberedFor: Self.memory,
             [
@@ -110,7 +110,7 @@ package struct PreviewService: BlogService {
             if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return
         }
-        let before = clock.firstID(at: now - min(now, Self.looseMilliseconds)).rawValue
+        let before = clock.firstID(at: now - Self.looseLifetime).rawValue
         let old = cards.filter { $0.value.id < before }.sorted { $0.key < $1.key }
         let loose = index.read(each: old) { $0.previews.isUsed($1.key) ? nil : $1.value.id }.compactMap { $0 }
         let others = Set(cards.values.map(\.id)).subtracting(loose).sorted()

@@ -10,8 +10,8 @@ package struct FollowOptions: Equatable, Sendable {
     package var languages: [String] = []
     /// For a muted user: whether the owner still gets notifications from them.
     package var hearsMuted = false
-    /// The end of the mute, in milliseconds since 1970. The tuple of the mute expires then.
-    package var mutedUntil: UInt64?
+    /// The end of the mute. The tuple of the mute expires then.
+    package var mutedUntil: WallTime?
     /// Whether the owner does not want this user as a suggestion.
     package var isNotSuggested = false
 
@@ -48,7 +48,7 @@ package struct FollowOptions: Equatable, Sendable {
             languages = list.prefix(Self.languageLimit).compactMap(\.text)
         }
         hearsMuted = entries["hears-muted"] == .bool(true)
-        mutedUntil = entries["muted-until"]?.id
+        mutedUntil = entries["muted-until"]?.time
         isNotSuggested = entries["not-suggested"] == .bool(true)
     }
 
@@ -67,7 +67,7 @@ package struct FollowOptions: Equatable, Sendable {
             "notify-since": wantsNotifications ? notifiesSince.map { .id($0) } : nil,
             "no-boosts": flag(hidesBoosts),
             "languages": languages.isEmpty ? nil : .list(languages.map { .string($0) }),
-            "hears-muted": flag(hearsMuted), "muted-until": mutedUntil.map { .id($0) },
+            "hears-muted": flag(hearsMuted), "muted-until": mutedUntil.map { .time($0) },
             "not-suggested": flag(isNotSuggested),
         ])
         return PersonalRecord.followOptions(by: name, user: .name(other), map: map)

@@ -31,15 +31,15 @@ extension RelationshipService {
     ///   - seconds: the duration; nil if the mute does not end.
     package func mute(_ name: AccountName, hearsThem: Bool, seconds: UInt64?, as user: SignedInUser) async throws {
         guard name != user.name else { throw BlogError(.invalid, "This is your own account.") }
-        let longest = Limits.leaseMilliseconds / 1_000
+        let longest = TimeSpan.longestLease.wholeSeconds
         guard seconds ?? 0 <= longest else {
             throw BlogError(.invalid, "A mute ends after at most \(longest) seconds, or never.")
         }
         var followOptions = followOptions(of: user.name, about: name)
         followOptions.hearsMuted = hearsThem
-        followOptions.mutedUntil = seconds.map { clock.now + $0 * 1_000 }
+        followOptions.mutedUntil = seconds.map { clock.now + .seconds($0) }
         let mute = Fact.mute(by: user.name, name)
-        let lease = seconds.map { Timeout.milliseconds($0 * 1_000) } ?? .forever
+        let lease = seconds.map { Timeout.lasting(.seconds($0)) } ?? .forever
         let steps: [Transaction.Step] = [
             .takeIfAny(space: mute.space, .init(mute.template)), .write(mute.fields, to: mute.space, lease: lease),
         ]

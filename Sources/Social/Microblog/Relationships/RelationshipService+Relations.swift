@@ -21,7 +21,7 @@ extension RelationshipService {
             guard isSet else { return }
             if wasFollower {
                 let record = PersonalRecord.formerFollower(by: user.name, user: .name(name))
-                let lease = Timeout.milliseconds(BlogLimits.formerFollowerMilliseconds)
+                let lease = Timeout.lasting(BlogLimits.formerFollowerWindow)
                 try await database.commit(
                     BlogTransaction(
                         as: user,

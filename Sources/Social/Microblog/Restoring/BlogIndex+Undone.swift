@@ -9,7 +9,7 @@ extension BlogIndex.State {
     ///   - now: the state as it was restored.
     ///   - tokens: those of the backup.
     func undone(
-        since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: ClusterClock
+        since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: BlogClock
     ) -> [UndoneAction] {
         var actions: [UndoneAction] = []
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
@@ -73,7 +73,7 @@ extension BlogIndex.State {
     }
 
     private func deletedPosts(
-        since later: LatestState, _ now: LatestState, _ clock: ClusterClock
+        since later: LatestState, _ now: LatestState, _ clock: BlogClock
     ) -> [UndoneAction] {
         var deleted: [AccountName: [TupleID]] = [:]
         for id in now.posts(deletedIn: later, clock) {

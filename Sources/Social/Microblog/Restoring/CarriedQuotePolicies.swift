@@ -49,7 +49,7 @@ struct CarriedQuotePolicies: BlogService {
     /// whose policy is not listed.
     /// - Parameter backup: a time up to which the backup has everything.
     /// - Returns: these members.
-    func closeUnlisted(in later: inout CarriedRights, after backup: UInt64) -> [AccountName] {
+    func closeUnlisted(in later: inout CarriedRights, after backup: WallTime) -> [AccountName] {
         let names = later.unlistedQuotePolicies.filter { _, id in
             clock.time(of: TupleID(id)) >= backup && index.read { $0.facts[id] == nil }
         }.keys.sorted()

@@ -9,10 +9,10 @@ extension LatestState {
         var count: Int
         /// In ascending order. It has all that were removed after the time `since`.
         var removed: [UInt64] = []
-        var since: UInt64
+        var since: WallTime
 
         var tuples: [[Value]] {
-            [[.string("older posts"), .id(below), .int(Int64(count)), .id(since)]]
+            [[.string("older posts"), .id(below), .int(Int64(count)), .time(since)]]
                 + PackedIDs(removed).values.map { [.string("removed posts"), $0] }
         }
     }
@@ -28,8 +28,8 @@ extension LatestState {
     mutating func updatePosts(from index: BlogIndex, limit: Int?) {
         let now = index.clock.now
         let since = index.write { state in
-            if state.localPosts.removalsSince.value == .max { state.localPosts.removalsSince.value = now }
-            return state.localPosts.removalsSince.value
+            if state.localPosts.removalsSince.value == .max { state.localPosts.removalsSince.value = now.milliseconds }
+            return WallTime(milliseconds: state.localPosts.removalsSince.value)
         }
         // Release 0.2.0 reads only whole lists. And a new index has missed removals, which a restore of the last backup must know.
         let isWhole = rights == nil || lastBackup.map { $0.time < since } ?? false
@@ -45,7 +45,7 @@ extension LatestState {
         older = nil
         if ids.count == wanted, count > wanted, let below = ids.last {
             let removed = Self.newest(.max, in: \.removals, below: below, index).map(\.id)
-            let since = index.read(\.localPosts.removalsSince.value)
+            let since = WallTime(milliseconds: index.read(\.localPosts.removalsSince.value))
             older = OlderPosts(below: below, count: count - wanted, removed: removed.reversed(), since: since)
         }
         packedPosts = PackedIDs(ids.reversed())
@@ -71,7 +71,7 @@ extension LatestState {
 
     // These are for the whole state of the restored site.
 
-    func posts(deletedIn later: LatestState, _ clock: ClusterClock) -> [TupleID] {
+    func posts(deletedIn later: LatestState, _ clock: BlogClock) -> [TupleID] {
         let (kept, removed) = (Set(later.posts), Set(later.older?.removed ?? []))
         return posts.filter { $0 < later.older?.below ?? 0 ? removed.contains($0) : !kept.contains($0) }
             .map { TupleID($0) }.filter { clock.time(of: $0) <= later.time }

@@ -12,8 +12,8 @@ struct LatestState: Equatable, Sendable {
         var standing: Account.Standing
     }
 
-    /// The state has everything that was written until then, in milliseconds since 1970.
-    var time: UInt64
+    /// The state has everything that was written until then.
+    var time: WallTime
     /// The same as an index of the log; nil before feature level 11.
     var logIndex: UInt64?
     var sessions: [TokenDigest: SessionRecord] = [:]
@@ -52,7 +52,7 @@ struct LatestState: Equatable, Sendable {
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = PasswordRecord.layout.template()
 
-    init(time: UInt64) { self.time = time }
+    init(time: WallTime) { self.time = time }
 
     /// In ascending order. Each use unpacks all ids, so only a restore should read this.
     var posts: [UInt64] { packedPosts.ids }
@@ -73,7 +73,7 @@ struct LatestState: Equatable, Sendable {
             Tuple(fields).encode(into: &tuple)
             writer.writePrefixed(tuple.take())
         }
-        add([.string(Self.kind), .id(time)])
+        add([.string(Self.kind), .time(time)])
         if let logIndex { add(LatestStateStamp.fields(logIndex: logIndex)) }
         for session in sessions.values { add([.string("session"), .id(session.id.rawValue)] + session.fields) }
         for (key, account) in accounts {
@@ -102,7 +102,7 @@ struct LatestState: Equatable, Sendable {
 
     /// Returns nil if the bytes are damaged, or if another site wrote them.
     init?(_ bytes: [UInt8], _ secret: [UInt8]) {
-        self.init(time: 0)
+        self.init(time: .epoch)
         var posts: [UInt64] = []
         let isWhole = bytes.withUnsafeBytes { raw -> Bool in
             var reader = ByteReader(raw)
@@ -123,7 +123,7 @@ struct LatestState: Equatable, Sendable {
             }
             return false
         }
-        guard isWhole, time > 0 else { return nil }
+        guard isWhole, time > .epoch else { return nil }
         packedPosts = PackedIDs(posts)
     }
 
@@ -138,7 +138,7 @@ struct LatestState: Equatable, Sendable {
     /// - Returns: false if a later program wrote the tuple, and it cannot be read.
     private mutating func read(_ fields: [Value], posts: inout [UInt64]) -> Bool {
         switch (fields[0].text, fields.count) {
-        case (Self.kind, 2): time = fields[1].id ?? 0
+        case (Self.kind, 2): time = fields[1].time ?? .epoch
         case ("log index", 3): logIndex = fields[1].id
         case ("session", 8):
             let stored = StoredTuple(id: TupleID(fields[1].id ?? 0), tuple: Tuple(Array(fields[2...])))
@@ -171,7 +171,7 @@ struct LatestState: Equatable, Sendable {
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2): return PackedIDs.unpack(fields[1], into: &posts)
         case ("older posts", 4):
-            guard let below = fields[1].id, let count = fields[2].int, let since = fields[3].id else { return false }
+            guard let below = fields[1].id, let count = fields[2].int, let since = fields[3].time else { return false }
             older = OlderPosts(below: below, count: count, since: since)
         case ("removed posts", 2):
             guard var known = older.take(), PackedIDs.unpack(fields[1], into: &known.removed) else { return false }

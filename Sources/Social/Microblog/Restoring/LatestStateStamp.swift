@@ -8,7 +8,7 @@ package struct LatestStateStamp: Comparable, Sendable {
 
     /// 0 in a state from before feature level 11, which is older than all that have a log index.
     package private(set) var logIndex: UInt64 = 0
-    package private(set) var time: UInt64 = 0
+    package private(set) var time: WallTime = .epoch
 
     /// The index is there twice. Otherwise, one flipped bit could keep all later states from replacing this one.
     static func fields(logIndex: UInt64) -> [Value] { [.string("log index"), .id(logIndex), .id(logIndex)] }
@@ -24,7 +24,7 @@ package struct LatestStateStamp: Comparable, Sendable {
             return tuples
         }
         guard let first = tuples.first, first.first?.text == LatestState.kind else { return }
-        time = first.last?.id ?? 0
+        time = first.last?.time ?? .epoch
         if let index = tuples.last?.last?.id, tuples.last == Self.fields(logIndex: index) { logIndex = index }
     }
 

@@ -22,9 +22,9 @@ struct LocalPosts {
         removals[post] = nil
     }
 
-    func remove(_ post: UInt64, at time: UInt64) {
+    func remove(_ post: UInt64, at time: WallTime) {
         ids.set(post, isPresent: false)
-        removals[post] = time
+        removals[post] = time.milliseconds
         guard removals.count > Self.removalLimit else { return }
         let all = removals.newest(removals.count, above: nil, below: nil).sorted { $0.value < $1.value }
         for (post, time) in all.prefix(Self.removalLimit / 4) {

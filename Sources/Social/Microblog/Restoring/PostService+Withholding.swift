@@ -77,7 +77,7 @@ extension PostService {
     }
 
     /// Deletes all posts for good that were withheld before this time.
-    func dropWithheld(before time: UInt64 = .max) async throws {
+    func dropWithheld(before time: WallTime = .distantFuture) async throws {
         let older = try await kept(Self.withheld()).filter { clock.time(of: $0.id) < time }
         try await older.forEachConcurrently { try await self.drop($0) }
     }

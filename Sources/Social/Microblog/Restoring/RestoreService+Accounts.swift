@@ -4,7 +4,7 @@ import TupleSpace
 extension RestoreService {
     /// Creates their accounts again, empty, with their passwords. A name whose account was deleted meanwhile stays taken.
     /// - Returns: the names of the accounts that are back, also from an earlier attempt.
-    func recreateAccounts(of later: LatestState, beside now: LatestState, restoredAt restored: UInt64) async throws
+    func recreateAccounts(of later: LatestState, beside now: LatestState, restoredAt restored: WallTime) async throws
         -> [AccountName]
     {
         let known = Array(later.rights?.names ?? []) + later.sessions.values.map(\.name)

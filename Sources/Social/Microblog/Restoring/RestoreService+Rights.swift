@@ -53,7 +53,7 @@ extension RestoreService {
     }
 
     /// - Parameter time: that of the latest state. Newer tuples stay, because it cannot know them.
-    func changes(toReach later: CarriedRights, at time: UInt64) async throws -> RightsChanges {
+    func changes(toReach later: CarriedRights, at time: WallTime) async throws -> RightsChanges {
         var changes = RightsChanges()
         let (granted, programs) = (Set(later.grants), programRights(under: later.policies))
         try await forEachGrant(programs) { id, record in

@@ -16,7 +16,7 @@ extension RestoreService {
     }
 
     /// Closes the site before its index is built, because visitors could read its tuples meanwhile. In case of doubt, the restore decides later.
-    func repeatAccessEarly(of later: LatestState, restoredAt restored: UInt64) async throws {
+    func repeatAccessEarly(of later: LatestState, restoredAt restored: WallTime) async throws {
         guard later.access != .open else { return }
         // If the backup is newer than the state, an admin may have opened the site in between.
         let newest = try await auditLog.entries(limit: 1, before: clock.firstID(at: restored)).first

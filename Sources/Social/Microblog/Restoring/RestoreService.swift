@@ -74,9 +74,9 @@ package struct RestoreService: BlogService {
     }
 
     /// Whether the state misses some of the time after the backup: servers had stopped saving it long before, or it has not all removals since then.
-    private func hasGap(_ later: LatestState, restoredAt restored: UInt64) async throws -> Bool {
+    private func hasGap(_ later: LatestState, restoredAt restored: WallTime) async throws -> Bool {
         if let older = later.older, try await older.since > timeOfBackup(restoredAt: restored) { return true }
-        let limit = LatestState(time: later.time + BlogLimits.latestStateMilliseconds)
+        let limit = LatestState(time: later.time + BlogLimits.latestStateTolerance)
         return try await !latestState().isOlder(than: limit, restoredAt: restored, clock)
     }
 
@@ -84,7 +84,7 @@ package struct RestoreService: BlogService {
     /// - Parameter tokens: those of the backup.
     /// - Returns: the second factors from after the backup; none if they are unknown.
     private func repeatChanges(
-        of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: UInt64, _ writer: RestoreWriter
+        of latest: LatestState, _ tokens: [TokenRecord], restoredAt restored: WallTime, _ writer: RestoreWriter
     )
         async throws -> [String: SecondFactors]
     {
@@ -98,7 +98,7 @@ package struct RestoreService: BlogService {
         for entry in latest.leftOut { writer.noteHarmless(entry.kind, of: AccountName(entry.owner)) }
         var later = latest
         later.dropCredentials(exceptOf: keys)
-        let renewed = try await passwordsSince(min(restored, later.time + 1))
+        let renewed = try await passwordsSince(min(restored, later.time + .milliseconds(1)))
         var actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
             action.kind != .password || !renewed.contains(action.name.key)
         }
@@ -117,7 +117,7 @@ package struct RestoreService: BlogService {
         }
         if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock), writer) }
         // No backup can know of itself.
-        if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 { try await backups.site.remember(last) }
+        if let last = later.lastBackup, last.time > now.lastBackup?.time ?? .epoch { try await backups.site.remember(last) }
         try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys, writer)
         try await reopenSessions(of: later, beside: now, restoredAt: restored, writer)
         try await repeatBlocks(of: later, beside: now, writer)
@@ -136,7 +136,7 @@ package struct RestoreService: BlogService {
 
     /// Adds actions to the admins' list, unless an earlier attempt did that.
     private func list(
-        _ actions: [UndoneAction], restoredAt restored: UInt64, upTo limit: Int = BlogLimits.undoneActions
+        _ actions: [UndoneAction], restoredAt restored: WallTime, upTo limit: Int = BlogLimits.undoneActions
     ) async throws {
         let known = try await actionsOfEarlierAttempt(restored)
         let new = actions.filter { action in !known.contains(where: action.isSame(as:)) }
@@ -152,7 +152,7 @@ package struct RestoreService: BlogService {
 
     /// Tells all members to which time the site went back, unless nobody has lost anything.
     /// - Parameter isUnknown: whether nothing tells what happened after the backup.
-    private func tellMembers(restoredAt restored: UInt64, isUnknown: Bool) async throws {
+    private func tellMembers(restoredAt restored: WallTime, isUnknown: Bool) async throws {
         let undone = try await actionsOfEarlierAttempt(restored)
         let losses: [UndoneAction.Kind] = [.deletedPosts, .editedPosts, .lostPosts, .lostAccount]
         guard isUnknown || undone.contains(where: { losses.contains($0.kind) }) else { return }
@@ -161,13 +161,13 @@ package struct RestoreService: BlogService {
         await withTaskGroup(of: Void.self) { group in
             for (number, name) in names.enumerated() {
                 if number >= 32 { await group.next() }
-                group.addTask { await database.tell(name, of: .restored, key: restored, Phrase(verbatim: time)) }
+                group.addTask { await database.tell(name, of: .restored, key: restored.milliseconds, Phrase(verbatim: time)) }
             }
         }
     }
 
     /// A backup does not know its own time. Its last post or entry of the activity log comes closest.
-    private func timeOfBackup(restoredAt restored: UInt64) async throws -> UInt64 {
+    private func timeOfBackup(restoredAt restored: WallTime) async throws -> WallTime {
         let end = clock.firstID(at: restored)
         let entry = try await auditLog.entries(limit: 1, before: end).first?.id.rawValue
         let post = index.read { $0.posts.places.newest(1, above: nil, below: end.rawValue).first?.id }
@@ -187,13 +187,13 @@ package struct RestoreService: BlogService {
     }
 
     /// The keys of the accounts that already existed at this time.
-    private func accountKeys(existingAt time: UInt64) -> Set<String> {
+    private func accountKeys(existingAt time: WallTime) -> Set<String> {
         index.read { state in Set(state.accounts.values.filter { clock.time(of: $0.id) <= time }.map(\.name.key)) }
     }
 
     /// The keys of accounts whose password was set after this time: just before the backup, by an earlier attempt, or by
     /// somebody who changed it since.
-    private func passwordsSince(_ time: UInt64) async throws -> Set<String> {
+    private func passwordsSince(_ time: WallTime) async throws -> Set<String> {
         let stored = try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials)
         return Set(
             stored.filter { clock.time(of: $0.id) >= time }.compactMap { PasswordRecord.layout.row($0)?[.key].text })
@@ -201,7 +201,7 @@ package struct RestoreService: BlogService {
 
     /// The undone actions that an earlier attempt listed before it failed. Those of an earlier restore go, because the
     /// backup contained them.
-    private func actionsOfEarlierAttempt(_ time: UInt64) async throws -> [UndoneAction] {
+    private func actionsOfEarlierAttempt(_ time: WallTime) async throws -> [UndoneAction] {
         var known: [UndoneAction] = []
         for action in try await undoneActions() {
             if clock.time(of: action.id) >= time {
@@ -223,21 +223,21 @@ package struct RestoreService: BlogService {
 
     /// Lets people stay signed in who signed in after the backup. Keys for programs also have tokens, which the backup lacks.
     private func reopenSessions(
-        of later: LatestState, beside now: LatestState, restoredAt restored: UInt64, _ writer: RestoreWriter
+        of later: LatestState, beside now: LatestState, restoredAt restored: WallTime, _ writer: RestoreWriter
     ) async throws {
         // Ids ascend. A session with a lower id than something in the backup had ended before the backup was made.
         func isSaved(_ id: UInt64) -> Bool { clock.time(of: TupleID(id)) < restored }
         let newest = max(
             now.sessions.values.map(\.id.rawValue).filter(isSaved).max() ?? 0, now.posts.last(where: isSaved) ?? 0)
         // How long the site was away. Meanwhile, no browser could renew its session.
-        let away = clock.now - min(clock.now, later.time)
+        let left = SessionRecord.browserLifetime - clock.now.since(later.time)
         for (digest, session) in later.sessions
         where now.sessions[digest] == nil && session.kind != .key && session.id.rawValue > newest {
             let key = session.name.key
             let hasAccount = now.accounts[key]?.standing == .active && later.accounts[key]?.standing == .active
             let isBrowser = session.kind == .browser
-            guard hasAccount, !isBrowser || away < SessionRecord.browserLifetimeMilliseconds else { continue }
-            let lease = isBrowser ? .milliseconds(SessionRecord.browserLifetimeMilliseconds - away) : session.lease
+            guard hasAccount, !isBrowser || left > .zero else { continue }
+            let lease = isBrowser ? .lasting(left) : session.lease
             let same = SessionRecord.template(digest: digest)
             // An earlier attempt may have opened it.
             let steps: [Transaction.Step] = [
@@ -364,7 +364,7 @@ extension LatestState {
     }
 
     /// Whether nothing here is newer than the other state, except for what came after the restore.
-    fileprivate func isOlder(than later: LatestState, restoredAt restored: UInt64, _ clock: ClusterClock) -> Bool {
+    fileprivate func isOlder(than later: LatestState, restoredAt restored: WallTime, _ clock: BlogClock) -> Bool {
         func isNewer(_ id: TupleID) -> Bool {
             let time = clock.time(of: id)
             return time > later.time && time < restored

@@ -6,13 +6,13 @@ import TupleSpace
 ///
 /// The notes are `RestoredTokenList`s, and end after a month.
 extension RestoreService {
-    private static let lease = Timeout.milliseconds(30 * 86_400_000)
+    private static let lease = Timeout.lasting(.days(30))
     private static let (digestLength, digestsPerTuple) = (64, 10_000)
 
     /// The tokens of the backup that still exist.
     func tokensOfBackup(_ restored: RestoredData) async throws -> [TokenRecord] {
         let all = try await admin.allTokens()
-        let template = RestoredTokenList.layout.template([.time: .id(restored.time)])
+        let template = RestoredTokenList.layout.template([.time: .time(restored.time)])
         let notes = try await server.readAllPages(
             template, from: BlogSpaces.settings, consistency: .linearizable
         ).compactMap { RestoredTokenList.layout.row($0) }
@@ -28,7 +28,7 @@ extension RestoreService {
                 .map(\.digest.text).joined()
             let steps: [Transaction.Step] = [
                 .write(
-                    RestoredTokenList.fields(time: .id(restored.time), number: .int(Int64(number)), count: .int(Int64(count)), digests: .string(digests)),
+                    RestoredTokenList.fields(time: .time(restored.time), number: .int(Int64(number)), count: .int(Int64(count)), digests: .string(digests)),
                     to: BlogSpaces.settings, lease: Self.lease)
             ]
             try await database.submit(BlogTransaction(steps))

@@ -18,14 +18,14 @@ package struct SalvagedSite {
         origin = setting(SiteOrigin.template).flatMap { SiteOrigin($0) }
     }
 
-    package func hasFinished(restoreAt time: UInt64) -> Bool { origin?.restored == time }
+    package func hasFinished(restoreAt time: WallTime) -> Bool { origin?.restored == time }
 
     /// The steps after which `RestoreService` has nothing to do.
     /// - Parameters:
     ///   - time: that of the new directory's origin.
     ///   - cluster: the id of the damaged cluster.
     ///   - closes: whether the site stays closed until an admin opens it.
-    package func steps(toFinishAt time: UInt64, cluster: String, closes: Bool) -> [Transaction.Step] {
+    package func steps(toFinishAt time: WallTime, cluster: String, closes: Bool) -> [Transaction.Step] {
         let new = SiteOrigin(cluster: origin?.cluster ?? cluster, restored: time)
         return [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),

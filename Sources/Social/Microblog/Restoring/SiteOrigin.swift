@@ -5,12 +5,12 @@ import TupleSpace
 package struct RestoredData: Sendable {
     /// The id of the other cluster.
     package var cluster: String
-    /// When the data came here, in milliseconds since 1970.
-    package var time: UInt64
+    /// When the data came here.
+    package var time: WallTime
     /// An encoded `LatestState` from after the backup; may be empty.
     package var later: [UInt8]
 
-    package init(cluster: String, time: UInt64, later: [UInt8]) {
+    package init(cluster: String, time: WallTime, later: [UInt8]) {
         self.cluster = cluster
         self.time = time
         self.later = later
@@ -25,11 +25,11 @@ struct SiteOrigin: Equatable, Sendable {
 
     var cluster: String
     /// When the last restore was finished: the `RestoredData.time`.
-    var restored: UInt64
+    var restored: WallTime
 
     static let template = layout.template(last: .map)
 
-    init(cluster: String, restored: UInt64) {
+    init(cluster: String, restored: WallTime) {
         self.cluster = cluster
         self.restored = restored
     }
@@ -38,11 +38,11 @@ struct SiteOrigin: Equatable, Sendable {
         guard let entries = Self.layout.row(fields)?[.map].entries,
             let cluster = entries["cluster"]?.text
         else { return nil }
-        self.init(cluster: cluster, restored: entries["restored"]?.id ?? 0)
+        self.init(cluster: cluster, restored: entries["restored"]?.time ?? .epoch)
     }
 
     var fields: [Value] {
-        Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .id(restored)]))
+        Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .time(restored)]))
     }
 }
 

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Reads the parts of a search: words, phrases and conditions such as `from:ann`. A condition that it does not understand becomes words.
 struct ConditionReader {
-    var clock: ClusterClock
+    var clock: BlogClock
     var localName: (String) -> AccountName?
 
     func part(_ text: String) -> PostQuery.Part {
@@ -100,23 +100,23 @@ struct ConditionReader {
     // MARK: - Times
 
     /// The beginning of a year, a month or a day in UTC, and of the next one: `2026`, `2026-01` or `2026-01-31`.
-    private static func span(_ date: String) -> (start: UInt64, end: UInt64)? {
+    private static func span(_ date: String) -> (start: WallTime, end: WallTime)? {
         let parts = date.split(separator: "-", omittingEmptySubsequences: false)
         let numbers = parts.compactMap { part in part.utf8.allSatisfy { (48...57).contains($0) } ? Int(part) : nil }
         guard (1...3).contains(parts.count), numbers.count == parts.count, parts[0].utf8.count == 4 else { return nil }
-        func time(_ year: Int, _ month: Int = 1, _ day: Int = 1) -> UInt64? {
+        func time(_ year: Int, _ month: Int = 1, _ day: Int = 1) -> WallTime? {
             let date = [month, day].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: "-")
-            return WrittenTime.milliseconds("\(year)-\(date)T00:00:00Z")
+            return WallTime(written: "\(year)-\(date)T00:00:00Z")
         }
         let (year, month) = (numbers[0], numbers.count > 1 ? numbers[1] : 1)
         guard (1...12).contains(month), let start = time(year, month, numbers.count > 2 ? numbers[2] : 1) else {
             return nil
         }
-        let end: UInt64?
+        let end: WallTime?
         switch numbers.count {
         case 1: end = time(year + 1)
         case 2: end = month == 12 ? time(year + 1) : time(year, month + 1)
-        default: end = start + 86_400_000
+        default: end = start + .days(1)
         }
         return end.map { (start, $0) }
     }

@@ -49,7 +49,7 @@ package struct PostQuery: Equatable, Sendable {
     ///   - clock: finds the posts of a day.
     ///   - localName: the name of a local user, from `ann`, `@ann` or `ann@here.example`; nil for a remote user.
     package init(
-        _ text: String, _ clock: ClusterClock = ClusterClock(),
+        _ text: String, _ clock: BlogClock = BlogClock(),
         localName: @escaping (String) -> AccountName? = { AccountName($0) }
     ) {
         let reader = ConditionReader(clock: clock, localName: localName)

@@ -53,13 +53,13 @@ final class SearchFile: Sendable {
     /// - Parameters:
     ///   - directory: nil for a temporary file.
     ///   - restored: the time of the last restore or recovery. Either may have undone changes that an older file has.
-    init(directory: String?, restored: UInt64?, in files: any FileSystem) {
+    init(directory: String?, restored: WallTime?, in files: any FileSystem) {
         self.files = files
         isTemporary = directory == nil
         path =
             directory.map { "\($0)/search.sqlite" }
             ?? "\(NSTemporaryDirectory())/starling-search-\(UInt64.random(in: 1 ... .max)).sqlite"
-        origin = "words \(SearchWords.version) in parts, restored \(restored ?? 0)"
+        origin = "words \(SearchWords.version) in parts, restored \(restored ?? .epoch)"
     }
 
     // Nobody is left to hear of a failure.

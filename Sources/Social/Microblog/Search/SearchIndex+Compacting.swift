@@ -14,14 +14,13 @@ extension SearchIndex {
     /// New posts are indexed between the steps of `clearLeftovers`.
     private static let pauseBetweenSteps = Duration.seconds(2)
 
-    /// - Parameter now: milliseconds since 1970.
     /// - Returns: the pause until the next compaction.
     @discardableResult
-    func compact(at now: UInt64, smallPart: Int64 = smallPart) async throws -> Duration {
+    func compact(at now: WallTime, smallPart: Int64 = smallPart) async throws -> Duration {
         guard try await clearLeftovers() else { return Self.pauseBetweenSteps }
         var pause = Self.staleMilliseconds
         for part in try await write({ try $0.searchParts() }) where part.staleSince > 0 {
-            let age = Int64(clamping: now) - part.staleSince
+            let age = Int64(clamping: now.milliseconds) - part.staleSince
             // A time in the future comes from a wrong clock.
             if part.posts > smallPart, (0..<Self.staleMilliseconds).contains(age) {
                 pause = min(pause, Self.staleMilliseconds - age)

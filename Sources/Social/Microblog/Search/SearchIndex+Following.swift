@@ -141,7 +141,7 @@ extension SearchIndex {
         return zip(ids, facts).map { ($0, posts[$0], $1) }
     }
 
-    private func write(_ sources: [Source], _ progress: SearchProgress?, at now: UInt64) async throws {
+    private func write(_ sources: [Source], _ progress: SearchProgress?, at now: WallTime) async throws {
         try await write { database in
             let rows = sources.map { id, post, facts in
                 (id: Int64(clamping: id), row: post.flatMap { post in facts.map { SearchRow(post, $0) } })

@@ -27,7 +27,7 @@ package final class SearchIndex: Sendable {
 
     /// See `SearchFile.init` for the parameters. By default only the owner can read the file, because it has the words of private posts.
     init(
-        directory: String?, restored: UInt64? = nil, in files: (any FileSystem)? = nil,
+        directory: String?, restored: WallTime? = nil, in files: (any FileSystem)? = nil,
         log: FailureLog = FailureLog()
     ) {
         self.log = log

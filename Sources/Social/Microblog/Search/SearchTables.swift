@@ -116,9 +116,8 @@ extension SQLiteDatabase {
     /// it. So there are only statements for one row, which take a quarter of the time.
     /// - Parameters:
     ///   - rows: in ascending order; nil for a post that is gone.
-    ///   - now: milliseconds since 1970.
     func update(
-        _ rows: [(id: Int64, row: SearchRow?)], at now: UInt64, postLimit: Int64 = SearchPart.postLimit
+        _ rows: [(id: Int64, row: SearchRow?)], at now: WallTime, postLimit: Int64 = SearchPart.postLimit
     ) throws(StorageError) {
         var (parts, changed) = (try searchParts(), Set<Int>())
         for (id, new) in rows {
@@ -132,7 +131,7 @@ extension SQLiteDatabase {
             try write(new, of: id, to: parts[place].table)
             parts[place].last = max(parts[place].last, id)
             parts[place].posts += (new == nil ? 0 : 1) - (old == nil ? 0 : 1)
-            if old != nil, parts[place].staleSince == 0 { parts[place].staleSince = max(1, Int64(clamping: now)) }
+            if old != nil, parts[place].staleSince == 0 { parts[place].staleSince = max(1, Int64(clamping: now.milliseconds)) }
             changed.insert(place)
         }
         for place in changed.sorted() { try save(parts[place]) }

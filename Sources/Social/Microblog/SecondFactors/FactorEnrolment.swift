@@ -118,7 +118,7 @@ package struct FactorEnrolment: BlogService {
         guard old.areOn else { return false }
         var empty = SecondFactors(key: name.key)
         // A sign-in at the same moment must not make the reset fail.
-        empty.version = max(clock.now, old.version + 1)
+        empty.version = max(clock.now.milliseconds, old.version + 1)
         transaction.add(contentsOf: empty.replacement)
         transaction.add(.auditEntry("reset second factors", administrator.name, account.name))
         transaction.add(contentsOf: await database.steps(toTell: account.name, of: .factorsChanged))

@@ -5,7 +5,10 @@ import TupleSpace
 /// The key that an authenticator app shares with the site (TOTP, RFC 6238). It uses the parameters that all apps support: SHA-1, six digits and 30
 /// seconds.
 package struct AuthenticatorKey: Sendable {
-    static let stepMilliseconds: UInt64 = 30_000
+    static let stepLength = TimeSpan.seconds(30)
+
+    /// The number of the time step that contains `time` (RFC 6238, 4.2).
+    static func step(at time: WallTime) -> UInt64 { time.milliseconds / stepLength.milliseconds }
     let bytes: [UInt8]
 
     /// The key as apps read it.
@@ -22,10 +25,10 @@ package struct AuthenticatorKey: Sendable {
     }
 
     /// The time step of a typed code; nil if the code is wrong. The app's clock may differ by one step.
-    func step(of typed: String, at now: UInt64) -> UInt64? {
+    func step(of typed: String, at now: WallTime) -> UInt64? {
         // Arabic and Japanese keyboards have digits of their own.
         let digits = typed.filter { !$0.isWhitespace }.map { $0.wholeNumberValue.map { String($0) } ?? "?" }.joined()
-        let current = max(1, now / Self.stepMilliseconds)
+        let current = max(1, Self.step(at: now))
         return (current - 1...current + 1).last {
             code(at: $0).map { ConstantTime.areEqual($0.utf8, digits.utf8) } ?? false
         }

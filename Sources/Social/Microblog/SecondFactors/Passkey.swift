@@ -15,15 +15,14 @@ package struct Passkey: Equatable, Sendable {
     package var label: String
     /// The host name for which the passkey was made. It works at no other.
     package var host: String
-    /// Milliseconds since 1970.
-    package var added: UInt64
+    package var added: WallTime
     /// A SubjectPublicKeyInfo in DER.
     var publicKey: [UInt8]
     /// The last signature counter. Passkeys that sync between devices always report 0.
     var counter: UInt64
 
     var value: Value {
-        .list([.string(id), .string(label), .string(host), .id(added), .bytes(publicKey), .id(counter)])
+        .list([.string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .id(counter)])
     }
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
@@ -38,7 +37,7 @@ package struct Passkey: Equatable, Sendable {
 extension Passkey {
     init?(_ value: Value) {
         guard case .list(let parts) = value, parts.count >= 6, let id = parts[0].text, let label = parts[1].text,
-            let host = parts[2].text, let added = parts[3].id, let key = parts[4].bytes, let counter = parts[5].id
+            let host = parts[2].text, let added = parts[3].time, let key = parts[4].bytes, let counter = parts[5].id
         else { return nil }
         self.init(id: id, label: label, host: host, added: added, publicKey: key, counter: counter)
     }
@@ -105,7 +104,7 @@ package struct PasskeyResponse: Sendable {
     var isUserVerified: Bool { authenticatorData[Self.flags] & Self.userVerified != 0 }
     var counter: UInt64 { authenticatorData[Self.counter].reduce(0) { $0 << 8 | UInt64($1) } }
 
-    func newPasskey(label: String, at now: UInt64) throws(BlogError) -> Passkey {
+    func newPasskey(label: String, at now: WallTime) throws(BlogError) -> Passkey {
         // Some password managers give the browser no key of its own, so that one counts only if the authenticator data has none.
         var publicKey = publicKey
         if authenticatorData[Self.flags] & Self.hasCredential != 0 {

@@ -20,7 +20,7 @@ extension SecondFactorService {
             guard !known.contains(fields) else { continue }
             let steps: [Transaction.Step] = [
                 .absent(space: space, .init(exactly: fields)),
-                .write(fields, to: space, lease: .milliseconds(BlogIndex.State.day)),
+                .write(fields, to: space, lease: .lasting(.days(1))),
             ]
             do throws(Failure) {
                 try await database.submit(BlogTransaction(steps))

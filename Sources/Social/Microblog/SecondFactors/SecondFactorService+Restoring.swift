@@ -14,7 +14,7 @@ extension SecondFactorService {
     func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
         let marker = try await credential(Self.restoreMarker, consistency).flatMap { FactorRestoreMark.layout.row($0) }
         if marker?[.isDone] == .bool(false) { return .running }
-        guard let restoredAt, marker?[.time].id != restoredAt else { return .done }
+        guard let restoredAt, marker?[.time].time != restoredAt else { return .done }
         // Earlier releases finished their restores without a marker.
         let origin = try await server.read(
             SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
@@ -53,7 +53,7 @@ extension SecondFactorService {
                 next.wereDropped = true
                 steps = [.auditEntry("drop second factors", "operator", account.name)]
             }
-            next.usedStep = max(next.usedStep, min(restored.time, clock.now) / AuthenticatorKey.stepMilliseconds)
+            next.usedStep = max(next.usedStep, AuthenticatorKey.step(at: min(restored.time, clock.now)))
             // The version stays, so that another attempt makes the same decision.
             try await writer.write("second factors", of: account.name) {
                 try await database.submit(BlogTransaction(steps + next.replacement))
@@ -66,7 +66,7 @@ extension SecondFactorService {
         try await database.submit(
             BlogTransaction([
                 .takeIfAny(space: BlogSpaces.credentials, .init(Self.restoreMarker)),
-                .write(FactorRestoreMark.fields(time: .id(restored.time), isDone: .bool(isDone)), to: BlogSpaces.credentials),
+                .write(FactorRestoreMark.fields(time: .time(restored.time), isDone: .bool(isDone)), to: BlogSpaces.credentials),
             ]))
     }
 }

@@ -13,7 +13,7 @@ package enum FactorResponse: Sendable {
 package struct SecondFactorService: BlogService {
     let database: BlogDatabase
     /// The time of the restore with which this server began, if any.
-    let restoredAt: UInt64?
+    let restoredAt: WallTime?
 
     /// Whether any account has a second factor.
     package var areInUse: Bool { index.read { !$0.settings.factors.protected.isEmpty } }

@@ -75,9 +75,9 @@ package struct SecondFactors: Equatable, Sendable {
     }
 
     /// The steps that store these factors as a new version. They fail if the stored ones have changed since they were read.
-    func steps(at now: UInt64) -> [Transaction.Step] {
+    func steps(at now: WallTime) -> [Transaction.Step] {
         var next = self
-        next.version = max(now, version + 1)
+        next.version = max(now.milliseconds, version + 1)
         return [version > 0 ? .take(space: BlogSpaces.credentials, .init(sameVersion)) : unchanged] + next.replacement
     }
 

@@ -10,15 +10,15 @@ struct Ticket: Sendable {
     let text: String
 
     /// - Parameter key: differs for each purpose.
-    init(key: [UInt8], at now: UInt64) {
+    init(key: [UInt8], at now: WallTime) {
         nonce = Secret.text(of: RandomBytes.make(24))
-        let body = "\(now + BlogLimits.ticketMilliseconds).\(nonce)"
+        let body = "\(now + BlogLimits.ticketLifetime).\(nonce)"
         text = Secret.text(of: "\(body).\(ClientApplication.sign(body, key))".utf8)
     }
 
-    init(_ text: String, key: [UInt8], at now: UInt64) throws(BlogError) {
+    init(_ text: String, key: [UInt8], at now: WallTime) throws(BlogError) {
         let parts = String(decoding: Secret.bytes(of: text) ?? [], as: UTF8.self).split(separator: ".")
-        guard parts.count == 3, let expiry = UInt64(parts[0]), now < expiry,
+        guard parts.count == 3, let expiry = WallTime(digits: parts[0]), now < expiry,
             ConstantTime.areEqual(parts[2].utf8, ClientApplication.sign("\(parts[0]).\(parts[1])", key).utf8)
         else { throw .expiredTicket }
         nonce = String(parts[1])
@@ -31,7 +31,7 @@ struct Ticket: Sendable {
         let used = UsedTicket.fields(digest: .string(Secret.digest(nonce).text))
         return [
             .absent(space: BlogSpaces.credentials, .init(exactly: used)),
-            .write(used, to: BlogSpaces.credentials, lease: .milliseconds(12 * BlogLimits.ticketMilliseconds)),
+            .write(used, to: BlogSpaces.credentials, lease: .lasting(BlogLimits.ticketLifetime * 12)),
         ]
     }
 }

@@ -73,7 +73,7 @@ extension BlogDatabase {
     /// - Parameter time: newer tuples stay.
     /// - Returns: their number.
     @discardableResult
-    func dropOneTimeRecords(before time: UInt64 = .max) async throws -> Int {
+    func dropOneTimeRecords(before time: WallTime = .distantFuture) async throws -> Int {
         var count = 0
         for shape in Records.all where shape.afterRestore == .dropped {
             for stored in try await readAll(Template(shape.templateFields), from: shape.space)

@@ -29,7 +29,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
     /// The digest of the code for which the application got this session. If the code is used again, the session ends.
     package var origin: String
 
-    package static let browserLifetimeMilliseconds: UInt64 = 30 * 86_400_000
+    package static let browserLifetime = TimeSpan.days(30)
 
     init(
         id: TupleID = TupleID(0), digest: TokenDigest, name: AccountName, kind: Kind, application: String,
@@ -84,7 +84,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         return String(String(scalars).prefix(200))
     }
 
-    var lease: Timeout { kind == .browser ? .milliseconds(Self.browserLifetimeMilliseconds) : .forever }
+    var lease: Timeout { kind == .browser ? .lasting(Self.browserLifetime) : .forever }
 }
 
 /// The rights of an application, by Mastodon's names: `read`, `write:statuses` and so on.

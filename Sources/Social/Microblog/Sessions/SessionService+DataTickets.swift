@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Tickets by which an operator downloads a person's data without their password, for example because that person or a court asks for it.
 extension SessionService {
-    private static let dataTicketMilliseconds: UInt64 = 3_600_000
+    private static let dataTicketLifetime = TimeSpan.hours(1)
 
     static func dataTicket(digest: String? = nil, of name: AccountName? = nil) -> Template {
         DataTicket.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
@@ -17,7 +17,7 @@ extension SessionService {
             .write(
                 DataTicket.fields(digest: .string(ticket.digest.text), user: .name(account.name), maker: .name(who)),
                 to: BlogSpaces.credentials,
-                lease: .milliseconds(Self.dataTicketMilliseconds)),
+                lease: .lasting(Self.dataTicketLifetime)),
             .auditEntry("export data", who, account.name),
         ]
         try await database.submit(BlogTransaction(steps))

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Links for people who forgot their password. By a link they choose a new one: once, within a day. Nobody else ever knows that password.
 extension SessionService {
-    private static let passwordLinkMilliseconds: UInt64 = 86_400_000
+    private static let passwordLinkLifetime = TimeSpan.days(1)
 
     static func passwordLink(digest: String? = nil, of name: AccountName? = nil) -> Template {
         PasswordLink.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
@@ -24,7 +24,7 @@ extension SessionService {
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
                         PasswordLink.fields(digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
-                        to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
+                        to: BlogSpaces.credentials, lease: .lasting(Self.passwordLinkLifetime)),
                     .auditEntry("password link", user.name, account.name),
                 ]))
         await database.tell(account.name, of: .passwordLink)

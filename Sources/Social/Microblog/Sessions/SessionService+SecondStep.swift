@@ -45,7 +45,7 @@ extension SessionService {
         } catch let problem as BlogError where problem == .codeNeeded {
             let ticket = Secret(prefix: "")
             let fields = PendingSignInRecord.fields(digest: .string(ticket.digest.text), user: .name(proof.account.name), salt: .bytes(proof.salt))
-            let lease = Timeout.milliseconds(BlogLimits.ticketMilliseconds)
+            let lease = Timeout.lasting(BlogLimits.ticketLifetime)
             try await database.submit(BlogTransaction([.write(fields, to: BlogSpaces.credentials, lease: lease)]))
             return .pending(try await pendingSignIn(of: name, ticket: ticket.text))
         }

@@ -245,7 +245,7 @@ extension SessionService {
         let code = Secret(prefix: "")
         let fields = AuthorizationCode(for: grant, by: user.name).fields(digest: code.digest)
         var transaction = try await BlogTransaction(for: user, atLeast: .user, quota.steps(toAdmitCodeOf: user.name))
-        transaction.add(.write(fields, to: BlogSpaces.sessions, lease: .milliseconds(BlogLimits.codeMilliseconds)))
+        transaction.add(.write(fields, to: BlogSpaces.sessions, lease: .lasting(BlogLimits.codeLifetime)))
         try await database.commit(transaction.essential)
         return code.text
     }

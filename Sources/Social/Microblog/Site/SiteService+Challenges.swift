@@ -14,7 +14,7 @@ extension SiteService {
         write: Rule([[.user(BlogSpaces.server)]]), read: Rule([[.user(BlogSpaces.server)]]),
         take: Rule([[.user(BlogSpaces.server)]]))
     /// The time for which servers keep a response. An authority asks within seconds.
-    private static let answerMilliseconds: UInt64 = 3_600_000
+    private static let answerLifetime = TimeSpan.hours(1)
 
     /// The folder in which a server with this data directory looks for responses. Each file is named after its token.
     package static func challengeDirectory(inData data: String) -> String { "\(data)/acme-challenges" }
@@ -66,7 +66,7 @@ extension SiteService {
             .takeIfAny(space: Self.challenges, .init(ChallengeResponse.layout.template([.token: .string(token)]))),
             .write(
                 ChallengeResponse.fields(token: .string(token), response: .string(answer)), to: Self.challenges,
-                lease: .milliseconds(Self.answerMilliseconds)),
+                lease: .lasting(Self.answerLifetime)),
         ]
         try await database.submit(BlogTransaction(steps))
     }

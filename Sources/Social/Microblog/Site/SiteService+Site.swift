@@ -4,13 +4,13 @@ import TupleSpace
 extension SiteService {
     package var current: Site { index.read { $0.settings.site } }
 
-    /// When an admin last changed the site's description, in milliseconds since 1970; nil: never.
-    package var siteChanged: UInt64? {
+    /// When an admin last changed the site's description; nil: never.
+    package var siteChanged: WallTime? {
         index.read { $0.settings.description.id }.map { clock.time(of: TupleID($0)) }
     }
 
     /// The admins' privacy text in Markdown, and when they wrote it; nil if the site has the standard text.
-    package var privacy: (text: String, changed: UInt64)? {
+    package var privacy: (text: String, changed: WallTime)? {
         let latest = index.read { $0.settings.privacy }
         guard let text = latest.value, let id = latest.id else { return nil }
         return (text, clock.time(of: TupleID(id)))

@@ -2,8 +2,7 @@ import TupleSpace
 
 /// The activity of one week, which begins on Monday, UTC.
 package struct WeeklyActivity: Equatable, Sendable {
-    /// Milliseconds since 1970.
-    package var start: UInt64
+    package var start: WallTime
     /// Posts that everybody may read.
     package var posts = 0
     /// People who posted.
@@ -13,11 +12,11 @@ package struct WeeklyActivity: Equatable, Sendable {
 
 extension SiteService {
     /// The latest weeks, the current one first.
-    package func activity(weeks: Int = 12, now: UInt64) -> [WeeklyActivity] {
-        let (day, week) = (BlogIndex.State.day, 7 * BlogIndex.State.day)
+    package func activity(weeks: Int = 12, now: WallTime) -> [WeeklyActivity] {
+        let (today, week) = (max(now.dayNumber, 7), TimeSpan.days(7))
         // 1970 began on a Thursday.
-        let monday = max(now, week) - (max(now, week) + 3 * day) % week
-        let starts = (0..<UInt64(weeks)).prefix { $0 * week <= monday }.map { monday - $0 * week }
+        let monday = today - (today + 3) % 7
+        let starts = (0..<UInt64(weeks)).prefix { $0 * 7 <= monday }.map { WallTime(dayNumber: monday - $0 * 7) }
         // Read the index once for each week, so that other readers get their turn in between.
         return starts.map { start in
             // The ids just outside the week, at both ends.
@@ -49,8 +48,8 @@ extension SiteService {
     }
 
     /// The numbers of accounts, of posts that everybody may read, and of people who posted within the last 30 days.
-    package func counts(now: UInt64) -> (accounts: Int, posts: Int, active: Int) {
-        let monthAgo = clock.firstID(at: now - min(now, 30 * BlogIndex.State.day)).rawValue
+    package func counts(now: WallTime) -> (accounts: Int, posts: Int, active: Int) {
+        let monthAgo = clock.firstID(at: now - .days(30)).rawValue
         return index.read { state in
             (
                 state.accounts.count,

@@ -76,15 +76,14 @@ extension BlogIndex.State {
             federation.people[name].map({ clock.time(of: TupleID($0.tuple)) >= rules.holdsSince }) ?? true
         else { return false }
         return rules.hold == .all
-            || person.created.map { $0 > clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
+            || person.created.map { WallTime(milliseconds: $0) > clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
     }
 }
 
-extension ClusterClock {
-    /// Milliseconds since 1970.
-    func time(daysAgo days: Int) -> UInt64 {
+extension BlogClock {
+    func time(daysAgo days: Int) -> WallTime {
         let now = now
-        return now - min(now / FederationLimits.day, UInt64(clamping: days)) * FederationLimits.day
+        return now - .days(min(now.dayNumber, UInt64(clamping: days)))
     }
 }
 

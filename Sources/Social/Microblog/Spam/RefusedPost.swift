@@ -95,7 +95,7 @@ extension BlogDatabase {
         let (space, all) = (BlogSpaces.settings, RefusedPost.template())
         await log.attempt(to: "record a refused post") {
             guard try await readAll(Template(exactly: fields), from: space).isEmpty else { return }
-            _ = try await server.write(Tuple(fields), to: space, lease: BlogLimits.refusedPostMilliseconds)
+            _ = try await server.write(Tuple(fields), to: space, lease: BlogLimits.refusedPostLifetime.milliseconds)
             // Several servers may trim the list at once, so each takes by age and not by number.
             let newest = Page(limit: BlogLimits.refusedPosts, order: .newest)
             guard try await server.count(all, in: space, consistency: .local).count > BlogLimits.refusedPosts,

@@ -19,8 +19,8 @@ package struct SpamRules: Equatable, Sendable {
     /// The maximum number of people whom a post mentions; 0 for no limit.
     package var mentions = 0
     package var hold = Hold.off
-    /// Accounts that the site knew before this time are not held. It is in milliseconds since 1970.
-    var holdsSince: UInt64 = 0
+    /// Accounts that the site knew before this time are not held.
+    var holdsSince: WallTime = .epoch
     /// The number of changes. A form with an older number would overwrite another admin's change.
     package internal(set) var version = 0
 
@@ -38,13 +38,13 @@ package struct SpamRules: Equatable, Sendable {
         func lines(_ key: String) -> [String] { (map[key]?.text ?? "").split(separator: "\n").map(String.init) }
         (words, links, mentions) = (lines("words"), lines("links"), map["mentions"]?.int ?? 0)
         hold = map["hold"]?.text.flatMap(Hold.init) ?? .off
-        (holdsSince, version) = (map["since"]?.id ?? 0, map["version"]?.int ?? 0)
+        (holdsSince, version) = (map["since"]?.time ?? .epoch, map["version"]?.int ?? 0)
     }
 
     var fields: [Value] {
         let map = Value.map([
             "words": .string(words.joined(separator: "\n")), "links": .string(links.joined(separator: "\n")),
-            "mentions": .int(Int64(mentions)), "hold": .string(hold.rawValue), "since": .id(holdsSince),
+            "mentions": .int(Int64(mentions)), "hold": .string(hold.rawValue), "since": .time(holdsSince),
             "version": .int(Int64(version)),
         ])
         return Self.layout.fields(map: map)

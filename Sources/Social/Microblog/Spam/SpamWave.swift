@@ -23,8 +23,8 @@ package struct SpamWave: Sendable {
 
     package struct Author: Sendable {
         package var account: Account
-        /// Milliseconds since 1970; nil if the account's instance does not say.
-        package var created: UInt64?
+        /// Nil if the account's instance does not say.
+        package var created: WallTime?
         package var posts: [(id: TupleID, excerpt: String)] = []
         /// Moderators can neither read nor search private posts.
         package var privatePosts = 0
@@ -161,7 +161,7 @@ private struct WaveSearch {
         if let known = known[name] { return known }
         let account = try await service.account(name) ?? .stranger(name)
         let author = SpamWave.Author(
-            account: account, created: account.isStranger ? account.remote?.created : service.clock.time(of: account.id)
+            account: account, created: account.isStranger ? account.remote?.created.map(WallTime.init(milliseconds:)) : service.clock.time(of: account.id)
         )
         let found = matches(author) ? author : nil
         known[name] = .some(found)

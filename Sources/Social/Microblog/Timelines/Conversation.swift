@@ -78,7 +78,7 @@ extension BlogIndex.State {
     /// The maximum number of direct posts that are examined for the news that every page shows.
     private static let recentDirects = 500
     /// If those are all from the last month, one sender may have flooded the list. Then the news also has the last posts of other senders.
-    private static let behindFlood = (posts: 20_000, perSender: 20, milliseconds: 30 * day)
+    private static let behindFlood = (posts: 20_000, perSender: 20, period: TimeSpan.days(30))
 
     /// - Parameter id: nil for all conversations.
     func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
@@ -116,7 +116,7 @@ extension BlogIndex.State {
             let last = forEachDirect(
                 of: person, between: (nil, nil), upTo: Self.recentDirects, &roots, from: admits, note)
             guard let last, let newest = person.directs.newest.map({ clock.time(of: TupleID($0)) }) else { return news }
-            let first = clock.firstID(at: newest - min(newest, Self.behindFlood.milliseconds)).rawValue
+            let first = clock.firstID(at: newest - Self.behindFlood.period).rawValue
             forEachDirect(of: person, between: (first, last), upTo: Self.behindFlood.posts, &roots, from: admits, note)
             return news
         }

@@ -50,8 +50,8 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     package var title: String
     package var places: [Place]
     package var action = Action.warn
-    /// The end of the filter in milliseconds since 1970; nil: never. The filter is kept after that, but matches nothing.
-    package var end: UInt64?
+    /// The end of the filter; nil: never. The filter is kept after that, but matches nothing.
+    package var end: WallTime?
     package var words: [Word] = []
     package var posts: [Post] = []
     /// A random number that makes the tuple unique: transactions find tuples by their content, and two filters may have the same.
@@ -65,7 +65,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     /// A new id for a word or post, unique among the user's filters. JavaScript clients read it as a number, which is exact up to 2^53.
     fileprivate static func newID() -> UInt64 { .random(in: 1..<1 << 53) }
 
-    func isOver(at now: UInt64) -> Bool { end.map { $0 <= now } ?? false }
+    func isOver(at now: WallTime) -> Bool { end.map { $0 <= now } ?? false }
 
     // MARK: - Bounds
 
@@ -114,7 +114,7 @@ extension PostFilter {
         self.title.shorten(toBytes: ResponseLimits.titleBytes)
         places = Place.allCases.filter { list("places").contains(.string($0.rawValue)) }
         action = entries["action"]?.text.flatMap(Action.init) ?? .warn
-        end = entries["end"]?.id
+        end = entries["end"]?.time
         words = list("words").prefix(Self.wordLimit).compactMap { word in
             guard let word = word.entries, let id = word["id"]?.id, let text = word["text"]?.text,
                 text.utf8.count <= Self.wordLength * 4
@@ -135,7 +135,7 @@ extension PostFilter {
         let posts = posts.map { Value.map(["id": .id($0.id), "post": .id($0.post.rawValue)]) }
         let map = Value.map([
             "places": .list(places.map { .string($0.rawValue) }), "action": .string(action.rawValue),
-            "end": end.map { .id($0) }, "words": words.isEmpty ? nil : .list(words),
+            "end": end.map { .time($0) }, "words": words.isEmpty ? nil : .list(words),
             "posts": posts.isEmpty ? nil : .list(posts), "mark": .id(mark),
         ])
         return PersonalRecord.filter(by: name, title: .string(title), map: map)

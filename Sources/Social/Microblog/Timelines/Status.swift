@@ -64,9 +64,9 @@ package struct PostContent: Equatable, Sendable {
     @Boxed package var poll: PollResults?
     /// Nil unless the post is remote.
     @Boxed package var remote: RemoteOrigin?
-    /// When the post was written, in milliseconds since 1970, if that differs much from the time in its id; nil for
+    /// When the post was written, if that differs much from the time in its id; nil for
     /// local posts.
-    package var written: UInt64?
+    package var written: WallTime?
     /// The images, with addresses that the reader can open.
     package var pictures: [ShownPicture] = []
     /// The preview of the post's first link.

@@ -228,7 +228,7 @@ extension TimelineService {
 
     /// Topics whose names begin with the text, those with the most posts first.
     package func topics(
-        like text: String, limit: Int, offset: Int = 0, for reader: Reader?, now: UInt64
+        like text: String, limit: Int, offset: Int = 0, for reader: Reader?, now: WallTime
     ) -> [TopicSummary] {
         let wanted = TopicTable.key(PostRules.plain(topic: text))
         return index.read { state in
@@ -244,7 +244,7 @@ extension TimelineService {
         }
     }
 
-    package func topic(_ name: String, for reader: Reader?, now: UInt64) -> (
+    package func topic(_ name: String, for reader: Reader?, now: WallTime) -> (
         summary: TopicSummary, isFollowed: Bool
     ) {
         index.read { state in
@@ -262,7 +262,7 @@ extension TimelineService {
         index.read { $0.history(of: TopicTable.key(name), for: reader, now: clock.now) }
     }
 
-    package func topics(followedBy name: AccountName, now: UInt64) -> [TopicSummary] {
+    package func topics(followedBy name: AccountName, now: WallTime) -> [TopicSummary] {
         let keys = index.read { state in (state.person(name)?.topics ?? [:]).sorted { $0.value > $1.value }.map(\.key) }
         return keys.map { topic($0, for: .member(name), now: now).summary }
     }
@@ -408,7 +408,7 @@ extension BlogIndex.State {
         func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
             guard here > 0, there > 0 else { return max(here, there) }
             let later = marks.all(kind, on: id).count {
-                !people[Int($0.person)].name.isRemote && clock.time(of: TupleID($0.id)) >= origin.reacted ?? 0
+                !people[Int($0.person)].name.isRemote && clock.time(of: TupleID($0.id)) >= origin.reacted ?? .epoch
             }
             return max(here, there + min(here, later))
         }

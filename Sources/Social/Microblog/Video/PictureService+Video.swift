@@ -10,7 +10,7 @@ import TupleSpace
 /// Uploads of video and audio. A playable file is ready when the upload returns. `VideoConverter` converts the others.
 extension PictureService {
     /// How long an upload stays that needs a conversion, unless it is posted. It may wait behind others for hours.
-    private static let pendingLease = Timeout.milliseconds(24 * 3_600_000)
+    private static let pendingLease = Timeout.lasting(.days(1))
 
     /// Whether this server has passed its trial conversion, and all servers can store video. Callers that can wait call `checkVideo` first.
     package var takesVideo: Bool { videoCheck.allowsVideo && database.offers(.video) }

@@ -37,7 +37,7 @@ struct SiteDocuments: Sendable {
         let descriptions = microblog.pictures.descriptions(ofProfile: account)
         person.header = try await picture(profile.header, descriptions.header)
         person.avatar = try await picture(profile.avatar, descriptions.avatar) ?? drawnAvatar(of: account.name)
-        person.published = microblog.clock.time(of: account.id)
+        person.published = microblog.clock.time(of: account.id).milliseconds
         person.isBot = profile.isBot
         person.isDiscoverable = preferences.isDiscoverable
         person.isIndexable = preferences.isIndexable
@@ -78,11 +78,11 @@ struct SiteDocuments: Sendable {
         let body = post.body
         let html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
-            id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id),
+            id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id).milliseconds,
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html.markup)
         // Earlier releases kept such posts from remote followers. A mentioned user's instance would show them to its followers.
         if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
-        note.updated = post.edited.map(microblog.clock.time(of:))
+        note.updated = post.edited.map { microblog.clock.time(of: $0).milliseconds }
         note.warning = post.details.warning
         note.isSensitive = post.details.isSensitive
         note.language = post.details.language ?? PostDetails.language(of: post.ownText)
@@ -134,7 +134,7 @@ struct SiteDocuments: Sendable {
         let (poll, now) = (results.poll, microblog.clock.now)
         return NotePoll(
             options: poll.options, votes: results.votes(at: now) ?? poll.options.map { _ in 0 }, voters: results.voters,
-            isMultiple: poll.isMultiple, end: poll.end, isClosed: results.isOver(at: now))
+            isMultiple: poll.isMultiple, end: poll.end.milliseconds, isClosed: results.isOver(at: now))
     }
 
     private func absolute(_ emoji: [CustomEmoji]) -> [CustomEmoji] {

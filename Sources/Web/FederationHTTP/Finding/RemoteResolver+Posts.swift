@@ -52,7 +52,7 @@ extension RemoteResolver {
     private func take(offerOf uri: String, in activity: VerifiedActivity, at site: SiteAddress) async -> Bool {
         guard !relayed.isFull else { return false }
         let retry = DeferredActivity(
-            digest: activity.digest, signer: activity.person.id, object: uri, tried: microblog.clock.now)
+            digest: activity.digest, signer: activity.person.id, object: uri, tried: microblog.clock.now.milliseconds)
         let work = relayed.begin(uri, at: RemotePerson.host(of: uri)) { [self] in
             if await store(relayed: uri, at: site) { return true }
             await postpone(retry)
@@ -69,7 +69,7 @@ extension RemoteResolver {
             .prefix(Self.mentionLimit)
         {
             mentions.begin("actor \(id)", at: RemotePerson.host(of: id)) { [self] in
-                let found = await client.find(ActorResolver(id: id, now: microblog.clock.now), at: site)
+                let found = await client.find(ActorResolver(id: id, now: microblog.clock.now.milliseconds), at: site)
                 guard let person = found.person, !federation.refuses(person) else { return !found.isSilent }
                 await microblog.log.attempt(to: "store a remote user") {
                     try await microblog.inbox.store(mentioned: person)
@@ -118,7 +118,7 @@ extension RemoteResolver {
 
     /// - Returns: false if a later attempt may succeed.
     func store(relayed uri: String, at site: SiteAddress) async -> Bool {
-        switch await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) {
+        switch await client.find(NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site) {
         case .found(var fetched):
             fetched.isRelayed = true
             let stored = await microblog.log.attempt(to: "store a remote post") {
@@ -132,7 +132,7 @@ extension RemoteResolver {
     }
 
     private func store(_ uri: String, at site: SiteAddress) async -> FetchedNote? {
-        guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) else {
+        guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site) else {
             return nil
         }
         await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store([fetched]) }
@@ -142,7 +142,7 @@ extension RemoteResolver {
     /// Fetches the present numbers of a post that a local user looks at, and tries its references again.
     func beginRefresh(ofPost uri: String, at site: SiteAddress) -> Task<Void, Never>? {
         background.begin("post \(uri)", at: RemotePerson.host(of: uri)) { [self] in
-            guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site)
+            guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site)
             else { return false }
             await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.refresh(fetched) }
             resolveReferences(in: fetched.note, at: site)

@@ -8,7 +8,7 @@ extension RemoteResolver {
     private static let linkLimit = 6
 
     func fetchPins(of person: RemotePerson, at site: SiteAddress) async {
-        let search = ThreadResolver(.pinned(person), now: microblog.clock.now)
+        let search = ThreadResolver(.pinned(person), now: microblog.clock.now.milliseconds)
         guard case .found(let notes) = await client.find(search, at: site, isFresh: true) else { return }
         await microblog.log.attempt(to: "store a remote post") {
             try await microblog.inbox.store(pinned: notes, by: person)
@@ -18,7 +18,7 @@ extension RemoteResolver {
 
     /// Fetches the parts of a profile that are not in the actor's document: pinned posts, numbers and verified links.
     func completeProfile(of person: RemotePerson, at site: SiteAddress) async {
-        let now = microblog.clock.now
+        let now = microblog.clock.now.milliseconds
         await fetchPins(of: person, at: site)
         var survey = RemotePerson.Survey(totals: [], verified: [], time: now)
         for collection in [person.followers, person.following, person.outbox] {

@@ -45,7 +45,7 @@ final class RemoteResolver: RemoteFinder {
     }
 
     private func find(_ address: RemoteAddress, at site: SiteAddress) async -> RemoteFinding {
-        switch await client.find(AddressSearch(address, now: microblog.clock.now), at: site) {
+        switch await client.find(AddressSearch(address, now: microblog.clock.now.milliseconds), at: site) {
         case .found(.person(let person)):
             guard
                 await microblog.log.attempt(to: "store a remote user", { try await federation.remember(person) }) != nil
@@ -113,9 +113,9 @@ final class RemoteResolver: RemoteFinder {
             var person = person
             // Actors that were stored by an earlier release lack some of their data.
             if person.outbox == nil || person.noteSpans == nil
-                || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now
+                || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now.milliseconds
             {
-                let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
+                let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
                 if found.isSilent { return false }
                 if found.isGone {
                     await microblog.log.attempt(to: "delete a remote user") { try await federation.forget(person.id) }
@@ -134,7 +134,7 @@ final class RemoteResolver: RemoteFinder {
 
     /// - Returns: whether the other instance responded.
     private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
-        switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
+        switch await client.find(ThreadResolver(place, now: microblog.clock.now.milliseconds), at: site) {
         case .found(let notes):
             if !notes.isEmpty {
                 await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store(notes) }

@@ -14,8 +14,8 @@ import WebBasics
 /// Fetches documents from other instances. The instance actor signs these requests, because some instances refuse
 /// unsigned ones.
 final class FederationClient: Sendable {
-    /// The milliseconds for which a result is remembered. Many activities may arrive at once that need the same document.
-    private static let memory: UInt64 = 10_000
+    /// How long a result is remembered. Many activities may arrive at once that need the same document.
+    private static let memory = TimeSpan.seconds(10)
     private static let rememberedBytes = 4 << 20
     /// Requests to one host at the same time.
     static let connections = 16
@@ -28,7 +28,7 @@ final class FederationClient: Sendable {
     private let state = Mutex(State())
 
     private struct State {
-        var recent = ByteCache<Fetch, (result: FetchResult, valid: Range<UInt64>)>(limit: rememberedBytes)
+        var recent = ByteCache<Fetch, (result: FetchResult, valid: Range<WallTime>)>(limit: rememberedBytes)
         /// The fetches in flight, each with the number of callers who wait for it.
         var running: [Fetch: (number: UInt64, task: Task<FetchResult, Never>, callers: Int)] = [:]
         var lastNumber: UInt64 = 0
@@ -264,7 +264,7 @@ final class FederationClient: Sendable {
 struct RequestSigner: Sendable {
     private let key: SigningKey
     private let actor: String
-    private let clock: ClusterClock
+    private let clock: BlogClock
 
     /// - Parameter actor: the id of the actor whose key signs.
     /// - Returns: nil before a server has made the key.
@@ -280,7 +280,7 @@ struct RequestSigner: Sendable {
         _ method: String, _ url: OutgoingURL, target: String? = nil, body: [UInt8] = [],
         followers: FollowerDigest? = nil
     ) -> [(name: String, value: String)] {
-        var own = [(name: "Date", value: Timestamp.http(seconds: clock.now / 1_000))]
+        var own = [(name: "Date", value: Timestamp.http(clock.now))]
         if let followers { own.append((FollowerDigest.header, followers.field)) }
         let request = SignedRequest(
             method, target ?? url.target, headers: [(name: "Host", value: url.authority)] + own, body: body)

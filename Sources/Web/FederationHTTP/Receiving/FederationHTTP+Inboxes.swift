@@ -48,7 +48,7 @@ extension FederationHTTP {
         try limits.check(.refusedActivity, of: context.origin.network)
         var request = InboxRequest(
             SignedRequest(context, body: try await context.body(upTo: FederationLimits.documentBytes)), at: site,
-            date: context.request.headers[.date].flatMap(Timestamp.seconds(http:)), now: microblog.clock.now)
+            date: context.request.headers[.date].flatMap(Timestamp.seconds(http:)), now: microblog.clock.now.milliseconds)
         guard case .apply(let activity) = request.beginWhileOff(microblog.federation) else {
             try limits.count(.refusedActivity, of: context.origin.network)
             throw notFound
@@ -65,7 +65,7 @@ extension FederationHTTP {
         // Fetch nothing for an instance that has sent too much.
         try checkLimits(of: host, request)
         let date = context.request.headers[.date].flatMap(Timestamp.seconds(http:))
-        var inboxRequest = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
+        var inboxRequest = InboxRequest(request, at: site, date: date, now: microblog.clock.now.milliseconds)
         var step = inboxRequest.begin(microblog.federation)
         if inboxRequest.isUncertain {
             // The follow or post that the activity refers to may have been written at another server a moment ago.

@@ -48,7 +48,7 @@ extension FederationHTTP {
     /// The last pause repeats if a server stopped during the last retry.
     private func isDue(_ activity: DeferredActivity) -> Bool {
         let pause = times.thirdInstance.prefix(activity.retries + 1).last ?? .zero
-        return .milliseconds(activity.tried) + pause <= .milliseconds(microblog.clock.now)
+        return .milliseconds(activity.tried) + pause <= .milliseconds(microblog.clock.now.milliseconds)
     }
 
     private func retry(_ activity: DeferredActivity, at site: SiteAddress) async {
@@ -56,7 +56,7 @@ extension FederationHTTP {
         if activity.isRelayed {
             isDone = await finder.store(relayed: activity.object, at: site)
         } else {
-            let (request, step) = InboxRequest.retry(activity, at: site, now: microblog.clock.now, microblog.federation)
+            let (request, step) = InboxRequest.retry(activity, at: site, now: microblog.clock.now.milliseconds, microblog.federation)
             isDone = await attempt(request, step, at: site) == .success(202)
         }
         guard isDone || activity.retries + 1 >= times.thirdInstance.count, !Task.isCancelled else { return }

@@ -13,8 +13,7 @@ final class Refusals: Sendable {
 
     private struct Count {
         var count: Int
-        /// Milliseconds since 1970.
-        var latest: UInt64
+        var latest: WallTime
     }
 
     /// The time between two writes. An idle cluster writes nothing.
@@ -24,7 +23,7 @@ final class Refusals: Sendable {
 
     private let federationAdmin: FederationAdmin
     private let log: FailureLog
-    private let clock: ClusterClock
+    private let clock: BlogClock
     private let counts = Mutex<[Key: Count]>([:])
     private let signals: AsyncStream<Void>
     private let source: AsyncStream<Void>.Continuation
@@ -38,12 +37,12 @@ final class Refusals: Sendable {
     }
 
     /// - Parameter host: the other instance, as the request says; empty if it does not say.
-    func note(_ host: String, _ reason: RefusalReason, count: Int = 1, at time: UInt64? = nil) {
+    func note(_ host: String, _ reason: RefusalReason, count: Int = 1, at time: WallTime? = nil) {
         let time = time ?? clock.now
         counts.withLock { counts in
             var key = Key(host: host, reason: reason)
             if counts[key] == nil, counts.count >= Self.limit || !Self.isName(host) { key.host = "" }
-            let former = counts[key] ?? Count(count: 0, latest: 0)
+            let former = counts[key] ?? Count(count: 0, latest: .epoch)
             counts[key] = Count(count: former.count + count, latest: max(former.latest, time))
         }
         source.yield()
@@ -67,7 +66,7 @@ final class Refusals: Sendable {
             return counts
         }
         let records = taken.map { key, count in
-            RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest)
+            RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest.milliseconds)
         }
         guard !records.isEmpty else { return }
         if await log.attempt(to: "record refused requests", { try await federationAdmin.add(records) }) != nil {

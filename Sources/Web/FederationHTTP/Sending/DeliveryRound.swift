@@ -45,7 +45,7 @@ final class DeliveryRound: Sendable {
         times: FederationHTTP.Times, hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
         outbox = microblog.outbox
-        clock = microblog.clock
+        clock = microblog.clock.cluster
         log = microblog.log
         self.times = times
         self.claim = claim

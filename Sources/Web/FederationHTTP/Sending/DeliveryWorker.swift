@@ -112,7 +112,7 @@ struct DeliveryWorker: Sendable {
                 if OutgoingProxy.ofProcess != nil { microblog.log.record(error, failingTo: "deliver an activity") }
                 return (.silence, false)
             }
-            let pause = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: microblog.clock.now / 1_000)
+            let pause = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: microblog.clock.now.seconds)
             return (.answered(status: reply.status, pause: UInt64(pause / .milliseconds(1))), true)
         } ?? .silence
     }
@@ -123,7 +123,7 @@ struct DeliveryWorker: Sendable {
     private func refresh(_ people: [RemotePerson]) async -> DeliveryScheduler.Outcome {
         var outcome = DeliveryScheduler.Outcome.refreshed
         for person in people {
-            let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
+            let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
             if found.isSilent { outcome = .silence }
             do {
                 // Some instances respond with 404 for a while. That does not mean that the actor is gone.

@@ -10,8 +10,6 @@ extension FederationHTTP {
     private static let timeout = Duration.seconds(60)
     /// The pause of a server that cannot reach any other instance.
     private static let cutOffPause = Duration.seconds(300)
-    /// The servers share out the work by the hour. So a server whose requests fail is not always the first.
-    private static let hour: UInt64 = 3_600_000
 
     /// Delivers activities to other instances whenever it is this server's turn, until the task is cancelled.
     package func run() async {
@@ -50,7 +48,8 @@ extension FederationHTTP {
     private func send(at site: SiteAddress, _ mentions: MentionSearch) async {
         let (outbox, claim) = (microblog.outbox, microblog.outbox.claimToSend)
         var isCutOff = false
-        let servers = await turn(microblog.clock.now / Self.hour)
+        // The servers share out the work by the hour. So a server whose requests fail is not always the first.
+        let servers = await turn(microblog.clock.now.since(.epoch).wholeHours)
         await claim.whenFree(after: servers, every: times.turn, within: Self.timeout) {
             do {
                 guard try await outbox.hasWork(at: microblog.clock.now) else { return true }

@@ -9,7 +9,7 @@ import TupleSpace
 /// wait for this.
 final class MentionSearch: Sendable {
     /// A server that has just started looks at posts of this time again. Another one may have stopped before it found everybody.
-    private static let memory: UInt64 = 3_600_000
+    private static let memory = TimeSpan.hours(1)
     /// Posts whose people are being looked for, and posts that wait for this.
     private static let posts = 1_000
     /// Searches at the same time. The posts of one person cause at most `GatewayLimits.unknownMentions` in five minutes, and leave room for others.
@@ -38,7 +38,7 @@ final class MentionSearch: Sendable {
         self.limits = limits
         (waiting, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(Self.posts))
         let now = microblog.clock.now
-        newest = Mutex(microblog.clock.firstID(at: now - min(now, Self.memory)).rawValue)
+        newest = Mutex(microblog.clock.firstID(at: now - Self.memory).rawValue)
     }
 
     /// Looks for the people whom a post mentions, unless this server has already looked at this activity or a newer
@@ -91,7 +91,7 @@ final class MentionSearch: Sendable {
             var silent: [AccountName] = []
             for name in names {
                 let result = await turns.run(name.host.map { String($0) } ?? "") { [self] in
-                    let search = ActorResolver(name: name.text, now: microblog.clock.now)
+                    let search = ActorResolver(name: name.text, now: microblog.clock.now.milliseconds)
                     let result = await client.find(search, at: post.site)
                     return (result, !result.isSilent)
                 }

@@ -7,8 +7,8 @@ import TupleSpace
 actor OutboxDocuments {
     /// Posts may be edited or closed, so a later try gets a new document.
     private static let memory = Duration.seconds(10)
-    /// How old a post may become while its server resolves the unknown actors that it mentions, in milliseconds.
-    private static let timeout: UInt64 = 3_000
+    /// How old a post may become while its server resolves the unknown actors that it mentions.
+    private static let timeout = TimeSpan.seconds(3)
 
     private let documents: SiteDocuments
     private var made: [UInt64: (document: Task<[UInt8]?, any Error>, end: ContinuousClock.Instant)] = [:]
@@ -35,7 +35,7 @@ actor OutboxDocuments {
     /// mention.
     private func waitForMentions(in entry: OutboxEntry) async throws {
         let (outbox, post) = (documents.microblog.outbox, TupleID(entry.object))
-        let end = TupleID(entry.id).milliseconds + Self.timeout
+        let end = WallTime(milliseconds: TupleID(entry.id).milliseconds) + Self.timeout
         guard [.post, .edit].contains(entry.action), entry.to.isEmpty, documents.microblog.clock.now < end,
             try await outbox.publicPost(post, isSent: true) != nil
         else { return }

@@ -29,7 +29,7 @@ extension CertificateRenewal {
         try await BackOff.whileBusy { try await claim.release() }
     }
 
-    private mutating func order(insteadOf shared: SharedCertificate?, at now: UInt64) async throws {
+    private mutating func order(insteadOf shared: SharedCertificate?, at now: WallTime) async throws {
         let (site, name) = (microblog.site, settings.name)
         // Another server may have ordered a certificate since this one looked.
         var attempts = try await site.orderAttempts(for: name, consistency: .linearizable)
@@ -61,7 +61,7 @@ extension CertificateRenewal {
         // Another server may have passed the old one on again, to new members.
         try await BackOff.whileBusy { [self] in try await share(certificate, isNew: true) }
         let lifetime = certificate.notValidAfter.timeIntervalSince(certificate.notValidBefore)
-        attempts.succeed(at: microblog.clock.now, validFor: UInt64(max(0, lifetime) * 1_000))
+        attempts.succeed(at: microblog.clock.now, validFor: .milliseconds(UInt64(max(0, lifetime) * 1_000)))
         try await BackOff.whileBusy { try await site.remember(attempts, for: name) }
     }
 

@@ -103,7 +103,7 @@ package struct CertificateRenewal {
             excludedSince = since
             guard since + Self.timeout < .now else { return }
         }
-        let now = Date(timeIntervalSince1970: Double(microblog.clock.now) / 1_000)
+        let now = Date(timeIntervalSince1970: Double(microblog.clock.now.milliseconds) / 1_000)
         if let own, own.notValidAfter > now, Self.isNewer(own, than: received) || shared?.isFor(all: members) == false {
             try await share(own, isNew: false) { $0 == shared }
         }
@@ -139,7 +139,7 @@ package struct CertificateRenewal {
         let members = await members()
         var sealed = SharedCertificate(certificate.text, from: settings.keys, to: members)
         if !isNew { sealed = sealed.replacing(shared, to: members) }
-        let expires = UInt64(max(0, certificate.notValidAfter.timeIntervalSince1970 * 1_000))
+        let expires = WallTime(milliseconds: UInt64(max(0, certificate.notValidAfter.timeIntervalSince1970 * 1_000)))
         try await microblog.site.share(sealed, for: settings.name, until: expires)
     }
 }

@@ -16,8 +16,8 @@ struct CertificateWatch: Sendable {
 
     private func look() async throws {
         let (site, server) = (microblog.site, await cluster.snapshot().server)
-        guard certificate.check(now: microblog.clock.now / 1_000) else { return try await site.warn(nil, of: server) }
-        var warning = ExpiringCertificate(server: server, time: certificate.expires * 1_000)
+        guard certificate.check(now: microblog.clock.now.seconds) else { return try await site.warn(nil, of: server) }
+        var warning = ExpiringCertificate(server: server, time: WallTime(seconds: certificate.expires))
         if let name = certificate.files.orderedName {
             warning.problem = try await site.orderAttempts(for: name).problem
         } else {

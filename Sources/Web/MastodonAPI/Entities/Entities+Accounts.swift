@@ -89,7 +89,7 @@ extension Entities {
     /// existed.
     func created(_ account: Account) -> String {
         guard let person = account.remote else { return time(account.id) }
-        return Timestamp.precise(milliseconds: person.created ?? person.fetched)
+        return Timestamp.precise(WallTime(milliseconds: person.created ?? person.fetched))
     }
 
     func url(_ account: Account) -> String {
@@ -189,7 +189,7 @@ extension Entities {
             "blocking": .bool(relationship.isBlocking), "blocked_by": .bool(relationship.isBlockedBy),
             "muting": .bool(isMuting), "muting_notifications": .bool(isMuting && !followOptions.hearsMuted),
             "muting_expires_at": .text(
-                isMuting ? followOptions.mutedUntil.map { Timestamp.precise(milliseconds: $0) } : nil),
+                isMuting ? followOptions.mutedUntil.map { Timestamp.precise($0) } : nil),
             "requested": .bool(hasAsked), "requested_by": .bool(relationship.isAsked),
             "domain_blocking": .bool(relationship.isBlockingHost),
             "endorsed": .bool(relationship.isEndorsed),

@@ -9,7 +9,7 @@ import WebBasics
 extension Entities {
     /// Without a reader, the entity has no `read` and `me`, so that apps keep their own values.
     func announcement(_ shown: ShownAnnouncement) -> JSON {
-        func time(_ milliseconds: UInt64?) -> JSON { .text(milliseconds.map(Timestamp.precise)) }
+        func time(_ time: WallTime?) -> JSON { .text(time.map(Timestamp.precise)) }
         let announcement = shown.announcement
         let people = microblog.accounts.people(mentionedIn: announcement.text)
         let published = microblog.clock.time(of: announcement.id)

@@ -82,5 +82,5 @@ extension Entities {
 }
 
 extension PostFilter {
-    fileprivate var expiry: String? { end.map { Timestamp.precise(milliseconds: $0) } }
+    fileprivate var expiry: String? { end.map { Timestamp.precise($0) } }
 }

@@ -11,7 +11,7 @@ extension Entities {
         let votes = results.votes(at: now)
         let common: JSON = [
             "id": .string(post.description),
-            "expires_at": .text(poll.hasEnd ? Timestamp.precise(milliseconds: poll.end) : nil),
+            "expires_at": .text(poll.hasEnd ? Timestamp.precise(poll.end) : nil),
             "expired": .bool(results.isOver(at: now)), "multiple": .bool(poll.isMultiple),
             "votes_count": .count(results.voteCount), "voters_count": .count(results.voters),
             "options": .array(

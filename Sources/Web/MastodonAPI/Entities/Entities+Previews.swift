@@ -15,7 +15,7 @@ extension Entities {
             "image": .text(picture.map { origin + $0.address }),
             "image_description": .string(card.pictureDescription), "embed_url": "",
             "blurhash": .text(picture?.blurhash),
-            "published_at": .text(card.published.map { Timestamp.precise(milliseconds: $0) }),
+            "published_at": .text(card.published.map { Timestamp.precise($0) }),
             "authors": .array(card.author.isEmpty ? [] : [author]),
         ]
     }
@@ -23,7 +23,7 @@ extension Entities {
     func trending(_ page: TrendingPage) -> JSON {
         let days: [JSON] = page.days.map { day in
             [
-                "day": .string(String(day.begin)), "accounts": .string(String(day.people.count)),
+                "day": .string(String(day.begin.seconds)), "accounts": .string(String(day.people.count)),
                 "uses": .string(String(day.posts)),
             ]
         }

@@ -13,7 +13,7 @@ extension Entities {
             ]
         }
         return [
-            "id": .string(later.id.description), "scheduled_at": .string(Timestamp.precise(milliseconds: later.time)),
+            "id": .string(later.id.description), "scheduled_at": .string(Timestamp.precise(later.time)),
             "params": [
                 "text": .string(draft.message), "poll": poll ?? .null,
                 "media_ids": details.images.isEmpty ? nil : .array(details.images.map { .string($0.id.description) }),

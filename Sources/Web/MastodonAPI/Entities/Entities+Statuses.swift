@@ -129,14 +129,14 @@ extension Entities {
     /// - Parameters:
     ///   - id: the id of the post, the boost or the edit.
     ///   - written: see `PostContent.written`.
-    private func time(_ id: TupleID, of post: TupleID, written: UInt64?) -> String {
+    private func time(_ id: TupleID, of post: TupleID, written: WallTime?) -> String {
         id == post ? written.map(Timestamp.precise) ?? time(id) : time(id)
     }
 
     /// An earlier version of a post.
     /// - Parameter written: see `PostContent.written`.
     func version(
-        _ message: String, _ details: PostDetails, of post: TupleID, since: TupleID, written: UInt64?,
+        _ message: String, _ details: PostDetails, of post: TupleID, since: TupleID, written: WallTime?,
         by author: Account
     ) -> JSON {
         let poll: JSON? = details.poll.map { poll in
@@ -161,7 +161,7 @@ extension Entities {
     func tagURL(_ name: String) -> String { origin + (PagePath.topic(name) ?? PagePath.id(ofTopic: name)) }
 
     func tag(_ topic: TopicSummary, isFollowed: Bool? = nil) -> JSON {
-        let today = microblog.clock.now / 86_400_000
+        let today = microblog.clock.now.dayNumber
         let days = microblog.timelines.history(ofHashtag: topic.name, for: reader).enumerated().map {
             age, day -> JSON in
             [

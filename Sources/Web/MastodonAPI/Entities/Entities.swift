@@ -24,7 +24,7 @@ struct Entities: Sendable {
     }
 
     func time(_ id: TupleID) -> String {
-        Timestamp.precise(milliseconds: id.isTime ? microblog.clock.time(of: id) : 0)
+        Timestamp.precise(id.isTime ? microblog.clock.time(of: id) : .epoch)
     }
 }
 

@@ -176,7 +176,7 @@ extension MastodonAPI {
         .json([
             "access_token": .string(token), "token_type": "Bearer", "scope": .string(scopes.text),
             // Unlike in other entities, clients expect a number here.
-            "created_at": .int(Int64(microblog.clock.now / 1_000)),
+            "created_at": .int(Int64(microblog.clock.now.seconds)),
         ])
     }
 }

@@ -23,7 +23,7 @@ package final class PushDelivery: Sendable {
 
     /// The lease of a claim. It must be longer than one request can take.
     private static let lease = Duration.seconds(15)
-    private static let memory = Duration.milliseconds(NotificationService.sentPushMilliseconds)
+    private static let memory = NotificationService.sentPushMemory.duration
     /// The longest pause that a push service can ask for.
     private static let longestPause = Duration.seconds(86_400)
     /// How long a request may still take when this server stops.
@@ -150,7 +150,7 @@ package final class PushDelivery: Sendable {
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {
             // Another server is likely to be the first this time. The last one may be behind a closed firewall.
             let servers = await rank((push.notification ^ push.subscription.rawValue) &+ UInt64(push.attempts))
-            if push.due + Self.milliseconds(times.turn * servers) <= now { due.append(push) }
+            if push.due + TimeSpan(times.turn * servers) <= now { due.append(push) }
         }
         return due
     }
@@ -163,7 +163,7 @@ package final class PushDelivery: Sendable {
             return
         }
         _ = await attempt(postponed.attempts + 1, message, push) {
-            let attempted = postponed.attempted(until: self.microblog.clock.now + Self.milliseconds(Self.lease))
+            let attempted = postponed.attempted(until: self.microblog.clock.now + TimeSpan(Self.lease))
             return try await self.notifications.replace(postponed, by: attempted) ? attempted : nil
         } record: { attempted, due in
             try await BackOff.whileBusy {
@@ -189,12 +189,12 @@ package final class PushDelivery: Sendable {
     /// - Parameters:
     ///   - number: how many attempts there are with this one.
     ///   - take: claims the attempt for this server. It returns nil if another server has it.
-    ///   - record: tells the other servers the result: when to try again, in milliseconds since 1970, or nil if it is over.
+    ///   - record: tells the other servers the result: when to try again, or nil if it is over.
     /// - Returns: false if another server may have to send the message.
     private func attempt<Claimed: Sendable>(
         _ number: Int, _ message: OutgoingRequest, _ push: PushedNotification,
         take: @escaping @Sendable () async throws -> Claimed?,
-        record: @escaping @Sendable (Claimed, _ due: UInt64?) async throws -> Bool
+        record: @escaping @Sendable (Claimed, _ due: WallTime?) async throws -> Bool
     ) async -> Bool {
         await turns.run(message.url.host) {
             await complete { () -> (result: Bool, hasAnswered: Bool?) in
@@ -221,11 +221,9 @@ package final class PushDelivery: Sendable {
         }
     }
 
-    private func nextAttempt(after number: Int, _ outcome: PushSender.Outcome) -> UInt64? {
+    private func nextAttempt(after number: Int, _ outcome: PushSender.Outcome) -> WallTime? {
         guard case .later(let wish) = outcome, number <= times.pauses.count else { return nil }
         let pause = max(times.pauses[number - 1], min(wish, Self.longestPause))
-        return microblog.clock.now + Self.milliseconds(pause)
+        return microblog.clock.now + TimeSpan(pause)
     }
-
-    private static func milliseconds(_ time: Duration) -> UInt64 { UInt64(time / .milliseconds(1)) }
 }

@@ -55,7 +55,7 @@ struct PushWriter: Sendable {
         guard subscription.alerts.contains(text.kind), bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
-                from: OutgoingURL(subscription.origin), now: microblog.clock.now / 1_000)
+                from: OutgoingURL(subscription.origin), now: microblog.clock.now.seconds)
         else { return .notAskedFor }
         return .message(message)
     }

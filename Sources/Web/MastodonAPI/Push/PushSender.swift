@@ -63,7 +63,7 @@ final class PushSender: Sendable {
         let hasAcceptedOthers = services.withLock { $0.hasAccepted(host, at: .now) }
         switch reply.status {
         case 200...299: await noteAccepted(by: host)
-        case 408, 429, 500...599: return .later(reply.retryAfter(now: microblog.clock.now / 1_000))
+        case 408, 429, 500...599: return .later(reply.retryAfter(now: microblog.clock.now.seconds))
         // This message is too large. Others may not be.
         case 413: break
         // The service refuses the cluster's signature. If the reason is a wrong clock or a new key of the cluster, this concerns all subscriptions.

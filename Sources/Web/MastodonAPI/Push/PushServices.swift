@@ -18,7 +18,7 @@ struct PushServices: Sendable {
     }
 
     /// How long the log does not repeat a problem, and how long an accepted message proves that the cluster's clock and key are right.
-    static let memory = Duration.milliseconds(PushProblem.milliseconds)
+    static let memory = PushProblem.lifetime.duration
     /// People's apps choose the hosts, so somebody could name many. Services that have accepted messages do not count: operators must hear of their
     /// problems, too.
     private static let problemLimit = 10

@@ -42,7 +42,7 @@ extension MastodonAPI {
                 ])
             }
             return call.respond([
-                "updated_at": .string(Timestamp.precise(milliseconds: changed)),
+                "updated_at": .string(Timestamp.precise(changed)),
                 "content": .string(renderer(of: text, call).html(ofMarkdown: text, headingLevel: 2).markup),
             ])
         }
@@ -66,7 +66,7 @@ extension MastodonAPI {
                 .array(
                     weeks.map { week in
                         [
-                            "week": .string(String(week.start / 1_000)), "statuses": .string(String(week.posts)),
+                            "week": .string(String(week.start.seconds)), "statuses": .string(String(week.posts)),
                             // People who only read are not counted.
                             "logins": .string(String(week.people)),
                             "registrations": .string(String(week.newAccounts)),

@@ -89,7 +89,7 @@ extension MastodonAPI {
             let accounts = found.accounts.map { account in
                 let end = microblog.relationships.followOptions(of: user.name, about: account.name).mutedUntil
                 return call.entities.account(account).adding([
-                    "mute_expires_at": .text(end.map { Timestamp.precise(milliseconds: $0) })
+                    "mute_expires_at": .text(end.map { Timestamp.precise($0) })
                 ])
             }
             return call.respond(accounts, oldest: found.oldest, newest: found.newest, hasOlder: found.hasOlder)

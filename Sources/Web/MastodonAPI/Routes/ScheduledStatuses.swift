@@ -36,7 +36,7 @@ extension MastodonAPI {
 
     /// The time at which the post will be published; nil if none is given, or if it has passed.
     /// Swift 6.3.1 crashes in release builds if it inlines this function into a route.
-    @inline(never) func laterTime(_ parameters: Parameters) async throws -> UInt64? {
+    @inline(never) func laterTime(_ parameters: Parameters) async throws -> WallTime? {
         guard let time = try parameters.time("scheduled_at") else { return nil }
         return try await time > microblog.view.clusterTime() ? time : nil
     }

@@ -11,7 +11,7 @@ import TupleSpace
 /// Its id contains everything that is needed to answer later questions about it. So any server can answer them, and none has to remember anything.
 struct ThreadRefresh: Equatable {
     /// How long apps ask for new posts, and how often.
-    static let milliseconds: UInt64 = 15_000
+    static let length = TimeSpan.seconds(15)
     private static let pause = 5
     /// A call of `completeThread` that took longer goes on in the background.
     static let quick = Duration.seconds(1)
@@ -19,10 +19,10 @@ struct ThreadRefresh: Equatable {
     var post: TupleID
     /// The number of posts in the thread when the app read it.
     var known: Int
-    /// When the app read the thread, in milliseconds since 1970.
-    var begin: UInt64
+    /// When the app read the thread.
+    var begin: WallTime
 
-    init(of post: TupleID, known: Int, begin: UInt64) {
+    init(of post: TupleID, known: Int, begin: WallTime) {
         self.post = post
         self.known = known
         self.begin = begin
@@ -32,7 +32,7 @@ struct ThreadRefresh: Equatable {
     init?(_ id: String) {
         let parts = id.split(separator: "-", omittingEmptySubsequences: false)
         guard parts.count == 3, let post = UInt64(parts[0]), let known = Int(parts[1]), known >= 0,
-            let begin = UInt64(parts[2])
+            let begin = WallTime(digits: parts[2])
         else { return nil }
         self.init(of: TupleID(post), known: known, begin: begin)
     }
@@ -42,8 +42,8 @@ struct ThreadRefresh: Equatable {
     var header: HTTPFields { [.asyncRefresh: "id=\"\(id)\", retry=\(Self.pause)"] }
 
     /// - Parameter count: the number of posts in the thread now.
-    func answer(count: Int, now: UInt64) -> JSON {
-        let isOver = now < begin || now - begin >= Self.milliseconds
+    func answer(count: Int, now: WallTime) -> JSON {
+        let isOver = now < begin || now.since(begin) >= Self.length
         return [
             "async_refresh": [
                 "id": .string(id), "status": isOver ? "finished" : "running",

@@ -12,21 +12,20 @@ final class SessionRenewals: Sendable {
         case repeatCookie
     }
 
-    private static let day: UInt64 = 86_400_000
-    private static let moment: UInt64 = 60_000
+    private static let moment = TimeSpan.minutes(1)
     /// The maximum number of sessions that are remembered. Beyond that, some are renewed more often.
     private static let limit = 100_000
 
-    /// Milliseconds since 1970, by the digest of the session's token.
-    private let times = Mutex<[TokenDigest: UInt64]>([:])
+    /// The last renewals, by the digest of the session's token.
+    private let times = Mutex<[TokenDigest: WallTime]>([:])
 
     /// - Parameters:
-    ///   - start: when the user signed in, in milliseconds since 1970.
-    ///   - now: the same for this visit.
-    func visit(_ session: TokenDigest, since start: UInt64, at now: UInt64) -> Step {
+    ///   - start: when the user signed in.
+    ///   - now: the time of this visit.
+    func visit(_ session: TokenDigest, since start: WallTime, at now: WallTime) -> Step {
         times.withLock { times in
             let last = times[session]
-            guard now >= (last ?? start) + Self.day else {
+            guard now >= (last ?? start) + .days(1) else {
                 return last.map { now < $0 + Self.moment } ?? false ? .repeatCookie : .nothing
             }
             if times.count >= Self.limit { times = [:] }

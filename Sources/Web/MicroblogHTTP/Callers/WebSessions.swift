@@ -16,9 +16,8 @@ package struct WebSessions: Sendable {
     let renewals = SessionRenewals()
     private let started = ContinuousClock.now
     /// This server's start in the cluster's time, which the server did not know at first.
-    private var startedAt: UInt64 {
-        let now = microblog.clock.now
-        return now - min(now, UInt64((ContinuousClock.now - started) / .milliseconds(1)))
+    private var startedAt: WallTime {
+        microblog.clock.now - TimeSpan(ContinuousClock.now - started)
     }
 
     package init(microblog: Microblog, cluster: any ClusterView, push: any PushSubscribing, isDemo: Bool = false) {
@@ -65,7 +64,7 @@ package struct WebSessions: Sendable {
 
     /// - Parameter secret: an empty one deletes the cookie.
     package func cookie(_ secret: String, _ context: RequestContext) async -> String {
-        await cookie(nil, secret, for: secret.isEmpty ? 0 : SessionRecord.browserLifetimeMilliseconds / 1_000, context)
+        await cookie(nil, secret, for: secret.isEmpty ? 0 : SessionRecord.browserLifetime.wholeSeconds, context)
     }
 
     /// - Parameter kind: nil for the cookie by which people are signed in.

@@ -22,7 +22,7 @@ extension UserList {
 
 extension PostFilter {
     /// Parameters that are missing leave the filter as it is.
-    package func changed(by form: Parameters, now: UInt64) throws(APIError) -> PostFilter {
+    package func changed(by form: Parameters, now: WallTime) throws(APIError) -> PostFilter {
         var filter = try placed(by: form, now: now)
         if let title = form.untrimmedText("title") { filter.title = title }
         if let name = form["filter_action"], !name.isEmpty {
@@ -50,7 +50,7 @@ extension PostFilter {
     }
 
     /// Reads where the filter applies, and for how long.
-    package func placed(by form: Parameters, now: UInt64) throws(APIError) -> PostFilter {
+    package func placed(by form: Parameters, now: WallTime) throws(APIError) -> PostFilter {
         var filter = self
         let names = form.all("context")
         if !names.isEmpty {
@@ -65,7 +65,7 @@ extension PostFilter {
             guard (0...Self.longestSeconds).contains(seconds ?? 0) else {
                 throw .invalid("'expires_in' is a number of seconds, up to \(Self.longestSeconds), or empty")
             }
-            filter.end = seconds.map { now + UInt64($0) * 1_000 }
+            filter.end = seconds.map { now + .seconds($0) }
         }
         return filter
     }

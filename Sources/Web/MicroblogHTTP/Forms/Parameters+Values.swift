@@ -27,9 +27,9 @@ extension Parameters {
         }
     }
 
-    /// A time in milliseconds since 1970. Without a zone it is in UTC, and without hours at midnight.
-    package func time(_ name: String) throws(APIError) -> UInt64? {
-        try value(name, "a time such as 2027-01-31T08:00:00Z", SentTime.milliseconds)
+    /// A time. Without a zone it is in UTC, and without hours at midnight.
+    package func time(_ name: String) throws(APIError) -> WallTime? {
+        try value(name, "a time such as 2027-01-31T08:00:00Z", SentTime.milliseconds).map(WallTime.init(milliseconds:))
     }
 
     /// The code of a language. As in Mastodon, an unknown one counts as missing, so that the author's usual language applies.

@@ -55,7 +55,7 @@ extension SettingsPages {
             let since = clock.time(of: record.id)
             return DevicesView.Device(
                 id: record.id.description, name: record.title(say), access: record.scopes.summary(say),
-                iso: Timestamp.iso8601(milliseconds: since),
+                iso: Timestamp.iso8601(since),
                 since: say.time(since, now: clock.now), isThis: record.digest == user.session.digest)
         }
         // The current device comes first.

@@ -75,10 +75,10 @@ struct ActivityLine: Encodable, Sendable {
     var iso: String
     var relative: String
 
-    init(_ record: AuditRecord, _ clock: ClusterClock, _ say: Language) {
+    init(_ record: AuditRecord, _ clock: BlogClock, _ say: Language) {
         text = ActivityText.sentence(record, say)
         let time = clock.time(of: record.id)
-        iso = Timestamp.iso8601(milliseconds: time)
+        iso = Timestamp.iso8601(time)
         relative = say.time(time, now: clock.now)
     }
 }

@@ -287,10 +287,10 @@ struct BackupsView: FramedView {
         /// Why the backup cannot be read; nil if it can, or was not read since this server's start.
         var damage: String?
 
-        init(_ backup: SavedBackup, damage: String?, _ now: UInt64, _ say: Language) {
+        init(_ backup: SavedBackup, damage: String?, _ now: WallTime, _ say: Language) {
             name = backup.name
             url = "\(AdminPage.backups.rawValue)/download/\(PercentCoding.encode(backup.name))"
-            iso = Timestamp.iso8601(milliseconds: backup.time)
+            iso = Timestamp.iso8601(backup.time)
             relative = say.time(backup.time, now: now)
             size = say("\(say.number((backup.byteCount + 999_999) / 1_000_000)) MB")
             self.damage = damage

@@ -102,7 +102,7 @@ struct FederationView: FramedView {
     /// - Parameter edited: the rule that the admin changes; nil for a new one.
     init(
         frame: Frame, tabs: [PageTab], token: String, problem: String?, _ overview: FederationOverview,
-        _ list: RuleList, like sought: String, edited: HostRule?, now: UInt64, _ say: Language
+        _ list: RuleList, like sought: String, edited: HostRule?, now: WallTime, _ say: Language
     ) {
         self.frame = frame
         self.tabs = tabs
@@ -127,14 +127,14 @@ struct FederationView: FramedView {
         late = overview.late > 0 ? say("refused for now, and tried again: \(overview.late)") : nil
         silent = overview.silent.prefix(Self.shownHosts).map { record in
             Silent(
-                host: record.host, since: say.time(record.silentSince, now: now),
-                next: record.nextTry > now ? say.span(Double(record.nextTry - now) / 1_000) : nil)
+                host: record.host, since: say.time(WallTime(milliseconds: record.silentSince), now: now),
+                next: record.nextTry > now.milliseconds ? say.span(Double(record.nextTry - now.milliseconds) / 1_000) : nil)
         }
         refused = overview.refused.prefix(Self.shownRefusals).map { record in
             Refused(
                 host: record.host.isEmpty ? say("Other instances") : record.host.clipped(to: 255),
                 reason: say(FederationAdmin.sentence(forRefusal: record.reason.clipped(to: 100))),
-                count: say.number(record.count), latest: say.time(record.latest, now: now))
+                count: say.number(record.count), latest: say.time(WallTime(milliseconds: record.latest), now: now))
         }
         hasSilent = !silent.isEmpty
         hasRefused = !refused.isEmpty

@@ -1,6 +1,7 @@
 import ClusterStatus
 import HTTPServer
 import Localization
+import Microblog
 import Raft
 
 /// All figures of the servers as text, for operators. A dash stands for figures that this server cannot know.
@@ -39,7 +40,7 @@ struct ClusterFiguresView: FramedView {
     var clusterID: String
     var events: [ClusterPageView.Event]
 
-    init(_ status: ClusterStatus, _ frame: Frame, now: UInt64, _ say: Language) {
+    init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, _ say: Language) {
         self.frame = frame
         members = status.members.map { Member($0, say) }
         trends = Self.trends(status, say)

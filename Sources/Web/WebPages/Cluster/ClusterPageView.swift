@@ -2,6 +2,7 @@ import ClusterStatus
 import HTMLTemplates
 import HTTPServer
 import Localization
+import Microblog
 import Raft
 import WebBasics
 
@@ -49,11 +50,12 @@ struct ClusterPageView: FramedView {
         var readable: String
         var relative: String
 
-        init(_ event: ClusterStatus.Event, _ text: String, now: UInt64, _ say: Language) {
+        init(_ event: ClusterStatus.Event, _ text: String, now: WallTime, _ say: Language) {
             self.text = text
-            iso = Timestamp.iso8601(milliseconds: event.millisecondsSince1970)
-            readable = Timestamp.readable(milliseconds: event.millisecondsSince1970)
-            relative = say.time(event.millisecondsSince1970, now: now)
+            let time = WallTime(milliseconds: event.millisecondsSince1970)
+            iso = Timestamp.iso8601(time)
+            readable = Timestamp.readable(time)
+            relative = say.time(time, now: now)
         }
     }
 
@@ -78,7 +80,7 @@ struct ClusterPageView: FramedView {
 
     /// - Parameter isAdmin: whether the viewer may change the cluster.
     /// - Parameter isOperator: whether the viewer may be the person who starts the servers.
-    init(_ status: ClusterStatus, _ frame: Frame, now: UInt64, isAdmin: Bool, isOperator: Bool, _ say: Language) {
+    init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, isAdmin: Bool, isOperator: Bool, _ say: Language) {
         self.frame = frame
         // Hide the frame's warning, because the page explains the problem better.
         self.frame.banner = nil

@@ -32,5 +32,5 @@ extension Feed {
             """
     }
 
-    private func time(_ id: TupleID) -> String { Timestamp.iso8601(milliseconds: clock.time(of: id)) }
+    private func time(_ id: TupleID) -> String { Timestamp.iso8601(clock.time(of: id)) }
 }

@@ -27,5 +27,5 @@ extension Feed {
         """
     }
 
-    private func date(_ id: TupleID) -> String { Timestamp.http(seconds: clock.time(of: id) / 1_000) }
+    private func date(_ id: TupleID) -> String { Timestamp.http(clock.time(of: id)) }
 }

@@ -22,7 +22,7 @@ struct Feed: Sendable {
     var site: String
     /// The beginning of this site's addresses: scheme and host.
     var origin: String
-    var clock: ClusterClock
+    var clock: BlogClock
 
     /// Returns nil for a name that cannot be part of an address.
     static func path(of timeline: Timeline, _ tab: PersonTab = .posts, _ kind: FeedKind) -> String? {
@@ -113,7 +113,7 @@ struct Feed: Sendable {
     func response(_ kind: FeedKind, to context: RequestContext) -> Response {
         let text = (kind == .atom ? atom : rss).markup
         let tag = "\"\(Asset.digest(of: Array(text.utf8)))\""
-        let date = Timestamp.http(seconds: clock.time(of: lastChange) / 1_000)
+        let date = Timestamp.http(clock.time(of: lastChange))
         let headers: HTTPFields = [
             .contentType: "\(kind.mediaType); charset=utf-8", .cacheControl: "no-cache", .eTag: tag,
             .lastModified: date,

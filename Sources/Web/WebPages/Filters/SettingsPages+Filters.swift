@@ -93,7 +93,7 @@ extension SettingsPages {
             filters: microblog.timelines.filters(of: user.name).map { filter in
                 let places = PostFilter.Place.allCases.filter(filter.places.contains).map { $0.label(say) }
                 let end = filter.end.map { end in
-                    end > now ? say("Ends in \(say.span(Double(end - now) / 1_000))") : say("ended")
+                    end > now ? say("Ends in \(say.span(end.since(now)))") : say("ended")
                 }
                 return .init(
                     title: filter.title, url: "\(SettingsPage.filters.rawValue)/\(filter.id)",
@@ -138,7 +138,7 @@ extension SettingsPages {
     private func durations(_ filter: PostFilter, _ say: Language) -> [Choice] {
         let now = microblog.clock.now
         let same = filter.end.map { end in
-            let left = end > now ? say("Ends in \(say.span(Double(end - now) / 1_000))") : say("ended")
+            let left = end > now ? say("Ends in \(say.span(end.since(now)))") : say("ended")
             return Choice(value: "same", label: left, isChosen: true)
         }
         let hours = [1, 6, 24, 7 * 24, 30 * 24]

@@ -1,22 +1,23 @@
 import Localization
+import Microblog
 import WebBasics
 
 extension Language {
     /// The time since `milliseconds` in a few characters, or the date after a week. The page's script updates it by the reader's own clock.
-    func time(_ milliseconds: UInt64, now: UInt64) -> String {
-        let seconds = now > milliseconds ? (now - milliseconds) / 1_000 : 0
+    func time(_ time: WallTime, now: WallTime) -> String {
+        let seconds = now.since(time).wholeSeconds
         switch seconds {
         case ..<60: return self("now")
         case ..<3_600: return self("\(seconds / 60) min")
         case ..<86_400: return self("\(seconds / 3_600) h")
         case ..<(7 * 86_400): return self("\(seconds / 86_400) d")
-        default: return date(milliseconds)
+        default: return date(time)
         }
     }
 
     /// The day in UTC, as in `Sep 6, 2026`. The page's script writes dates in the same way, by the reader's own clock.
-    func date(_ milliseconds: UInt64) -> String {
-        let parts = Timestamp.iso8601(milliseconds: milliseconds).prefix(10).split(separator: "-")
+    func date(_ time: WallTime) -> String {
+        let parts = Timestamp.iso8601(time).prefix(10).split(separator: "-")
         let say = self
         let year = parts[0]
         let month = parts[1]
@@ -46,4 +47,6 @@ extension Language {
         default: say("\(minutes / 1_440) days")
         }
     }
+
+    func span(_ length: TimeSpan) -> String { span(Double(length.milliseconds) / 1_000) }
 }

@@ -70,7 +70,7 @@ extension WebPages {
 
     private static let smallSite = 50
     /// The age up to which an account is offered the later steps.
-    private static let newMilliseconds: UInt64 = 30 * 86_400_000
+    private static let newcomerPeriod = TimeSpan.days(30)
 
     /// The members who are in the directory and approve no followers; empty if there are too many.
     private func everybody(for user: SignedInUser) -> [Account] {
@@ -125,7 +125,7 @@ extension WebPages {
 
     private func nextStep(of user: SignedInUser, _ viewer: Viewer) async -> NewcomerView.Step? {
         let (say, skipped) = (viewer.say, viewer.preferences.skippedSteps)
-        guard viewer.hasAccounts, microblog.clock.time(of: user.account.id) + Self.newMilliseconds > microblog.clock.now
+        guard viewer.hasAccounts, microblog.clock.time(of: user.account.id) + Self.newcomerPeriod > microblog.clock.now
         else { return nil }
         let lacksAddress = microblog.mail.isOn ? await !hasAddress(user) : false
         if lacksAddress, !skipped.contains(.recovery) {

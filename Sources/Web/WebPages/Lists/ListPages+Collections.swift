@@ -39,7 +39,7 @@ extension ListPages {
     }
 
     /// Whether a record was made a moment ago. Without JavaScript, a double click sends a form twice, and must not make two records.
-    func isJustMade(_ id: TupleID) -> Bool { microblog.clock.now < microblog.clock.time(of: id) + 10_000 }
+    func isJustMade(_ id: TupleID) -> Bool { microblog.clock.now < microblog.clock.time(of: id) + .seconds(10) }
 
     private func collectionsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let say = viewer.say

@@ -71,7 +71,7 @@ extension AdminPages {
         func row(_ mail: QueuedMail, _ state: String) -> MailServerView.Row {
             .init(
                 name: mail.name.text, subject: mail.subject, state: state,
-                time: Timestamp.readable(milliseconds: mail.time),
+                time: Timestamp.readable(mail.time),
                 reason: mail.problem.map { say($0.phrase) })
         }
         let rows =

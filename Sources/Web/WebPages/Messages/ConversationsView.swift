@@ -23,7 +23,7 @@ struct ConversationsView: FramedView {
 
         private static let shownFaces = 3
 
-        init(_ conversation: Conversation, for user: SignedInUser, _ clock: ClusterClock, _ say: Language) {
+        init(_ conversation: Conversation, for user: SignedInUser, _ clock: BlogClock, _ say: Language) {
             let last = conversation.last.withoutNames(of: conversation.people + [user.account])
             let time = clock.time(of: last.id)
             id = String(conversation.id)
@@ -33,7 +33,7 @@ struct ConversationsView: FramedView {
             isUnread = conversation.isUnread
             isOwn = last.account.name == user.name
             excerpt = last.original.post.excerpt(say)
-            iso = Timestamp.iso8601(milliseconds: time)
+            iso = Timestamp.iso8601(time)
             relative = say.time(time, now: clock.now)
         }
     }

@@ -37,7 +37,7 @@ struct DecisionView: Encodable, Sendable {
     let answerLength = BlogLimits.suspensionReasonLength
     var token: String
 
-    fileprivate init(_ decision: Decision, _ clock: ClusterClock, _ viewer: Viewer) {
+    fileprivate init(_ decision: Decision, _ clock: BlogClock, _ viewer: Viewer) {
         func shown(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
         let say = viewer.say
         let time = clock.time(of: decision.id)
@@ -45,7 +45,7 @@ struct DecisionView: Encodable, Sendable {
         id = decision.id.description
         subject = decision.name.text
         token = viewer.formToken
-        (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: clock.now))
+        (iso, relative) = (Timestamp.iso8601(time), say.time(time, now: clock.now))
         heading =
             switch decision.kind {
             case .warning: say("Warning")
@@ -68,7 +68,7 @@ struct DecisionView: Encodable, Sendable {
         if isOwn || decision.appeal != nil { deletedText = shown(decision.excerpt) }
         if let time = decision.ended ?? decision.until {
             let label = isInForce ? say("Ends:") : decision.kind.lasts ? say("Ended:") : say("Withdrawn:")
-            end = End(label: label, iso: Timestamp.iso8601(milliseconds: time), time: Decision.text(ofTime: time))
+            end = End(label: label, iso: Timestamp.iso8601(time), time: Decision.text(ofTime: time))
         }
         guard let appeal = decision.appeal else { return }
         (appealText, appealAnswer) = (appeal.text, shown(appeal.answer))

@@ -55,7 +55,7 @@ extension ModerationPages {
             return .init(
                 id: applicant.id.description, user: applicant.name.text, name: applicant.displayName,
                 reason: applicant.reason,
-                iso: Timestamp.iso8601(milliseconds: time), relative: viewer.say.time(time, now: microblog.clock.now),
+                iso: Timestamp.iso8601(time), relative: viewer.say.time(time, now: microblog.clock.now),
                 isChosen: areChosen)
         }
         view.hasApplicants = !view.applicants.isEmpty

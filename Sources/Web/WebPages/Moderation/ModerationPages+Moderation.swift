@@ -200,14 +200,14 @@ extension ModerationPages {
                             ?? say("from \(report.reporter)"),
                     comment: report.comment.isEmpty ? nil : report.comment,
                     citations: report.rules.map { say("Rule: \($0.text)") },
-                    iso: Timestamp.iso8601(milliseconds: time),
+                    iso: Timestamp.iso8601(time),
                     relative: say.time(time, now: microblog.clock.now))
             },
             posts: Self.posts(reported, microblog.clock, say))
     }
 
     private static func posts(
-        _ reported: [ReportedStatus], _ clock: ClusterClock, _ say: Language
+        _ reported: [ReportedStatus], _ clock: BlogClock, _ say: Language
     ) -> [ModerationView.ReportedPost] {
         var shown: [String] = []
         return reported.map { reported in

@@ -37,7 +37,7 @@ struct NotificationSummary: Encodable, Sendable {
         let kind = group.latest.kind
         let post = group.status?.original.post
         let time = microblog.clock.time(of: TupleID(group.latest.id))
-        iso = Timestamp.iso8601(milliseconds: time)
+        iso = Timestamp.iso8601(time)
         relative = say.time(time, now: microblog.clock.now)
         icon = kind.icon
         postURL = group.url

@@ -22,7 +22,7 @@ struct PollDraft: Sendable {
     var fields: [String] { isEmpty ? [] : options + [String(seconds), String(isMultiple)] }
 
     /// - Throws: the problem with the poll, in words for the user.
-    func poll(from now: UInt64) throws -> Poll? {
+    func poll(from now: WallTime) throws -> Poll? {
         isEmpty ? nil : try Poll(options: options, isMultiple: isMultiple, lasting: seconds, from: now)
     }
 }

@@ -14,13 +14,13 @@ struct PollView {
     /// The language of the options.
     private let language: String?
     private let emoji: [CustomEmoji]
-    private let now: UInt64
+    private let now: WallTime
     private let say: Language
     private let form: (action: String, token: String, back: String)?
 
     /// - Parameter fields: nil if the reader is not signed in.
     init(
-        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: UInt64,
+        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: WallTime,
         fields: PostFormFields?, _ say: Language
     ) {
         self.emoji = emoji
@@ -82,14 +82,14 @@ struct PollView {
     private var end: HTML {
         let end = results.poll.end
         guard !results.isOver(at: now) else { return HTML(text: say("ended")) }
-        let left = (end - now) / 60_000
+        let left = end.since(now).wholeMinutes
         let words: String =
             switch left {
             case ..<60: say("\(max(left, 1)) min left")
             case ..<2_880: say("\(left / 60) h left")
             default: say("\(left / 1_440) d left")
             }
-        return "<span title=\"\(Timestamp.readable(milliseconds: end))\">\(words)</span>"
+        return "<span title=\"\(Timestamp.readable(end))\">\(words)</span>"
     }
 
     private func name(_ option: String) -> HTML {

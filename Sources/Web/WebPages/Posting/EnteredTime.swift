@@ -13,8 +13,8 @@ struct EnteredTime: Encodable, Sendable {
     var isSet: Bool { !time.isEmpty }
     var text: String { "\(time.replacing("T", with: " ")) \(zone)" }
 
-    /// - Returns: milliseconds since 1970, or nil if the post is not scheduled.
-    func milliseconds(after now: UInt64) throws(BlogError) -> UInt64? {
+    /// - Returns: nil if the post is not scheduled.
+    func moment(after now: WallTime) throws(BlogError) -> WallTime? {
         guard isSet else { return nil }
         // A date that does not exist, such as 31 February, comes back as another one.
         guard let local = Timestamp.milliseconds(iso8601: "\(time):00Z"),
@@ -22,8 +22,8 @@ struct EnteredTime: Encodable, Sendable {
             let offset = Self.zones.first(where: { $0.name == zone })?.minutes
         else { throw BlogError(.invalid, "Choose a date, a time and your time zone.") }
         let moment = Int(local) - offset * 60_000
-        guard moment > now else { throw BlogError(.invalid, "That time has passed. Choose a later one.") }
-        return UInt64(moment)
+        guard moment > now.milliseconds else { throw BlogError(.invalid, "That time has passed. Choose a later one.") }
+        return WallTime(milliseconds: UInt64(moment))
     }
 
     /// The options of the time zone.

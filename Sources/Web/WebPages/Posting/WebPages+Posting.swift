@@ -207,7 +207,7 @@ extension WebPages {
     {
         let (draft, key) = (try draft(entered, context.origin, by: user), entered.idempotencyKey)
         let notice: String
-        if let time = try entered.schedule.milliseconds(after: microblog.clock.now) {
+        if let time = try entered.schedule.moment(after: microblog.clock.now) {
             _ = try await microblog.posts.schedule(draft, at: time, as: user, key: key)
             notice = say("Your post is scheduled.")
         } else {

@@ -44,8 +44,8 @@ extension WebPages {
             let failure = records[later.id]?.problem
             let isProcessing = records[later.id]?.isProcessing == true && failure == nil
             return ScheduledView.Post(
-                id: later.id.description, iso: Timestamp.iso8601(milliseconds: later.time),
-                readable: Timestamp.readable(milliseconds: later.time),
+                id: later.id.description, iso: Timestamp.iso8601(later.time),
+                readable: Timestamp.readable(later.time),
                 isMissed: later.isMissed(at: now) && !isProcessing && failure == nil,
                 isProcessing: isProcessing, failure: failure.map { say($0) },
                 audience: PostAudience(draft.visibility, isMembersOnly: draft.details.isMembersOnly).label(say),

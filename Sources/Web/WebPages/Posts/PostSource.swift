@@ -36,21 +36,21 @@ struct PostSource: Equatable, Sendable {
         func shown(_ emoji: [CustomEmoji]) -> [CustomEmoji] { stopsEmoji ? emoji.map(\.still) : emoji }
     }
 
-    /// What a post's HTML shows of the clock. Times are in milliseconds since 1970.
+    /// What a post's HTML shows of the clock.
     struct Times: Equatable, Sendable {
-        let written: UInt64
+        let written: WallTime
         let age: String
-        let edited: UInt64?
-        /// The present time if the post has a poll; otherwise zero.
-        let pollTime: UInt64
+        let edited: WallTime?
+        /// The present time if the post has a poll; otherwise `epoch`.
+        let pollTime: WallTime
 
-        fileprivate init(_ id: TupleID, _ post: PostContent, _ clock: ClusterClock, _ say: Language) {
+        fileprivate init(_ id: TupleID, _ post: PostContent, _ clock: BlogClock, _ say: Language) {
             let now = clock.now
             // Another instance may say any time.
             written = post.written.map { min($0, now) } ?? clock.time(of: id)
             age = say.time(written, now: now)
             edited = post.edited.map { clock.time(of: $0) }
-            pollTime = post.poll == nil ? 0 : now
+            pollTime = post.poll == nil ? .epoch : now
         }
     }
 
@@ -73,7 +73,7 @@ struct PostSource: Equatable, Sendable {
 
     /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
     init(
-        _ status: Status, _ clock: ClusterClock, viewer: Viewer, in filters: PostFilter.Place?,
+        _ status: Status, _ clock: BlogClock, viewer: Viewer, in filters: PostFilter.Place?,
         as place: PostView.Place = .list
     ) {
         let (id, account, post) = status.original
@@ -95,7 +95,7 @@ struct PostSource: Equatable, Sendable {
     }
 
     /// Whether a source of a later moment can be equal to this one.
-    var isLasting: Bool { times.pollTime == 0 && quotedTimes?.pollTime ?? 0 == 0 }
+    var isLasting: Bool { times.pollTime == .epoch && quotedTimes?.pollTime ?? .epoch == .epoch }
 }
 
 /// The hidden fields of a post's forms, which differ from page to page.

@@ -187,7 +187,7 @@ struct PostView: Sendable {
 
     /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
     init(
-        _ status: Status, _ clock: ClusterClock, back: String, viewer: Viewer,
+        _ status: Status, _ clock: BlogClock, back: String, viewer: Viewer,
         in filters: PostFilter.Place? = .public, as place: Place = .list
     ) {
         var fields = PostFormFields(token: viewer.formToken, back: back)
@@ -241,10 +241,10 @@ struct PostView: Sendable {
         // A remote post that is not public can be opened on its instance only by that instance's own users.
         let page = post.visibility.isClosed ? nil : post.remote?.page
         original = page.flatMap { $0.hasPrefix("https://") ? $0 : nil }
-        iso = Timestamp.iso8601(milliseconds: source.times.written)
-        readable = Timestamp.readable(milliseconds: source.times.written)
+        iso = Timestamp.iso8601(source.times.written)
+        readable = Timestamp.readable(source.times.written)
         relative = source.times.age
-        edited = source.times.edited.map { Timestamp.readable(milliseconds: $0) }
+        edited = source.times.edited.map { Timestamp.readable($0) }
         language = post.details.language
         let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
         // On a closed site, every post is for members.

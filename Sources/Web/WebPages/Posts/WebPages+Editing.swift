@@ -146,8 +146,8 @@ extension WebPages {
                     label: index == versions.count - 1
                         ? say("Current version")
                         : version.number == 1 ? say("First version") : say("Version \(version.number)"),
-                    iso: Timestamp.iso8601(milliseconds: since),
-                    readable: Timestamp.readable(milliseconds: since),
+                    iso: Timestamp.iso8601(since),
+                    readable: Timestamp.readable(since),
                     relative: say.time(since, now: clock.now),
                     warning: Self.warning(of: details, say), language: details.language,
                     html: TextHTML(people: microblog.accounts.people(mentionedIn: words)).html(

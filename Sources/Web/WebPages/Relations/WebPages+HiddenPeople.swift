@@ -138,7 +138,7 @@ extension WebPages {
         person.note = nil
         let end = microblog.relationships.followOptions(of: user.name, about: account.name).mutedUntil
         if list == .muted, let end, end > microblog.clock.now {
-            person.note = say("Ends in \(say.span(Double(end - microblog.clock.now) / 1_000))")
+            person.note = say("Ends in \(say.span(end.since(microblog.clock.now)))")
         }
         return person
     }

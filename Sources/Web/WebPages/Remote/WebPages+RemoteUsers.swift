@@ -104,16 +104,16 @@ extension WebPages {
     }
 
     /// The time within which other instances usually say whether they know a person.
-    private static let searchMilliseconds: UInt64 = 3_000
+    private static let searchTime = TimeSpan.seconds(3)
     /// The age up to which a post has the notice. Later, this site may have forgotten people who did get the post.
-    private static let noticeMilliseconds: UInt64 = 86_400_000
+    private static let noticeLifetime = TimeSpan.days(1)
 
     /// Tells the author of a post which remote users do not get it because nobody has found them; nil for all others.
     func noticeOfUnknownPeople(in status: Status, _ viewer: Viewer) -> String? {
         let (id, author, _) = status.original
         guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
         let (written, now) = (microblog.clock.time(of: id), microblog.clock.now)
-        guard written + Self.searchMilliseconds < now, now < written + Self.noticeMilliseconds else { return nil }
+        guard written + Self.searchTime < now, now < written + Self.noticeLifetime else { return nil }
         let names = microblog.outbox.unreachedPeople(in: id).map { "@\($0)" }
         return names.isEmpty ? nil : viewer.say("Not sent to \(names.joined(separator: ", ")): nobody was found there.")
     }

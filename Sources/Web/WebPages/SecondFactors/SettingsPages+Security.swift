@@ -147,7 +147,7 @@ extension SettingsPages {
         let (say, factors) = (viewer.say, try await microblog.sessions.secondFactors.factors(of: user.name))
         let passkeys = factors.passkeys.map {
             SecurityView.Row(
-                id: $0.id, label: $0.label, host: $0.host, iso: Timestamp.iso8601(milliseconds: $0.added),
+                id: $0.id, label: $0.label, host: $0.host, iso: Timestamp.iso8601($0.added),
                 added: say.time($0.added, now: microblog.clock.now))
         }
         let view = SecurityView(

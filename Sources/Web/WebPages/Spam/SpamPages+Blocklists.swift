@@ -24,7 +24,7 @@ extension SpamPages {
             on(action) { address, _, admin, say in
                 try await service.request(address, by: admin)
                 let list = try await service.downloaded(address, within: .seconds(12))
-                guard list.checked > 0 else {
+                guard list.checked > .epoch else {
                     return say("The list is being downloaded. Reload this page in a moment.")
                 }
                 if let failure = list.failure { throw BlogError(.invalid, failure) }
@@ -63,7 +63,7 @@ extension SpamPages {
             let details = [
                 say("Entries in force: \(list.applied?.count ?? 0)"),
                 list.skipped > 0 ? say("Unusable entries: \(list.skipped)") : nil,
-                list.checked > 0
+                list.checked > .epoch
                     ? say("Last download: \(say.time(list.checked, now: microblog.clock.now))")
                     : say("The list is being downloaded. Reload this page in a moment."),
             ]

@@ -70,7 +70,7 @@ struct SpamWaveView: FramedView {
     let instances: [Instance]
     let reasonLength = BlogLimits.suspensionReasonLength
 
-    init(frame: Frame, head: SpamHead, _ search: SpamSearch, _ wave: SpamWave, _ clock: ClusterClock, _ viewer: Viewer)
+    init(frame: Frame, head: SpamHead, _ search: SpamSearch, _ wave: SpamWave, _ clock: BlogClock, _ viewer: Viewer)
     {
         let (say, query) = (viewer.say, search.query)
         self.frame = frame
@@ -110,7 +110,7 @@ struct SpamWaveView: FramedView {
 }
 
 extension SpamWaveView.Author {
-    fileprivate init(_ author: SpamWave.Author, _ clock: ClusterClock, _ say: Language) {
+    fileprivate init(_ author: SpamWave.Author, _ clock: BlogClock, _ say: Language) {
         let account = author.account
         key = account.name.text
         handle = String(account.handle.text.prefix(400))

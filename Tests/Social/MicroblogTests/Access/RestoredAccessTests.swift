@@ -261,7 +261,7 @@ struct RestoredAccessTests {
     func staleState() async throws {
         try await TestMicroblog.use { test in
             var state = try await test.microblog.restoring.latestState()
-            state.time -= 2 * BlogLimits.latestStateMilliseconds
+            state.time = state.time - BlogLimits.latestStateTolerance * 2
             _ = try await test.signIn("bob")
             let later = state.encoded(try await test.microblog.database.clusterSecret())
             try await TestBackup(of: test.store).restore(later: later) { blog in

@@ -20,7 +20,7 @@ struct StoredSecretTests {
         let ticket = try await blog.sessions.enrolment.begin(for: user, password: TestMicroblog.password)
         let key = try await blog.sessions.enrolment.appKey(for: user, ticket: ticket)
         _ = try await blog.sessions.enrolment.addApp(
-            for: user, ticket: ticket, code: key.code(at: blog.clock.now / AuthenticatorKey.stepMilliseconds) ?? "")
+            for: user, ticket: ticket, code: key.code(at: AuthenticatorKey.step(at: blog.clock.now)) ?? "")
         return key
     }
 
@@ -63,7 +63,7 @@ struct StoredSecretTests {
                 try await blog.sessions.secondFactors.ticket(challenge, for: .challenge)
             }
             #expect(await blog.sessions.isSignedIn(bob))
-            let code = key.code(at: blog.clock.now / AuthenticatorKey.stepMilliseconds + 1) ?? ""
+            let code = key.code(at: AuthenticatorKey.step(at: blog.clock.now) + 1) ?? ""
             _ = try await blog.sessions.makeKey(
                 name: "bob", password: TestMicroblog.password, code: code, application: "a")
         }
@@ -135,7 +135,7 @@ struct StoredSecretTests {
             await #expect(throws: BlogError.codeNeeded) {
                 try await blog.sessions.suspendedAccount(named: "bob", password: TestMicroblog.password, code: nil)
             }
-            let code = key.code(at: blog.clock.now / AuthenticatorKey.stepMilliseconds + 1) ?? ""
+            let code = key.code(at: AuthenticatorKey.step(at: blog.clock.now) + 1) ?? ""
             let account = try await blog.sessions.suspendedAccount(
                 named: "bob", password: TestMicroblog.password, code: code)
             #expect(account.name == "bob" && blog.federation.isLocalUser("bob"))

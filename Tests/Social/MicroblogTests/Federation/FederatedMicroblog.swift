@@ -97,7 +97,7 @@ struct FederatedMicroblog {
 
     /// Prunes as if so many days had passed.
     func prune(afterDays days: UInt64) async throws {
-        try await federationMaintenance.prune(at: blog.clock.now + days * FederationLimits.day)
+        try await federationMaintenance.prune(at: blog.clock.now + .days(days))
     }
 
     func known(_ post: TupleID) throws -> KnownPost {

@@ -90,7 +90,7 @@ struct FederationFindingTests {
     func counts() {
         var requests = RecentRequests()
         func isAllowed(_ reason: String, _ limit: Int = 1, at time: UInt64) -> Bool {
-            requests.add(reason, upTo: limit, within: 500, at: time)
+            requests.add(reason, upTo: limit, within: 500, at: WallTime(milliseconds: time))
         }
         for time in [1_000, 1_100, 1_200] as [UInt64] {
             #expect(isAllowed("ada", 3, at: time))

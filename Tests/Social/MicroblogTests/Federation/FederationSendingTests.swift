@@ -122,7 +122,7 @@ struct FederationSendingTests {
             let nonsense = Tuple([.string("bob")] + Array(repeating: Value.int(1), count: 4))
             _ = try await site.test.raw("bob").write(nonsense, to: FederationSpaces.out, key: nil)
             #expect(try await site.outbox.hasWork(at: now) == false)
-            #expect(try await site.outbox.record(settled(now + 10), under: claim))
+            #expect(try await site.outbox.record(settled(now.milliseconds + 10), under: claim))
             #expect(try await site.outbox.hasWork(at: now) == false)
             #expect(try await site.outbox.hasWork(at: now + 10))
             await site.test.store.pass(milliseconds: 20_000)

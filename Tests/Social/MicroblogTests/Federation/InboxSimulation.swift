@@ -239,7 +239,7 @@ final class InboxSimulation {
             "object": object,
         ]
         let activity = common.adding(more)
-        let date = Timestamp.http(seconds: servers[0].clock.now / 1_000)
+        let date = Timestamp.http(seconds: servers[0].clock.now.seconds)
         let headers: [(name: String, value: String)] = [("Host", "blog.example"), ("Date", date)]
         var request = SignedRequest("POST", "/inbox", headers: headers, body: activity.bytes)
         let signature = RequestSignature.headers(signing: request, with: key, id: "\(remote.id)#key")
@@ -271,7 +271,7 @@ final class InboxSimulation {
 
     private func verify(_ request: SignedRequest, at server: Microblog) throws -> VerifiedActivity? {
         guard let site = server.federation.ownAddress else { throw Mismatch(description: "federation is off") }
-        let now = server.clock.now
+        let now = server.clock.now.milliseconds
         var inbox = InboxRequest(request, at: site, date: now / 1_000, now: now)
         var step = inbox.begin(server.federation)
         if inbox.isUncertain { step = inbox.begin(server.federation) }

@@ -89,7 +89,7 @@ struct RemoteIdentityTests {
             var policy = NotificationPolicy()
             policy.actions = [.newAccounts: .drop]
             try await site.blog.notifications.setNotificationPolicy(policy, of: site.bob)
-            let now = site.blog.clock.now
+            let now = site.blog.clock.now.milliseconds
             let ages: [(String, UInt64?)] = [("new", 29), ("old", 31), ("undated", nil)]
             for (name, days) in ages {
                 var follower = Site.person(name)

@@ -19,7 +19,7 @@ struct RetentionModel {
     private(set) var plan = RetentionPlan()
 
     init(
-        _ posts: [UInt64: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64,
+        _ posts: [UInt64: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime,
         fingerprint: (RetentionPlan.Post) -> UInt64
     ) {
         var (followed, strangers) = (Quota(free: limits.quota / 2), Quota(free: limits.quota / 2))
@@ -52,7 +52,7 @@ struct RetentionModel {
     private static func withThreads(
         _ posts: [UInt64: RetentionPlan.Post], _ fingerprint: (RetentionPlan.Post) -> UInt64
     ) -> [Item] {
-        var times: [UInt64: UInt64] = [:]
+        var times: [UInt64: WallTime] = [:]
         var chosen: [UInt64: (by: [AccountName], distance: Int)] = [:]
         return posts.sorted { $0.key > $1.key }.map { id, original in
             var post = original

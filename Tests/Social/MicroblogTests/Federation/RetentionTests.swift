@@ -46,7 +46,7 @@ struct RetentionTests {
             _ = try await site.deliver(try Site.note("4711", to: ["\(Site.address)/users/bob"]))
             try await site.prune(afterDays: 15)
             try await site.federationMaintenance.sweepPosts(
-                .init(quota: 0, count: 0, bytes: 0), at: site.blog.clock.now + 16 * FederationLimits.day)
+                .init(quota: 0, count: 0, bytes: 0), at: site.blog.clock.now + .days(16))
             #expect(site.federation.post(uri: "https://b.example/p/1") != nil)
         }
     }

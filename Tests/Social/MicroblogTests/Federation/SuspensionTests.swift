@@ -15,7 +15,7 @@ struct SuspensionTests {
     func concurrentActivity() async throws {
         try await Site.use { site in
             var suspended = Site.person("bea")
-            (suspended.isSuspended, suspended.fetched) = (true, site.blog.clock.now)
+            (suspended.isSuspended, suspended.fetched) = (true, site.blog.clock.now.milliseconds)
             await site.receive(.changeProfile, by: suspended)
             await site.receive(.like(try site.known(try await site.post("hello"))), by: Site.person("bea"))
             #expect(site.federation.person("bea@b.example")?.isSuspended == true)

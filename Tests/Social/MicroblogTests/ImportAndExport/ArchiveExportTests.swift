@@ -132,7 +132,7 @@ struct ArchiveExportTests: ArchiveSuite {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             var draft = Draft(message: "tomorrow")
             draft.details.images = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
-            _ = try await blog.posts.schedule(draft, at: ClusterClock().now + 86_400_000, as: bob)
+            _ = try await blog.posts.schedule(draft, at: BlogClock().now + 86_400_000, as: bob)
             var (archive, bytes) = (try await blog.exports.archive(of: bob, Self.links), [UInt8]())
             while let piece = try await archive.next() { bytes += piece }
             for posts in [1, 0] { #expect(try await bring(bytes, to: blog, as: carol).posts == posts) }

@@ -11,7 +11,7 @@ struct ImportTests {
     private func post(_ message: String, _ seconds: UInt64 = 0, id: String = "", answers: String? = nil)
         -> AccountExport.Post
     {
-        var post = AccountExport.Post(time: Self.longAgo + seconds * 1_000, message: message)
+        var post = AccountExport.Post(time: WallTime(milliseconds: Self.longAgo + seconds * 1_000), message: message)
         post.id = id
         post.answers = answers.map { .init(id: $0, user: "") }
         return post
@@ -103,7 +103,7 @@ struct ImportTests {
             #expect(own.posts[1].answers == .init(id: hidden.description, user: "bob"))
 
             // Posts from the same millisecond could be in any order.
-            for number in own.posts.indices { own.posts[number].time? -= 60_000 }
+            for number in own.posts.indices { own.posts[number].time = own.posts[number].time.map { $0 - .minutes(1) } }
             #expect(try await blog.imports.importData(own, as: carol).posts == 2)
             let posts = try await blog.exports.export(of: carol).posts
             #expect(posts.map(\.details) == own.posts.map(\.details) && posts.map(\.visibility) == [.public, .private])

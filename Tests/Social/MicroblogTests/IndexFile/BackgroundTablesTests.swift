@@ -10,7 +10,7 @@ import TupleSpace
 struct BackgroundTablesTests {
     private static let limits = RetentionPlan.Limits(quota: .max, count: .max, bytes: .max)
 
-    private func plan(_ process: IndexProcess, at now: UInt64) async throws -> RetentionPlan {
+    private func plan(_ process: IndexProcess, at now: WallTime) async throws -> RetentionPlan {
         try await process.blog.database.catchUp(.local)
         // The sweep blocks until a task has saved the index.
         return try await blocking { [index = process.blog.index] in
@@ -25,7 +25,7 @@ struct BackgroundTablesTests {
             _ = try await site.deliver(message)
             let other = try FederatedMicroblog.note("x", id: "https://b.example/p/other")
             _ = try await site.inbox.store([FetchedNote(other, by: FederatedMicroblog.person("carl"))])
-            let late = site.blog.clock.now + 2 * FederationLimits.postMilliseconds
+            let late = site.blog.clock.now + .milliseconds(2 * FederationLimits.postMilliseconds)
             var process = try await IndexProcess(site.test.store).start()
             let before = try await plan(process, at: late)
             #expect(before.totals.count == 1 && before.doomed.count == 1)

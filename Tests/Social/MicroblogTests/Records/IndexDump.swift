@@ -14,7 +14,7 @@ extension BlogIndex.State {
             "closed posts": person.closedPosts,
             "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
             "waiting": requests.waiting, "accepting": requests.accepting, "successors": requests.successors,
-            "votes": polls.votes, "scheduled": Set(scheduledPosts.due(at: .max - 1).map { "\($0)" }),
+            "votes": polls.votes, "scheduled": Set(scheduledPosts.due(at: .distantFuture - 1).map { "\($0)" }),
             "announcements": announcements.all,
             "read": announcements.readers, "reactions": announcements.reactions.mapValues { $0.mapValues(\.members) },
             "approvals": federation.approvals, "settings": settings, "access": members.access,

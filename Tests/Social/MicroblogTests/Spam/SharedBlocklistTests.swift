@@ -136,7 +136,7 @@ struct SharedBlocklistTests {
                 downloads += 1
                 return .failure("HTTP 500")
             }
-            let tomorrow = site.blog.clock.now + FederationLimits.day
+            let tomorrow = site.blog.clock.now + .days(1)
             try await list.service.refresh(at: tomorrow) { address in
                 await #expect(throws: Never.self) { try await other.refresh(at: tomorrow, download) }
                 return download(address)

@@ -61,7 +61,7 @@ struct SpamWaveTests {
     @Test("a wave is found by word, instance and age, but never by private text")
     func finding() async throws {
         try await FederatedMicroblog.use { site in
-            try await mention(site, "BITCOINS", by: "new", at: "a.c.example", created: site.blog.clock.now)
+            try await mention(site, "BITCOINS", by: "new", at: "a.c.example", created: site.blog.clock.now.milliseconds)
             try await mention(site, "old coins", by: "old", created: 1)
             try await mention(site, "private coins", by: "shy", isPublic: false)
             _ = try await site.post("@carol coins", .direct)

@@ -33,7 +33,7 @@ extension FederationAdmin {
             guard var person = unsettled else { return }
             // The step fails if another server has just changed the actor.
             let stored = Template(exactly: person.fields)
-            person.blockedSince = person.blockedSince == nil ? clock.now : nil
+            person.blockedSince = person.blockedSince == nil ? clock.now.milliseconds : nil
             var transaction = BlogTransaction(federating: .nothing)
             transaction.replace(stored, in: FederationSpaces.people, with: person.fields)
             try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
@@ -46,7 +46,7 @@ extension FederationAdmin {
     func purgeSuspended(_ permit: JobPermit) async throws {
         // A restore may have brought back a block that was lifted, so it starts the 30 days again.
         guard await federation.isRealSite() else { return }
-        let restored = index.read { $0.settings.origin.value?.restored } ?? 0
+        let restored = index.read { $0.settings.origin.value?.restored } ?? .epoch
         for name in index.read(\.federation.suspensions.hidden).sorted() {
             let isDue = index.read { state in
                 guard let person = state.federation.people[name]?.account.remote, let since = person.blockedSince else {
@@ -56,7 +56,7 @@ extension FederationAdmin {
                 if !state.federation.rules.blocks(person.host), state.federation.isShared(handle: person.handle) {
                     return false
                 }
-                return max(since, restored) + FederationLimits.suspensionMilliseconds <= permit.time
+                return max(WallTime(milliseconds: since), restored) + .milliseconds(FederationLimits.suspensionMilliseconds) <= permit.time
                     && state.federation.rules.blocks(person)
                     && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.isLinked(name))
             }

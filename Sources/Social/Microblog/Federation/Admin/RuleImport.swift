@@ -104,7 +104,7 @@ package struct RuleImport: Sendable {
 
 extension FederationAdmin {
     /// How long somebody can look at a list before they apply it.
-    private static let importMilliseconds: UInt64 = 3_600_000
+    private static let importLifetime = TimeSpan.hours(1)
 
     /// Reads a list of rules, and finds out what it would change. Nothing changes until `applyImport`.
     /// - Parameters:
@@ -151,7 +151,7 @@ extension FederationAdmin {
         let id = Secret(prefix: "").text
         for part in RuleImport.parts(changes, of: id) {
             _ = try await server.write(
-                Tuple(part), to: FederationSpaces.rules, lease: Self.importMilliseconds)
+                Tuple(part), to: FederationSpaces.rules, lease: Self.importLifetime.milliseconds)
         }
         result.id = id
         return result

@@ -14,8 +14,7 @@ extension BlocklistService {
     private static let lease = Duration.seconds(30)
 
     /// Refreshes the lists that are due, unless another server is doing that.
-    /// - Parameter now: milliseconds since 1970.
-    package func refresh(at now: UInt64, _ download: (String) async -> Download) async throws {
+    package func refresh(at now: WallTime, _ download: (String) async -> Download) async throws {
         let (known, claim) = (
             try await read(.local), Claim(.blocklistRefresh, of: database)
         )
@@ -126,7 +125,7 @@ extension BlocklistService {
         for part in try await database.readAll(
             BlocklistSubscription.Version.layout.template(), from: FederationSpaces.hosts)
         where !needed.contains(BlocklistSubscription.Version.layout.row(part)?[.id].text ?? "")
-            && clock.time(of: part.id) + 3_600_000 < clock.now
+            && clock.time(of: part.id) + .hours(1) < clock.now
         {
             _ = try await server.take(part.id, from: FederationSpaces.hosts)
         }

@@ -28,7 +28,7 @@ package struct BlocklistService: BlogService {
         guard lists.all.count <= BlogLimits.blocklists else {
             throw BlogError(.invalid, "A site can subscribe to \(BlogLimits.blocklists) blocklists. Remove one first.")
         }
-        lists.all[try lists.position(of: address)].checked = 0
+        lists.all[try lists.position(of: address)].checked = .epoch
         try await save(lists, BlogTransaction(by: administrator, atLeast: .admin))
     }
 
@@ -38,7 +38,7 @@ package struct BlocklistService: BlogService {
         while true {
             let lists = try await read()
             let list = lists.all[try lists.position(of: address)]
-            if list.checked > 0 && lists.isSettled || ContinuousClock.now > end { return list }
+            if list.checked > .epoch && lists.isSettled || ContinuousClock.now > end { return list }
             try await Task.sleep(for: .milliseconds(200))
         }
     }

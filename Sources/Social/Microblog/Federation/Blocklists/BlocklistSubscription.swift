@@ -37,8 +37,8 @@ package struct BlocklistSubscription: Equatable, Sendable {
     package var applied: Version?
     /// The version that waits for an admin.
     package var pending: Version?
-    /// The time of the last download in milliseconds since 1970; 0 if an admin has asked for a new one.
-    package var checked: UInt64 = 0
+    /// The time of the last download; `epoch` if an admin has asked for a new one.
+    package var checked: WallTime = .epoch
     /// The entries of the last good download that were unusable.
     package var skipped = 0
     var problem: Problem?
@@ -52,7 +52,7 @@ package struct BlocklistSubscription: Equatable, Sendable {
 
     var versions: [Version] { [applied, pending].compactMap { $0 } }
 
-    func isDue(at now: UInt64) -> Bool { checked + FederationLimits.day / (problem == nil ? 1 : 24) <= now }
+    func isDue(at now: WallTime) -> Bool { checked + .hours(problem == nil ? 24 : 1) <= now }
 
     package var failure: Phrase? {
         switch problem {
@@ -76,7 +76,7 @@ package struct BlocklistSubscription: Equatable, Sendable {
         }
         self.address = address
         (applied, pending) = (version("applied"), version("pending"))
-        checked = map["checked"]?.id ?? 0
+        checked = map["checked"]?.time ?? .epoch
         skipped = map["skipped"]?.int ?? 0
         problem = map["problem"]?.text.flatMap(Problem.init)
         detail = map["detail"]?.text ?? ""
@@ -84,7 +84,7 @@ package struct BlocklistSubscription: Equatable, Sendable {
 
     fileprivate var value: Value {
         .map([
-            "address": .string(address), "checked": .id(checked), "skipped": .int(Int64(skipped)),
+            "address": .string(address), "checked": .time(checked), "skipped": .int(Int64(skipped)),
             "applied": applied.map { .string($0.id) }, "applied count": applied.map { .int(Int64($0.count)) },
             "pending": pending.map { .string($0.id) }, "pending count": pending.map { .int(Int64($0.count)) },
             "problem": problem.map { .string($0.rawValue) }, "detail": .string(detail),

@@ -28,7 +28,7 @@ extension InboxService {
     package func beginRetry(of activity: DeferredActivity) async throws -> Bool {
         var next = activity
         next.retries = activity.retries + 1
-        next.tried = clock.now
+        next.tried = clock.now.milliseconds
         let transaction = BlogTransaction(
             if: .take(space: FederationSpaces.hosts, .init(exactly: activity.fields)), [Self.write(next)])
         return try await database.commitIfMatched(transaction) != nil

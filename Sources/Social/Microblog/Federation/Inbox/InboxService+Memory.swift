@@ -29,7 +29,7 @@ extension InboxService {
             let (host, count) = held.max(by: { ($0.value, $0.key) < ($1.value, $1.key) })
         else { return true }
         let record = RefusalRecord(
-            host: host, reason: RefusalReason.approvals.rawValue, count: count, latest: clock.now)
+            host: host, reason: RefusalReason.approvals.rawValue, count: count, latest: clock.now.milliseconds)
         transaction.add(contentsOf: record.replacement)
         return false
     }

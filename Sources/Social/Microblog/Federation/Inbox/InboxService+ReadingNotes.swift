@@ -45,7 +45,7 @@ extension InboxService {
         }
         var remote = RemoteOrigin(
             uri: note.id, url: note.url.flatMap { $0.utf8.count <= Self.longestAddress ? $0 : nil },
-            updated: note.updated)
+            updated: note.updated.map(WallTime.init(milliseconds:)))
         remote.answers = uri
         remote.count(note, at: clock.now)
         limited.remote = remote

@@ -62,7 +62,7 @@ extension InboxService {
         }
         guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited
         else { return false }
-        if let updated = limited.remote?.updated, note.updated ?? updated <= updated {
+        if let updated = limited.remote?.updated?.milliseconds, note.updated ?? updated <= updated {
             return note.updated ?? updated == updated && refresh((old, fields), from: note, &transaction)
         }
         guard
@@ -112,7 +112,7 @@ extension InboxService {
     {
         guard var limited = stored.post.limited else { return false }
         var note = note
-        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .max)) }
+        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .distantFuture)) }
         if poll?.question == limited.details.poll?.question { limited.details.poll = poll } else { note.poll = nil }
         limited.remote?.count(note, at: clock.now)
         let old = limited.details
@@ -150,7 +150,7 @@ extension InboxService {
             let facts = try await database.facts(about: known.id)
             try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
         }
-        transaction.add(contentsOf: FederationMark.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
+        transaction.add(contentsOf: FederationMark.steps(toMarkDeleted: uri, for: .milliseconds(FederationLimits.markMilliseconds)))
     }
 }
 
@@ -176,7 +176,7 @@ extension Post {
             details?.quoteRuleSince = nil
             details?.remote?.quote = nil
             details?.quoteRule = nil
-            details?.poll?.end = 0
+            details?.poll?.end = .epoch
             details?.remote?.quoteApproval = nil
             return details
         }

@@ -117,7 +117,7 @@ extension InboxService {
     /// The replies that one transaction links to their parent.
     private static let answersAtOnce = 500
     /// The difference between the time of a post and that in its id from which people see the former.
-    private static let noticedMilliseconds: UInt64 = 60_000
+    private static let noticedDifference = TimeSpan.minutes(1)
 
     /// Adds the steps that store a post, and link it to its parent and to its stored replies.
     /// - Parameters:
@@ -137,18 +137,18 @@ extension InboxService {
         // The space opens with the first post, and everything that is older than that is deleted.
         try await database.openLimited()
         let answers = try await answers(to: note.id, &transaction)
-        let now = clock.now
+        let (now, published) = (clock.now, note.published.map(WallTime.init(milliseconds:)))
         // Ids that were made for a thread can be some milliseconds ahead of the tuples' own.
         let second: UInt64 = 1_000 << 16
         let isParentAhead = parent.map { ($0.id & 0x8000) != 0 && $0.id + second > clock.firstID(at: now).rawValue }
         var id: UInt64?
         if isFetched || !answers.isEmpty || isParentAhead ?? false {
-            let time = isFetched ? min(note.published ?? now, now) : now
+            let time = isFetched ? min(published ?? now, now) : now
             id = madeID(at: time, above: parent?.id, below: answers.first?.id)
         }
         let shown = id.map { clock.time(of: TupleID($0)) } ?? now
-        let distance = note.published.map { max(shown, $0) - min(shown, $0) } ?? 0
-        if distance > Self.noticedMilliseconds, let written = note.published, written <= now {
+        let distance = published?.distance(to: shown) ?? .zero
+        if distance > Self.noticedDifference, let written = published, written <= now {
             post.limited?.remote?.written = written
         }
         post.limited?.isBackfilled = isFetched
@@ -235,7 +235,7 @@ extension InboxService {
     ///
     /// The upper 48 bits of an id are a time. No tuple's own id reaches the next bit: see `PostService.write`. The others are random, so that nobody
     /// can occupy the ids of a moment.
-    private func madeID(at time: UInt64, above parent: UInt64?, below answer: UInt64?) -> UInt64 {
+    private func madeID(at time: WallTime, above parent: UInt64?, below answer: UInt64?) -> UInt64 {
         var moment = clock.firstID(at: time).rawValue >> 16
         if let answer { moment = min(moment, max(answer >> 16, 1) - 1) }
         if let parent { moment = max(moment, (parent >> 16) + 1) }

@@ -54,7 +54,7 @@ extension InboxService {
             more.append(RemoteFollow.removal(of: followed, by: name))
             records = [.approvedFollower(by: followed, user: .name(name)), .heldFollower(by: followed, user: .name(name))]
             let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
-            more.append(.write(end, to: FederationSpaces.marks, lease: .milliseconds(Self.lateMilliseconds)))
+            more.append(.write(end, to: FederationSpaces.marks, lease: .lasting(Self.lateWindow)))
         case .boost(let name, let post, _): records = [.closedBoost(of: post, by: name)]
         default: break
         }

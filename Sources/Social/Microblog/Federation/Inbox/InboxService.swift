@@ -124,9 +124,9 @@ package struct InboxService: BlogService {
 
     // MARK: - Follows
 
-    /// The time after an `Undo` in which a copy of the ended `Follow` is late, in milliseconds. Senders repeat an
+    /// The time after an `Undo` in which a copy of the ended `Follow` is late. Senders repeat an
     /// activity within a minute if they got no response.
-    static let lateMilliseconds: UInt64 = 60_000
+    static let lateWindow = TimeSpan.minutes(1)
 
     /// The digest that records a follow that has just ended.
     static func end(ofFollowOf followed: AccountName, by follower: AccountName) -> [UInt8] {

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Fits the content of a note into a post's tuple.
 extension Post {
-    mutating func setContent(of note: Note, _ tags: NoteTags, now: UInt64) {
+    mutating func setContent(of note: Note, _ tags: NoteTags, now: WallTime) {
         let files = note.attachments.compactMap { AttachedPicture($0) }
         var details = PostDetails(note, now: now)
         details.images = Array(files.prefix(FederationLimits.attachments))
@@ -85,7 +85,7 @@ extension Post {
 }
 
 extension PostDetails {
-    fileprivate init(_ note: Note, now: UInt64) {
+    fileprivate init(_ note: Note, now: WallTime) {
         self.init()
         warning = RemoteText.cut(PostRules.plain(title: note.warning), toBytes: 2_000)
         isSensitive = note.isSensitive
@@ -98,7 +98,7 @@ extension PostDetails {
     }
 
     /// Takes over a note's rule for quotes. The rule for replies stays, because a stricter one would hide replies.
-    mutating func updateRules(from old: PostDetails, by note: Note, now: UInt64) {
+    mutating func updateRules(from old: PostDetails, by note: Note, now: WallTime) {
         replyRule = old.replyRule
         quoteRule = note.quoteRule
         quoteRuleSince = old.quoteRule == nil && quoteRule != nil ? now : old.quoteRuleSince
@@ -107,7 +107,7 @@ extension PostDetails {
 
 extension RemoteOrigin {
     /// Takes over the numbers in a note.
-    mutating func count(_ note: Note, at now: UInt64) {
+    mutating func count(_ note: Note, at now: WallTime) {
         let reactions = (note.likes ?? likes, note.boosts ?? boosts)
         if reactions != (likes, boosts) { reacted = now }
         (likes, boosts) = reactions

@@ -7,11 +7,11 @@ import TupleSpace
 extension FederationMaintenance {
     func sweepPeople(_ permit: JobPermit) async throws {
         let named = await namesInLocalData()
-        var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: UInt64)] = []
+        var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: WallTime)] = []
         for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
             index.read { state in
                 for known in batch where !named.contains(known.account.name) && !state.isNeeded(known.account) {
-                    let seen = max(clock.time(of: TupleID(known.tuple)), known.account.remote?.fetched ?? 0)
+                    let seen = max(clock.time(of: TupleID(known.tuple)), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
                     loose.append((known, state.hasReacted(known.account.name), seen))
                 }
             }
@@ -22,7 +22,7 @@ extension FederationMaintenance {
         for (position, (known, hasReacted, seen)) in loose.enumerated() {
             guard
                 loose.count - position > FederationLimits.people
-                    || !hasReacted && seen + FederationLimits.personMilliseconds <= permit.time
+                    || !hasReacted && seen + .milliseconds(FederationLimits.personMilliseconds) <= permit.time
             else { break }
             let name = known.account.name
             if hasReacted { try await database.takeAll(OwnedLayout.reactions(by: name), BlogSpaces.relations) }

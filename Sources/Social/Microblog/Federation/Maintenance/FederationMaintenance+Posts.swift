@@ -24,7 +24,7 @@ extension FederationMaintenance {
 
     func sweepPosts(_ limits: RetentionPlan.Limits, _ permit: JobPermit) async throws {
         let (space, record) = (FederationSpaces.hosts, LastSweep.layout.template())
-        let swept = LastSweep.layout.row(try await database.readAll(record, from: space).last)?[.time].id ?? 0
+        let swept = LastSweep.layout.row(try await database.readAll(record, from: space).last)?[.time].time ?? .epoch
         // Another server may have trusted a later time. The posts that it kept for good must stay.
         let now = max(permit.time, min(swept, permit.clockTime))
         let plan = try await plan(limits, swept: swept, now: now)
@@ -39,17 +39,17 @@ extension FederationMaintenance {
         }
         for name in plan.totals.usersOverQuota.keys {
             await log.attempt(to: "tell a user of a full quota") {
-                try await database.tell(name, .overQuota(month: now / (30 * FederationLimits.day)))
+                try await database.tell(name, .overQuota(month: now.dayNumber / 30))
             }
         }
         guard plan.keepsMore else { return }
         try await database.commit(
             BlogTransaction([
-                .takeIfAny(space: space, .init(record)), .write(LastSweep.layout.fields(time: .id(now)), to: space),
+                .takeIfAny(space: space, .init(record)), .write(LastSweep.layout.fields(time: .time(now)), to: space),
             ]))
     }
 
-    private func plan(_ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64) async throws -> RetentionPlan {
+    private func plan(_ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime) async throws -> RetentionPlan {
         // The first plan of a new index looks at all posts. It takes the index's lock, so its thread must not have a low priority.
         let thread = BackgroundThread(named: "retention", limit: 1, niceness: 0)
         return try await thread.run {
@@ -77,13 +77,13 @@ extension FederationMaintenance {
     }
 
     /// Shows the admins who has filled a quota, among the refusals.
-    private func report(_ overQuota: [String: Int], at now: UInt64) async throws {
+    private func report(_ overQuota: [String: Int], at now: WallTime) async throws {
         let (space, reason) = (FederationSpaces.hosts, RefusalReason.quota.rawValue)
         for (holder, count) in overQuota.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }).prefix(20) {
             let template = RefusalRecord.template(host: holder, reason: reason)
             let known = try await database.readAll(template, from: space).compactMap { RefusalRecord($0.tuple.fields) }
             guard known.first?.count != count else { continue }
-            let record = RefusalRecord(host: holder, reason: reason, count: count, latest: now)
+            let record = RefusalRecord(host: holder, reason: reason, count: count, latest: now.milliseconds)
             try await database.commit(BlogTransaction(record.replacement))
             log.record(
                 Failure(.limitReached, "a quota is full: see `starling admin federation refused`"),

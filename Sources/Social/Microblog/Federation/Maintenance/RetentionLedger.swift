@@ -14,7 +14,7 @@ struct RetentionLedger {
     struct Entry: BitwiseCopyable, Equatable, Sendable {
         var tuple: UInt64
         /// The last activity of the post, or of any reply below it.
-        fileprivate var active: UInt64
+        fileprivate var active: WallTime
         /// 0 if the post is no reply.
         fileprivate var parent: UInt64
         var fingerprint: UInt64
@@ -26,7 +26,7 @@ struct RetentionLedger {
         fileprivate var distance: UInt8
         fileprivate var lifetime: RetentionPlan.Lifetime
 
-        var end: UInt64 { lifetime.end(after: active) }
+        var end: WallTime { lifetime.end(after: active) }
     }
 
     /// A post in the order of some number.
@@ -77,7 +77,7 @@ struct RetentionLedger {
 
     func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
         let numbers = [
-            post.tuple, UInt64(post.bytes), post.active, post.parent ?? 0, UInt64(post.lifetime.rawValue),
+            post.tuple, UInt64(post.bytes), post.active.milliseconds, post.parent ?? 0, UInt64(post.lifetime.rawValue),
             claims.number(of: post.claim),
         ]
         return numbers.withUnsafeBytes(hash.of)
@@ -155,7 +155,7 @@ struct RetentionLedger {
         entries[id] = entry
         claims.add(claim)
         progress.value.bytes += Int(entry.bytes)
-        agenda.set(Row(order: entry.end, post: id))
+        agenda.set(Row(order: entry.end.milliseconds, post: id))
         if claim.wantsQuota { queue.set(Row(order: entry.tuple, post: id)) }
         count(entry, isPresent: true)
         unsettle(entry)
@@ -164,7 +164,7 @@ struct RetentionLedger {
     private func remove(_ id: UInt64, _ entry: Entry) {
         entries[id] = nil
         progress.value.bytes -= Int(entry.bytes)
-        agenda.remove(Row(order: entry.end, post: id))
+        agenda.remove(Row(order: entry.end.milliseconds, post: id))
         queue.remove(Row(order: entry.tuple, post: id))
         count(entry, isPresent: false)
         unsettle(entry)
@@ -220,7 +220,7 @@ struct RetentionLedger {
         entries[post] = new
         count(old, isPresent: false)
         count(new, isPresent: true)
-        if place == .outside { agenda.set(Row(order: new.end, post: post)) }
+        if place == .outside { agenda.set(Row(order: new.end.milliseconds, post: post)) }
         return new
     }
 }

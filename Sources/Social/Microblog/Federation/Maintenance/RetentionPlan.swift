@@ -8,8 +8,8 @@ struct RetentionPlan: Equatable, Sendable {
         /// The id of the post's tuple, which tells when it arrived.
         var tuple: UInt64
         var bytes: Int
-        /// When the post arrived, or was last boosted or quoted, in milliseconds since 1970.
-        var active: UInt64
+        /// When the post arrived, or was last boosted or quoted.
+        var active: WallTime
         var parent: UInt64?
         var claim: Claim
         var lifetime = Lifetime.usual
@@ -37,11 +37,11 @@ struct RetentionPlan: Equatable, Sendable {
         /// The post is here only because a relay offered it.
         case relayed
 
-        func end(after active: UInt64) -> UInt64 {
+        func end(after active: WallTime) -> WallTime {
             switch self {
-            case .usual: active + FederationLimits.postMilliseconds
-            case .pinned: .max
-            case .relayed: active + FederationLimits.relayedPostMilliseconds
+            case .usual: active + .milliseconds(FederationLimits.postMilliseconds)
+            case .pinned: .distantFuture
+            case .relayed: active + .milliseconds(FederationLimits.relayedPostMilliseconds)
             }
         }
     }

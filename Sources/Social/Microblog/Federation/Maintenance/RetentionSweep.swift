@@ -20,18 +20,17 @@ struct RetentionSweep<Access: RetentionAccess> {
 
     private let access: Access
     private let limits: RetentionPlan.Limits
-    private let swept: UInt64
-    private let now: UInt64
+    private let swept: WallTime
+    private let now: WallTime
 
     /// - Parameters:
     ///   - swept: the time of an earlier sweep. The posts that it kept beyond their time stay, even if the quota has shrunk.
-    ///   - now: milliseconds since 1970.
-    init(_ access: Access, _ limits: RetentionPlan.Limits, swept: UInt64, now: UInt64) {
+    init(_ access: Access, _ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime) {
         (self.access, self.limits, self.swept, self.now) = (access, limits, min(swept, now), now)
     }
 
     func plan() throws -> RetentionPlan {
-        try forEach(in: \.agenda, 0...now) { ledger, post, entry in
+        try forEach(in: \.agenda, 0...now.milliseconds) { ledger, post, entry in
             // Whether these were kept beyond their time may have changed.
             ledger.unsettle(entry)
             ledger.changed.set(post, isPresent: true)
@@ -39,14 +38,14 @@ struct RetentionSweep<Access: RetentionAccess> {
         while try access.step({ $0.update(upTo: Self.postsAtOnce, from: $1) }) {}
         var plan = RetentionPlan(totals: try settle())
         var doomedBytes = 0
-        try forEach(in: \.agenda, 0...now) { ledger, post, entry in
+        try forEach(in: \.agenda, 0...now.milliseconds) { ledger, post, entry in
             if entry.place == .outside {
                 plan.doomed[post] = entry.fingerprint
                 doomedBytes += Int(entry.bytes)
             } else if entry.end > swept {
                 plan.keepsMore = true
             } else {
-                ledger.agenda.remove(Row(order: entry.end, post: post))
+                ledger.agenda.remove(Row(order: entry.end.milliseconds, post: post))
             }
         }
         let (count, bytes) = try access.step { ledger, _ in (ledger.entries.count, ledger.bytes) }

@@ -28,8 +28,7 @@ extension OutboxService {
     }
 
     /// Notes the posts that have been waiting for an unreachable instance for an hour.
-    /// - Parameter now: milliseconds since 1970.
-    func noteDelayedMessages(at now: UInt64) async throws {
+    func noteDelayedMessages(at now: WallTime) async throws {
         let silent = try await hostRecords().filter { $0.silentSince > 0 }
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
             LateRecord($0.tuple.fields)
@@ -38,7 +37,7 @@ extension OutboxService {
         let posts = try await database.readAll(
             OutboxEntry.layout.template([.action: .string(OutboxEntry.Action.post.rawValue)]),
             from: FederationSpaces.out)
-        for stored in posts where clock.time(of: stored.id) + FederationLimits.undeliveredMilliseconds <= now {
+        for stored in posts where clock.time(of: stored.id) + .milliseconds(FederationLimits.undeliveredMilliseconds) <= now {
             guard let entry = OutboxEntry(stored), index.read({ $0.isMessage(entry) }) else { continue }
             let hosts =
                 silent.filter { $0.sent < entry.id }.map(\.host) + late.filter { $0.entry == entry.id }.map(\.host)

@@ -115,12 +115,11 @@ package struct OutboxService: BlogService {
 
     /// Whether a server must take `claimToSend`: an activity is newer than the `SettledRecord`, a retry is due, or an
     /// unreachable instance has sent something. It reads only this server's data.
-    /// - Parameter now: milliseconds since 1970.
-    package func hasWork(at now: UInt64) async throws -> Bool {
+    package func hasWork(at now: WallTime) async throws -> Bool {
         // An index that is being built does not know all recipients.
         guard index.isServing else { return false }
         let settled = try await settledRecord()
-        if let next = settled?.nextTry, next > 0, next <= now { return true }
+        if let next = settled?.nextTry, next > 0, next <= now.milliseconds { return true }
         let heard = try await server.read(
             HeardRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
         if heard.tuple != nil { return true }
@@ -147,8 +146,8 @@ package struct OutboxService: BlogService {
                 }
                 let start = try await index.position(of: server, .local)
                 if try await hasWork(at: clock.now) { return }
-                let (next, now) = (try await settledRecord()?.nextTry ?? 0, clock.now)
-                let wait = next > now ? min(.milliseconds(next - now), longest) : longest
+                let (next, now) = (WallTime(milliseconds: try await settledRecord()?.nextTry ?? 0), clock.now)
+                let wait = next > now ? min(next.since(now).duration, longest) : longest
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     let signs = [
                         (FederationSpaces.out, OutboxEntry.template), (FederationSpaces.hosts, HeardRecord.template),

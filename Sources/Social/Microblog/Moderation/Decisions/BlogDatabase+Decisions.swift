@@ -100,8 +100,8 @@ extension Decision {
     }
 
     /// For example `2027-01-03 18:45 UTC`.
-    package static func text(ofTime milliseconds: UInt64) -> String {
-        let text = Date(timeIntervalSince1970: Double(milliseconds / 1_000)).description
+    package static func text(ofTime time: WallTime) -> String {
+        let text = Date(timeIntervalSince1970: Double(time.seconds)).description
         return "\(text.prefix(16)) UTC"
     }
 }

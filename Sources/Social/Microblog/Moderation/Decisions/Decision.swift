@@ -3,7 +3,6 @@ import RecordCoding
 import TupleSpace
 
 /// A moderator's action against an account, with its appeal: `("decision", name, map)` in `BlogSpaces.reports`.
-/// All times are milliseconds since 1970.
 package struct Decision: Equatable, Sendable, Identifiable {
     package enum Kind: String, Sendable {
         case warning
@@ -26,9 +25,9 @@ package struct Decision: Equatable, Sendable, Identifiable {
     package var text = ""
     package var rules: [CitedRule] = []
     /// The time at which the decision ends by itself.
-    package var until: UInt64?
+    package var until: WallTime?
     /// The time at which it expired, or was lifted, withdrawn or replaced.
-    package var ended: UInt64?
+    package var ended: WallTime?
     package var appeal: Appeal?
     /// The deleted post, and the beginning of its text. A notice about many posts has neither.
     package var post: TupleID?
@@ -52,8 +51,8 @@ package struct Decision: Equatable, Sendable, Identifiable {
     package var isInForce: Bool { kind.lasts && ended == nil }
     package var hasOpenAppeal: Bool { appeal?.state == .pending }
 
-    package func canAppeal(_ clock: ClusterClock) -> Bool {
-        let deadline = clock.time(of: id) + UInt64(BlogLimits.appealDays) * BlogIndex.State.day
+    package func canAppeal(_ clock: BlogClock) -> Bool {
+        let deadline = clock.time(of: id) + .days(BlogLimits.appealDays)
         return appeal == nil && ended == nil && (kind.lasts || clock.now < deadline)
     }
 
@@ -93,8 +92,8 @@ package struct Decision: Equatable, Sendable, Identifiable {
         stored = fields
         text = entries["text"]?.text ?? ""
         excerpt = entries["excerpt"]?.text ?? ""
-        until = entries["until"]?.id
-        ended = entries["ended"]?.id
+        until = entries["until"]?.time
+        ended = entries["ended"]?.time
         since = entries["since"]?.id
         post = entries["post"]?.id.map(TupleID.init)
         nonce = entries["nonce"]?.id
@@ -107,7 +106,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
         func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
         let map = Value.map([
             "id": number(id.rawValue == 0 ? nil : id.rawValue), "kind": .string(kind.rawValue), "by": .name(moderator),
-            "text": .string(text), "rules": .list(rules.map(\.value)), "until": number(until), "ended": number(ended),
+            "text": .string(text), "rules": .list(rules.map(\.value)), "until": until.map { .time($0) }, "ended": ended.map { .time($0) },
             "since": number(since), "post": number(post?.rawValue), "excerpt": post == nil ? nil : .string(excerpt),
             "appeal": appeal?.value, "nonce": number(nonce),
             "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0.rawValue) }),
@@ -152,7 +151,7 @@ extension BlogTransaction {
         replace(Template(exactly: decision.stored), in: BlogSpaces.reports, with: decision.fields)
     }
 
-    mutating func end(_ decisions: [Decision], at time: UInt64) {
+    mutating func end(_ decisions: [Decision], at time: WallTime) {
         for var decision in decisions {
             decision.ended = time
             save(decision)

@@ -8,7 +8,7 @@ extension DecisionService {
             state.moderation.ends.compactMap { id, end -> Decision? in
                 guard end <= now, let decision = state.moderation.decisions[id] else { return nil }
                 // A decision from after a jump of the clock began by the same clock, so it has lasted its time.
-                let isAfterJump = permit.time > 0 && clock.time(of: decision.id) > permit.time + 86_400_000
+                let isAfterJump = permit.time > .epoch && clock.time(of: decision.id) > permit.time + .days(1)
                 return end <= permit.time || isAfterJump ? decision : nil
             }
         }
@@ -32,7 +32,7 @@ extension DecisionService {
             let newest = decisions.sorted { $0.id > $1.id }
             let ranked = newest.filter { $0.kind != .deletedPost } + newest.filter { $0.kind == .deletedPost }
             for (position, decision) in ranked.enumerated() {
-                let expiry = (decision.ended ?? clock.time(of: decision.id)) + Limits.leaseMilliseconds
+                let expiry = (decision.ended ?? clock.time(of: decision.id)) + .longestLease
                 guard position >= BlogLimits.decisionsPerAccount || expiry <= permit.time else { continue }
                 try await log.leftOut.skipIfRefused("decision", of: decision.name, from: .job) {
                     try await database.commitUnlessChanged(BlogTransaction([decision.removal]))

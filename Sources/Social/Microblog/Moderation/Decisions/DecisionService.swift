@@ -70,7 +70,7 @@ package struct DecisionService: BlogService {
     package func reimpose(_ id: TupleID, on name: AccountName, by staff: Administrator) async throws {
         let account = try await subject(name, of: staff)
         let former = try await decision(id, about: account.name)
-        guard former.kind.lasts, former.until ?? .max > clock.now else { throw BlogError.justChanged }
+        guard former.kind.lasts, former.until ?? .distantFuture > clock.now else { throw BlogError.justChanged }
         var decision = Decision(former.kind, about: account.name, by: staff.name)
         decision.text = former.text
         decision.rules = former.rules
@@ -103,7 +103,7 @@ package struct DecisionService: BlogService {
             guard (1...BlogLimits.decisionDays).contains(days) else {
                 throw BlogError(.invalid, "The number of days is from 1 to \(BlogLimits.decisionDays).")
             }
-            decision.until = clock.now + UInt64(days) * BlogIndex.State.day
+            decision.until = clock.now + .days(days)
         }
         return decision
     }

@@ -29,17 +29,16 @@ extension MastodonAPI {
 
     /// A figure for each day from `start_at` to `end_at`. Only new accounts are counted by day.
     private func measure(_ key: String, _ parameters: Parameters) throws -> JSON? {
-        let day: UInt64 = 86_400_000
         guard key == "new_users", let start = try parameters.time("start_at"),
             let end = try parameters.time("end_at"), start <= end,
-            (end - start) / day < 366
+            end.since(start).wholeDays < 366
         else { return nil }
         var counts: [UInt64: Int] = [:]
         for account in microblog.accounts.people(like: "", limit: .max) {
-            counts[microblog.clock.time(of: account.id) / day, default: 0] += 1
+            counts[microblog.clock.time(of: account.id).dayNumber, default: 0] += 1
         }
         func total(_ days: ClosedRange<UInt64>) -> Int { days.reduce(0) { $0 + counts[$1, default: 0] } }
-        let (days, length) = (start / day...end / day, (end - start) / day + 1)
+        let (days, length) = (start.dayNumber...end.dayNumber, end.since(start).wholeDays + 1)
         let former = days.lowerBound >= length ? total(days.lowerBound - length...days.lowerBound - 1) : 0
         return [
             "key": .string(key), "unit": nil, "total": .string(String(total(days))),
@@ -47,7 +46,7 @@ extension MastodonAPI {
             "data": .array(
                 days.map { number in
                     [
-                        "date": .string(Timestamp.precise(milliseconds: number * day)),
+                        "date": .string(Timestamp.precise(WallTime(dayNumber: number))),
                         "value": .string(String(counts[number, default: 0])),
                     ]
                 }),
