@@ -40,31 +40,35 @@ let base = folder(
         module("StarlingCrypto", imports: "CStarlingOpenSSL"),
         module("StarlingSockets", imports: "CStarlingSockets"),
         module("HTTPMessages"),
-        module("InputFiles"),
+        module("Threads"),
+        module("InputFiles", imports: "Threads"),
         module("Localization"),
         module("Timeouts"),
         module("Semaphores"),
         module("Sodium", imports: "CSodium"),
         module("ZeroMQ", imports: "CZeroMQ", "WebBasics"),
         module("Zlib", imports: "CZlib"),
-        module("SMTP", imports: "CCurl", "InputFiles", "WebBasics"),
+        module("SMTP", imports: "CCurl", "Threads", "WebBasics"),
         module("Certificates", imports: "InputFiles", "Sodium", "StarlingCrypto", "WebBasics", "ZeroMQ"),
         module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "WebBasics", "ZeroMQ"),
+        module("Base64Coding"),
+        module("Clocks"),
+        module("FileSystems"),
     ])
 
 /// The replicated tuplespace: Raft, the log, the server and the Swift client.
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", imports: "ByteCoding", "StarlingCollections"),
+        module("Raft", imports: "ByteCoding", "Clocks", "StarlingCollections"),
         module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections"),
-        module("TupleJSON", imports: "ByteCoding", "TupleSpace"),
+        module("TupleJSON", imports: "Base64Coding", "ByteCoding", "TupleSpace"),
         module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
-        module("WriteAheadLog", imports: "ByteCoding", "Raft"),
-        module("Storage", imports: "ByteCoding", "CSQLite", "WriteAheadLog"),
+        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "Raft"),
+        module("Storage", imports: "ByteCoding", "CSQLite", "FileSystems"),
         module("TupleFiles", imports: "ByteCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
         module("Replica", imports: "ByteCoding", "CVersion", "Raft", "StarlingCollections", "TupleSpace"),
-        module("Blobs", imports: "ByteCoding", "Raft", "Sodium", "StarlingCollections", "WriteAheadLog"),
+        module("Blobs", imports: "ByteCoding", "FileSystems", "Raft", "Sodium", "StarlingCollections"),
         module("Queues", imports: "TupleSpace", "WebBasics"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
@@ -75,9 +79,9 @@ let engine = folder(
             "StarlingSockets", "WebBasics", "ZeroMQ"),
         module(
             "Cluster", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "ClusterStatus", "InputFiles",
-            "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage", "Timeouts", "TupleFiles",
+            "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage", "Threads", "Timeouts", "TupleFiles",
             "TupleSpace", "WebBasics", "WriteAheadLog", "ZeroMQ", needs: "CProcessID"),
-        module("ObjectStorage", imports: "Blobs", "InputFiles", "OutgoingHTTP", "Sodium", "WebBasics", "WriteAheadLog"),
+        module("ObjectStorage", imports: "Blobs", "FileSystems", "InputFiles", "OutgoingHTTP", "Sodium", "WebBasics"),
     ])
 
 /// The microblog: accounts, posts, pictures and federation.
@@ -87,7 +91,7 @@ let social = folder(
         cModule(
             "WebResources", exclude: "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt",
             "openapi.json", "sample-people.json", "sample-posts.json"),
-        module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Zlib"),
+        module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Threads", "Zlib"),
         module("WebPush", imports: "OutgoingHTTP", "Sodium", "StarlingCrypto"),
         module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
         module("RecordCoding", imports: "TupleSpace"),
@@ -95,12 +99,13 @@ let social = folder(
             "Federation", imports: "RecordCoding", "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace",
             "WebBasics"),
         module(
-            "Microblog", imports: "Blobs", "ByteCoding", "Federation", "InputFiles", "Localization", "Pictures",
-            "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "Storage", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "WriteAheadLog"),
+            "Microblog", imports: "Base64Coding", "Blobs", "ByteCoding", "Federation", "FileSystems", "InputFiles",
+            "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium",
+            "StarlingCollections", "StarlingCrypto", "Storage", "Threads", "Timeouts", "TupleJSON", "TupleSpace",
+            "WebBasics", "WebResources"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
-            "RichText", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
+            "RichText", "Threads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
     ])
 
 /// Everything that is served over HTTP: pages, APIs and ActivityPub.
@@ -108,13 +113,13 @@ let web = folder(
     "Sources/Web",
     [
         module(
-            "HTTPServer", imports: "ByteCoding", "Certificates", "ClusterStatus", "HTTPMessages", "InputFiles",
-            "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto", "StarlingSockets",
-            "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
+            "HTTPServer", imports: "Base64Coding", "ByteCoding", "Certificates", "ClusterStatus", "HTTPMessages",
+            "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto",
+            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
         module(
-            "MicroblogHTTP", imports: "Blobs", "ClusterStatus", "Federation", "HTMLTemplates", "HTTPMessages",
-            "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures", "RichText", "Semaphores", "Sodium",
-            "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
+            "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HTMLTemplates",
+            "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures", "RichText",
+            "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
             "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
             "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
@@ -161,9 +166,9 @@ let programs: [Target] = [
         "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments", "CVersion",
         "Federation", "Gateways", "HTTPServer", "InputFiles", "Lab", "LegacyClients", "Localization", "Microblog",
         "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft", "Replica", "ServerLogging",
-        "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Timeouts", "TupleAPI", "TupleFiles",
-        "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard",
-        path: "Sources/Command"),
+        "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Threads", "Timeouts", "TupleAPI",
+        "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ",
+        needs: "CDescriptorGuard", path: "Sources/Command"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
@@ -220,8 +225,8 @@ let baseTests = folder(
             "CertificatesTests", imports: "Certificates", "InputFiles", "Repository", "StarlingCrypto", "TestReceiver",
             "ZeroMQ"),
         tests(
-            "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "InputFiles", "OutgoingHTTP",
-            "Repository", "SMTP", "StarlingSockets", "TestPlan", "TestReceiver", "Waiting", "WebBasics", "ZeroMQ",
+            "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "OutgoingHTTP", "Repository", "SMTP",
+            "StarlingSockets", "TestPlan", "TestReceiver", "Threads", "Waiting", "WebBasics", "ZeroMQ",
             needs: "CDescriptorGuard"),
     ])
 
@@ -232,10 +237,10 @@ let engineTests = folder(
         tests(
             "TupleSpaceTests", imports: "ByteCoding", "CMemory", "CRE2", "ReferenceModel", "Repository", "TestPlan",
             "TupleSpace", "TupleStoreConformance", "Waiting"),
-        tests("TupleJSONTests", imports: "ByteCoding", "TupleJSON", "TupleSpace"),
+        tests("TupleJSONTests", imports: "Base64Coding", "ByteCoding", "TupleJSON", "TupleSpace"),
         tests("ClientProtocolTests", imports: "ByteCoding", "ClientProtocol", "TupleSpace"),
         tests("WriteAheadLogTests", imports: "ByteCoding", "Raft", "Repository", "Simulation", "WriteAheadLog"),
-        tests("StorageTests", imports: "ByteCoding", "Simulation", "Storage", "TestPlan", "WriteAheadLog"),
+        tests("StorageTests", imports: "ByteCoding", "FileSystems", "Simulation", "Storage", "TestPlan"),
         tests(
             "TupleFilesTests", imports: "ByteCoding", "Raft", "Simulation", "TupleFiles", "TupleSpace",
             "WriteAheadLog"),
@@ -250,7 +255,7 @@ let engineTests = folder(
             "ClusterTests", imports: "Blobs", "ByteCoding", "ClientProtocol", "Cluster", "ClusterStatus", "InputFiles",
             "PeerTransport", "Raft", "Recipes", "Replica", "Sodium", "StarlingClient", "TestPlan", "TupleSpace",
             "TupleStoreConformance", "Waiting", "WriteAheadLog", "ZeroMQ"),
-        tests("BlobsTests", imports: "Blobs", "ByteCoding", "Raft", "Simulation", "WriteAheadLog"),
+        tests("BlobsTests", imports: "Blobs", "ByteCoding", "FileSystems", "Raft", "Simulation"),
         tests("QueuesTests", imports: "Queues", "Repository"),
         tests("ClusterStatusTests", imports: "ClusterStatus", "Raft"),
         tests(
@@ -270,10 +275,10 @@ let socialTests = folder(
             "AccountArchivesTests", imports: "AccountArchives", "Federation", "Localization", "Microblog", "RichText",
             "TupleJSON", "WebBasics"),
         tests(
-            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "HTMLTemplates",
-            "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository", "RichText",
-            "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage", "TestKeys",
-            "TestPlan", "Timeouts", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog"),
+            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "FileSystems",
+            "HTMLTemplates", "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository",
+            "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage",
+            "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting", "WebBasics"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),
@@ -299,17 +304,18 @@ let webTests = folder(
             "TupleAPITests", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Sodium", "TestGateway",
             "TupleAPI", "TupleJSON", "TupleSpace"),
         tests(
-            "WebPagesTests", imports: "Blobs", "ClusterStatus", "Federation", "Gateways", "HTMLTemplates",
-            "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium",
-            "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
+            "WebPagesTests", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "Gateways",
+            "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository",
+            "SMTP", "Sodium", "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics",
+            "WebPages"),
         tests(
             "MastodonAPITests", imports: "ByteCoding", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
             "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace",
             "Waiting", "WebBasics", "WebPush", "ZeroMQ"),
         tests(
             "FederationHTTPTests", imports: "ByteCoding", "Federation", "FederationHTTP", "Gateways", "HTTPServer",
-            "InputFiles", "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium", "TestGateway", "TestPlan",
-            "TestReceiver", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium", "TestGateway", "TestPlan", "TestReceiver",
+            "Threads", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         tests(
             "LegacyClientsTests", imports: "Gateways", "HTTPServer", "LegacyClients", "Microblog", "ServerLogging",
             "TestGateway", "TupleJSON", "TupleSpace", exclude: "calls.py"),
@@ -333,7 +339,7 @@ let verificationTests = folder(
         tests("ChaosTests", imports: "chaos-clients"),
         tests("SanitizerTests", imports: "CStarlingSockets"),
         tests(
-            "FuzzingTests", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
+            "FuzzingTests", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
             "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients",
             "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "Repository",
             "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace",
@@ -347,8 +353,8 @@ let otherTests: [Target] = [
     tests(
         "CommandTests", imports: "Blobs", "Certificates", "Cluster", "ClusterStatus", "CommandArguments", "Gateways",
         "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP", "Raft", "Replica", "Repository", "ServerLogging",
-        "starling", "StarlingSockets", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics",
-        "WriteAheadLog", "ZeroMQ", path: "Tests/CommandTests", exclude: "Admin/mail_server.py",
+        "starling", "StarlingSockets", "TestPlan", "TestReceiver", "Threads", "TupleJSON", "TupleSpace", "Waiting",
+        "WebBasics", "WriteAheadLog", "ZeroMQ", path: "Tests/CommandTests", exclude: "Admin/mail_server.py",
         "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
         "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py",
         "Microblog/mastodon_py.py", "Microblog/people.py", "Microblog/streams.py", "Microblog/support.py",
@@ -382,11 +388,11 @@ let package = Package(
 if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
         module(
-            "Fuzzing", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster", "CStarlingSockets",
-            "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients", "LinkPreviews", "Microblog",
-            "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "RichText", "Simulation", "StarlingClient",
-            "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes",
-            "ZeroMQ", path: "Tests/Verification/FuzzingTests/Targets"),
+            "Fuzzing", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
+            "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients",
+            "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "RichText",
+            "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics",
+            "WriteAheadLog", "YAMLNodes", "ZeroMQ", path: "Tests/Verification/FuzzingTests/Targets"),
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]

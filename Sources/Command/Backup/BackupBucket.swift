@@ -1,10 +1,10 @@
 import Blobs
 import Foundation
-import InputFiles
 import Microblog
 import ObjectStorage
 import Raft
 import Sodium
+import Threads
 import WriteAheadLog
 
 /// Backups in a bucket. A snapshot is stored in pieces, because services and memory limit the size of one file: `NAME.0000` and so on.

@@ -5,6 +5,7 @@ import Glibc
 import InputFiles
 import Microblog
 import Raft
+import Threads
 import TupleSpace
 import WriteAheadLog
 

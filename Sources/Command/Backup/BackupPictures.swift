@@ -1,8 +1,8 @@
 import Blobs
 import ClientProtocol
 import Foundation
-import InputFiles
 import StarlingClient
+import Threads
 import WriteAheadLog
 
 /// The pictures of a backup that somebody saves, checks or restores by a command, and the messages about them.

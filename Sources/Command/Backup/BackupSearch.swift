@@ -1,9 +1,9 @@
 import ClusterStatus
 import Foundation
 import Glibc
-import InputFiles
 import Microblog
 import Raft
+import Threads
 
 /// Finds out whether the site's last backup still exists.
 ///

@@ -4,11 +4,11 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Glibc
-import InputFiles
 import Microblog
 import Raft
 import Sodium
 import Synchronization
+import Threads
 import TupleSpace
 import WriteAheadLog
 

@@ -1,6 +1,6 @@
 import CommandArguments
-import InputFiles
 import StarlingClient
+import Threads
 
 struct BenchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 import Glibc
-import InputFiles
 import Synchronization
+import Threads
 
 enum ChildExit: Equatable, Sendable {
     case code(Int32)

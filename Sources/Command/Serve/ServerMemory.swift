@@ -1,8 +1,8 @@
 import CMemory
 import Foundation
 import Glibc
-import InputFiles
 import Replica
+import Threads
 
 /// The memory that a server may use, in bytes.
 enum ServerMemory {

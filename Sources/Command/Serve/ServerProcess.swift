@@ -4,11 +4,11 @@ import Foundation
 import Gateways
 import Glibc
 import HTTPServer
-import InputFiles
 import ServerLogging
 import ObjectStorage
 import Microblog
 import Raft
+import Threads
 import Timeouts
 import TupleAPI
 import TupleJSON

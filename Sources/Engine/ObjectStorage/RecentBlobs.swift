@@ -1,7 +1,7 @@
 import Blobs
+import FileSystems
 import InputFiles
 import Synchronization
-import WriteAheadLog
 
 /// The blobs that were used last, on this machine's disk.
 final class RecentBlobs: Sendable {

@@ -56,22 +56,6 @@ public struct WriteSequence: Hashable, Comparable, Sendable {
     public static let zero = WriteSequence(0)
 }
 
-/// The monotonic time of one machine, in nanoseconds from an arbitrary origin. Never compare it between machines.
-public struct MonotonicTime: Hashable, Comparable, Sendable {
-    public let nanoseconds: UInt64
-
-    @inlinable public init(nanoseconds: UInt64) { self.nanoseconds = nanoseconds }
-    @inlinable public static func < (a: Self, b: Self) -> Bool { a.nanoseconds < b.nanoseconds }
-    @inlinable public func advanced(byMilliseconds ms: UInt64) -> MonotonicTime {
-        MonotonicTime(nanoseconds: nanoseconds &+ ms &* 1_000_000)
-    }
-    /// The nanoseconds since `earlier`; 0 if `earlier` is later.
-    @inlinable public func since(_ earlier: MonotonicTime) -> UInt64 {
-        nanoseconds > earlier.nanoseconds ? nanoseconds - earlier.nanoseconds : 0
-    }
-    public static let zero = MonotonicTime(nanoseconds: 0)
-}
-
 func paddedHexadecimal(_ value: UInt64) -> String {
     let digits = String(value, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits

@@ -1,4 +1,4 @@
-import WriteAheadLog
+import FileSystems
 
 /// Reads the rows that a damaged database had at its last checkpoint, without SQLite, and changes no file.
 ///

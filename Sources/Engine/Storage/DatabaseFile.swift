@@ -1,5 +1,5 @@
+import FileSystems
 import Synchronization
-import WriteAheadLog
 
 /// An SQLite database on a `FileSystem`, with a checksum in each page. `SQLiteDatabase` connects to it.
 ///

@@ -1,4 +1,4 @@
-import WriteAheadLog
+import FileSystems
 
 /// Removes the copies of rows that release 0.3.0 has left in the unused bytes of pages. Those rows may have been deleted since.
 ///

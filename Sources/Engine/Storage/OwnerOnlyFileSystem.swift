@@ -1,5 +1,5 @@
+import FileSystems
 import Glibc
-import WriteAheadLog
 
 /// The machine's file system, in which only their owner can read new files.
 package struct OwnerOnlyFileSystem: FileSystem {

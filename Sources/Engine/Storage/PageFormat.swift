@@ -1,5 +1,5 @@
 import ByteCoding
-import WriteAheadLog
+import FileSystems
 
 /// The layout of a database and its log: SQLite's (https://sqlite.org/fileformat2.html), with a checksum at the end of each page.
 ///

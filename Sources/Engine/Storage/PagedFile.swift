@@ -1,5 +1,5 @@
+import FileSystems
 import Synchronization
-import WriteAheadLog
 
 /// A database or its log, as one connection has opened it. It adds a checksum to each page that it writes, and checks each page that it reads.
 final class PagedFile {

@@ -1,5 +1,5 @@
+import FileSystems
 import Glibc
-import WriteAheadLog
 
 /// Why a database could not be read or written.
 package struct StorageError: Error, Equatable, Sendable, CustomStringConvertible {

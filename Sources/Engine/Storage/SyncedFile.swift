@@ -1,5 +1,5 @@
+import FileSystems
 import Synchronization
-import WriteAheadLog
 
 /// The third file of a database, which says what the other two must contain: a `SyncedState`, and then `PageSums`.
 ///

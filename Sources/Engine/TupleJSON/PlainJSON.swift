@@ -1,3 +1,4 @@
+import Base64Coding
 import TupleSpace
 
 /// Values as legacy clients write them in JSON, in notifications and manifests. A symbol is `{"symbol":"x"}`, and bytes are `{"bytes":"base64"}`.

@@ -1,3 +1,4 @@
+import Base64Coding
 import TupleSpace
 
 /// An error in the JSON of a tuple or template, with its place.

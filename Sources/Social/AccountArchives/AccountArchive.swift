@@ -1,6 +1,7 @@
 import Microblog
 import InputFiles
 import Localization
+import Threads
 import Zlib
 import Pictures
 

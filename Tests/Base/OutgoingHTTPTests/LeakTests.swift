@@ -1,12 +1,12 @@
 @testable import OutgoingHTTP
 import Foundation
-import InputFiles
 import Repository
 import SMTP
 import StarlingSockets
 import TestPlan
 import TestReceiver
 import Testing
+import Threads
 import Waiting
 import WebBasics
 

@@ -1,10 +1,10 @@
 @testable import OutgoingHTTP
 import CCurl
 import Foundation
-import InputFiles
 import Synchronization
 import TestReceiver
 import Testing
+import Threads
 import Waiting
 
 /// These tests contact only receivers in this process.

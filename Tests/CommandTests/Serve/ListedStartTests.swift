@@ -1,9 +1,9 @@
-import InputFiles
 import Cluster
 import ClusterStatus
 import Foundation
 import Raft
 import Testing
+import Threads
 import Waiting
 
 @testable import starling

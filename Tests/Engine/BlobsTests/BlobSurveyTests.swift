@@ -1,8 +1,8 @@
+import FileSystems
 import Raft
 import Simulation
 import Synchronization
 import Testing
-import WriteAheadLog
 
 @testable import Blobs
 

@@ -1,7 +1,7 @@
 import ByteCoding
+import FileSystems
 import Raft
 import Simulation
-import WriteAheadLog
 
 @testable import Blobs
 

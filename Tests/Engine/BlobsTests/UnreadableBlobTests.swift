@@ -1,6 +1,6 @@
+import FileSystems
 import Simulation
 import Testing
-import WriteAheadLog
 
 @testable import Blobs
 

@@ -1,7 +1,7 @@
+import FileSystems
 import Foundation
 import Simulation
 import Testing
-import WriteAheadLog
 
 @testable import Storage
 

@@ -1,6 +1,6 @@
 import ByteCoding
+import FileSystems
 import Simulation
-import WriteAheadLog
 
 @testable import Storage
 

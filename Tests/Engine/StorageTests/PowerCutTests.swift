@@ -1,7 +1,7 @@
+import FileSystems
 import Simulation
 import TestPlan
 import Testing
-import WriteAheadLog
 
 @testable import Storage
 

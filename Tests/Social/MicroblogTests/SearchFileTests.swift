@@ -1,9 +1,9 @@
+import FileSystems
 import Simulation
 import Storage
 import Synchronization
 import Testing
 import TupleSpace
-import WriteAheadLog
 
 @testable import Microblog
 

@@ -1,10 +1,10 @@
 import Foundation
 import Gateways
-import InputFiles
 import Microblog
 import Pictures
 import TestReceiver
 import Testing
+import Threads
 import TupleJSON
 
 @testable import FederationHTTP

@@ -1,3 +1,4 @@
+import Base64Coding
 import Microblog
 import Sodium
 import Testing

@@ -1,6 +1,6 @@
 import CommandArguments
 import Glibc
-import InputFiles
+import Threads
 
 struct TupleShellCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
+import FileSystems
 import Sodium
-import WriteAheadLog
 
 /// Blobs as files. Each is named by its hash, and is in a folder named by the first two digits. A file gets its name when all bytes are durable. The
 /// name itself is durable when the function returns that gave it.

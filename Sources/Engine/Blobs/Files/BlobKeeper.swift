@@ -1,6 +1,6 @@
 import ByteCoding
+import FileSystems
 import Raft
-import WriteAheadLog
 
 /// The blobs of one server. It performs on the disk what the exchange decides, and puts into `messages` what is to be sent. It blocks while the disk
 /// works, so it is used by its own thread.

@@ -1,5 +1,5 @@
+import FileSystems
 import Raft
-import WriteAheadLog
 
 /// Compares one folder at a time with the references, so that no list of all blobs is needed.
 ///

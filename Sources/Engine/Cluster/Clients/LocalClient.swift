@@ -1,10 +1,10 @@
 import ByteCoding
 import ClientProtocol
-import InputFiles
 import Raft
 import Replica
 import Semaphores
 import Synchronization
+import Threads
 import TupleSpace
 
 /// The tuplespace's client for the gateways of this process. Their requests without a session become commands of the server's own session, so that

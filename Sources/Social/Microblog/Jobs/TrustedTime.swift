@@ -1,6 +1,7 @@
+import FileSystems
 import InputFiles
+import Threads
 import TupleSpace
-import WriteAheadLog
 
 /// The time by which this server lets data expire. A site may have only one server, and the clocks of several may be wrong together.
 ///

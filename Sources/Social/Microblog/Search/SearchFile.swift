@@ -1,8 +1,8 @@
+import FileSystems
 import Foundation
 import Localization
 import Storage
 import Synchronization
-import WriteAheadLog
 
 /// The file of the search index, and the connections to it. One caller opens, writes and closes it, and any thread may read.
 final class SearchFile: Sendable {

@@ -1,8 +1,8 @@
+import FileSystems
 import Storage
 import Synchronization
 import Timeouts
 import TupleSpace
-import WriteAheadLog
 
 /// The full-text index of all posts, in a file that each server keeps for itself (SQLite's FTS5). It follows the index in the background,
 /// with a lower priority than requests. Each result is looked up before it is shown, so it does no harm if the index is behind.

@@ -1,3 +1,4 @@
+import Base64Coding
 import HTTPMessages
 import StarlingCrypto
 import TupleJSON

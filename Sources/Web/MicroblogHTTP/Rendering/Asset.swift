@@ -1,3 +1,4 @@
+import Base64Coding
 import HTMLTemplates
 import HTTPServer
 import HTTPMessages

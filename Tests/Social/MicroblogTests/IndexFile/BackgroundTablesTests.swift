@@ -2,6 +2,7 @@ import Blobs
 import Federation
 import InputFiles
 import Testing
+import Threads
 import TupleSpace
 
 @testable import Microblog

@@ -1,10 +1,10 @@
 import Federation
+import FileSystems
 import InputFiles
 import Simulation
 import Synchronization
 import Testing
 import TupleSpace
-import WriteAheadLog
 
 @testable import Microblog
 

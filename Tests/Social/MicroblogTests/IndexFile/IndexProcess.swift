@@ -1,8 +1,8 @@
+import FileSystems
 import Simulation
 import Synchronization
 import Testing
 import TupleSpace
-import WriteAheadLog
 
 @testable import Microblog
 

@@ -1,9 +1,9 @@
+import FileSystems
 import Foundation
 import Simulation
 import Synchronization
 import Testing
 import Timeouts
-import WriteAheadLog
 
 @testable import Microblog
 

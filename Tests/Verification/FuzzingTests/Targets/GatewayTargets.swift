@@ -1,3 +1,4 @@
+import Base64Coding
 import ByteCoding
 import Microblog
 import WebBasics
@@ -28,7 +29,7 @@ extension FuzzTarget {
             "http-parameters",
             decoders: [
                 "WebBasics.PercentCoding.decode(_:plusIsSpace:)", "WebBasics.PercentCoding.pairs(_:)",
-                "TupleJSON.Base64.decode(_:)", "TupleSpace.Position.init(_:)",
+                "Base64Coding.Base64.decode(_:)", "TupleSpace.Position.init(_:)",
             ],
             factor: 512, base: 256 << 10, seeds: parameterSeeds, check: checkParameters),
         FuzzTarget(

@@ -1,7 +1,7 @@
 import Federation
-import InputFiles
 import Localization
 import RecordCoding
+import Threads
 import TupleSpace
 
 /// A list of rules that somebody wants to apply, and what it would change.

@@ -1,6 +1,7 @@
 import Federation
 import InputFiles
 import RecordCoding
+import Threads
 import TupleJSON
 import TupleSpace
 

@@ -1,7 +1,7 @@
+import FileSystems
 import Glibc
 import Storage
 import Synchronization
-import WriteAheadLog
 
 /// The bytes of a chunk or a branch. An array shares them with its table until that changes them.
 protocol BlobBytes {

@@ -1,8 +1,8 @@
+import FileSystems
 import Glibc
 import Storage
 import Synchronization
 import TupleSpace
-import WriteAheadLog
 
 /// Keeps a server's index in a file of its data directory, and agrees with the server on the position from which a start continues.
 ///

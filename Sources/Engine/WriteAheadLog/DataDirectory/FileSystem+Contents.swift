@@ -41,3 +41,6 @@ extension FileSystem {
         try syncDirectory(directory)
     }
 }
+
+/// The path of a file in a directory.
+func join(_ directory: String, _ name: String) -> String { directory + "/" + name }

@@ -170,6 +170,3 @@ extension OpenFile {
         }
     }
 }
-
-/// The path of a file in a directory.
-func join(_ directory: String, _ name: String) -> String { directory + "/" + name }

@@ -1,0 +1,2 @@
+// Programs for earlier releases find this function here.
+@_exported import func Threads.blocking

@@ -1,0 +1,2 @@
+// Callers pass the time to a node with each input.
+@_exported import Clocks
