@@ -46,11 +46,11 @@ let base = folder(
         module("Timeouts"),
         module("Semaphores"),
         module("Sodium", imports: "CSodium"),
-        module("ZeroMQ", imports: "CZeroMQ", "WebBasics"),
+        module("ZeroMQ", imports: "CZeroMQ", "Threads", "WebBasics"),
         module("Zlib", imports: "CZlib"),
         module("SMTP", imports: "CCurl", "Threads", "WebBasics"),
         module("Certificates", imports: "InputFiles", "Sodium", "StarlingCrypto", "WebBasics", "ZeroMQ"),
-        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "WebBasics", "ZeroMQ"),
+        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "Threads", "WebBasics"),
         module("Base64Coding"),
         module("Clocks"),
         module("FileSystems"),
@@ -72,11 +72,11 @@ let engine = folder(
         module("Queues", imports: "TupleSpace", "WebBasics"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
-            "Timeouts", "TupleSpace", "ZeroMQ"),
+            "Threads", "Timeouts", "TupleSpace", "ZeroMQ"),
         module("ClusterStatus", imports: "ByteCoding", "Raft", "TupleSpace", "ZeroMQ"),
         module(
             "PeerTransport", imports: "Certificates", "InputFiles", "Raft", "StarlingCollections", "StarlingCrypto",
-            "StarlingSockets", "WebBasics", "ZeroMQ"),
+            "StarlingSockets", "Threads", "WebBasics", "ZeroMQ"),
         module(
             "Cluster", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "ClusterStatus", "InputFiles",
             "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage", "Threads", "Timeouts", "TupleFiles",

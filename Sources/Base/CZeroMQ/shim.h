@@ -5,12 +5,9 @@
 
 #include <sys/eventfd.h>
 
-/* Swift's Glibc module has neither eventfd nor what needs _GNU_SOURCE. */
+/* Swift's Glibc module lacks eventfd. */
 
 /* -1 and errno when the process has no descriptor left. */
 static inline int starling_eventfd(void) { return eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC); }
-
-/* Part of the C library in any case; declared here because its header hides it without _GNU_SOURCE. */
-extern int pthread_setname_np(unsigned long thread, const char *name);
 
 #endif

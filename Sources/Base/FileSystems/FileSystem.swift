@@ -1,6 +1,10 @@
-/// The functions of a file system that the durable log needs. A simulated file system can implement them, too, with the faults of real disks.
+/// The file operations of everything that a server stores: the log, snapshots, databases and pictures.
 ///
-/// The implementation defines the form of paths. The log only joins a directory and a name with `/`.
+/// Real servers use `PosixFileSystem`. The simulator passes in a file system with the faults of real disks, and so tests
+/// the same code. Callers may rely only on what is promised here: contents are durable after `syncData`, and names after
+/// `syncDirectory`. A crash may keep any part of the rest.
+///
+/// The implementation defines the form of paths. Callers only join a directory and a name with `/`.
 public protocol FileSystem: Sendable {
     associatedtype File: OpenFile
     associatedtype Lock: FileLock
@@ -69,7 +73,7 @@ public protocol FileLock: AnyObject, Sendable {
 
 /// A failed file operation, with its path and the system's message.
 public struct FileSystemError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The system's error number, with names for the errors that the log distinguishes.
+    /// The system's error number, with names for the errors that callers distinguish.
     public struct Code: Hashable, Sendable {
         public var rawValue: Int32
         public init(_ rawValue: Int32) { self.rawValue = rawValue }

@@ -1,6 +1,6 @@
 import Glibc
+import Threads
 import WebBasics
-import ZeroMQ
 
 /// Asks the system for the addresses of names. An answer may take long, and a question cannot be cancelled, so each question has its own thread.
 final class NameLookup: Sendable {
@@ -22,7 +22,7 @@ final class NameLookup: Sendable {
     }
 
     private static func startSystemThread(_ body: @escaping @Sendable () -> Void) -> Bool {
-        (try? startThread(named: "name-lookup", body)) != nil
+        (try? spawnThread(named: "name-lookup", body)) != nil
     }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.

@@ -1,6 +1,6 @@
 internal import CCurl
 import Synchronization
-import ZeroMQ
+import Threads
 
 /// Runs the transfers of one client on one thread, and keeps their connections for later transfers.
 ///
@@ -42,7 +42,7 @@ final class TransferPool: Sendable {
                 }
                 guard needsThread else { return }
                 do {
-                    try startThread(named: "outgoing-http") { self.work() }
+                    try spawnThread(named: "outgoing-http") { self.work() }
                 } catch {
                     failQueued(with: TransferFailure(.connection, "this process cannot start another thread"))
                 }

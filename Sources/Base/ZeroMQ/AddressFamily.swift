@@ -1,4 +1,5 @@
 import Synchronization
+import Threads
 
 #if canImport(Glibc)
 import Glibc
@@ -49,7 +50,7 @@ public enum AddressFamily: Sendable {
             return (last?.found, isDue)
         }
         if isDue {
-            try? startThread(named: "name-lookup") {
+            try? spawnThread(named: "name-lookup") {
                 let endpoint = Endpoint(host: host, port: 0)
                 guard let found = inOrder.first(where: { endpoint.address(in: $0) != nil }) else { return }
                 lookups.withLock { $0[host]?.found = found }

@@ -1,5 +1,5 @@
 import Glibc
-import ZeroMQ
+import Threads
 
 /// Reads the commands that a person or a program gives during the demo.
 enum DemoConsole {
@@ -12,8 +12,8 @@ enum DemoConsole {
     /// The stream ends with the input. A person ends it with Ctrl-D.
     static func lines() -> AsyncStream<String> {
         let (stream, continuation) = AsyncStream<String>.makeStream()
-        do throws(ZeroMQError) {
-            try startThread(named: "console") {
+        do throws(ThreadError) {
+            try spawnThread(named: "console") {
                 while let line = readLine() { continuation.yield(line) }
                 continuation.finish()
             }

@@ -368,8 +368,8 @@ struct ServerProcess {
     }
 
     /// Stops the server cleanly when the process that started it is gone: then standard input, which nobody writes to, ends.
-    private static func watchInput() throws(ZeroMQError) {
-        try startThread(named: "parent-watch") {
+    private static func watchInput() throws(ThreadError) {
+        try spawnThread(named: "parent-watch") {
             var byte: UInt8 = 0
             while true {
                 let count = read(STDIN_FILENO, &byte, 1)

@@ -1,13 +1,13 @@
 import Synchronization
-import ZeroMQ
+import Threads
 
 /// The thread that reads blobs for the gateways, so that the few threads of Swift's tasks do not wait for a disk.
 final class BlobReadThread: Sendable {
     private let queue = WorkQueue<@Sendable () -> Void>()
     private let isClosed = Mutex(false)
 
-    func start() throws(ZeroMQError) {
-        try startThread(named: "blob reads") { [queue] in
+    func start() throws(ThreadError) {
+        try spawnThread(named: "blob reads") { [queue] in
             while let jobs = queue.takeAll() { for job in jobs { job() } }
         }
     }

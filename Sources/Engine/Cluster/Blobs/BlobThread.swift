@@ -3,8 +3,8 @@ import ByteCoding
 import PeerTransport
 import Raft
 import Synchronization
+import Threads
 import WriteAheadLog
-import ZeroMQ
 
 /// The thread that writes, sends and receives blobs, so that neither the log nor the replica waits for them. It has normal priority, because people
 /// wait for the pictures that they add and view. For all other work, it makes long pauses.
@@ -50,8 +50,8 @@ final class BlobThread<Files: FileSystem>: Sendable {
         self.onNotice = onNotice
     }
 
-    func start() throws(ZeroMQError) {
-        try startThread(named: "blobs") { self.run() }
+    func start() throws(ThreadError) {
+        try spawnThread(named: "blobs") { self.run() }
     }
 
     /// - Returns: false if this server is stopping, so that nobody will perform the job.

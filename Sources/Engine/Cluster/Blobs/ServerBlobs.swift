@@ -2,9 +2,9 @@ import Blobs
 import Raft
 import Replica
 import Synchronization
+import Threads
 import TupleSpace
 import WriteAheadLog
-import ZeroMQ
 
 /// The cluster's blobs, for the gateways of one server. They are files beside the logs of this server and of the others.
 final class ServerBlobs: BlobStore {
@@ -30,7 +30,7 @@ final class ServerBlobs: BlobStore {
             directory, own: own, settings: settings, inbox: inbox, meters: meters, onNotice: onNotice)
     }
 
-    func start() throws(ZeroMQError) {
+    func start() throws(ThreadError) {
         try thread.start()
         try reads.start()
     }

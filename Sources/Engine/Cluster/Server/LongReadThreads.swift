@@ -1,6 +1,6 @@
 import Glibc
 import Replica
-import ZeroMQ
+import Threads
 
 /// The threads that answer queries about old or very many tuples, so that neither the replica nor any write waits for them.
 final class LongReadThreads: Sendable {
@@ -9,9 +9,9 @@ final class LongReadThreads: Sendable {
 
     init(inbox: ReplicaInbox) { self.inbox = inbox }
 
-    func start() throws(ZeroMQError) {
+    func start() throws(ThreadError) {
         for lane in LongReadsToAnswer.Lane.allCases {
-            try startThread(named: "\(lane) reads") {
+            try spawnThread(named: "\(lane) reads") {
                 // Writes and pages have priority.
                 if lane != .file { setpriority(Int32(PRIO_PROCESS.rawValue), 0, SnapshotPace.niceness) }
                 self.run(self.queues[lane.rawValue])

@@ -6,6 +6,7 @@ import Glibc
 import PeerTransport
 import Raft
 import Replica
+import Threads
 import Timeouts
 import TupleFiles
 import TupleSpace
@@ -198,12 +199,12 @@ public final class Server: Sendable {
         // The thread takes the replica out of this. A copy in its closure would keep the first state in memory for ever, and its rows in the file.
         let handed = WorkQueue<Replica>()
         handed.add(replica)
-        do throws(ZeroMQError) {
+        do throws(ThreadError) {
             try storage.start()
             try snapshots.start()
             try tupleFile.start()
             try ownBlobs.start()
-            try startThread(named: "replica") {
+            try spawnThread(named: "replica") {
                 [inbox, localClient, storage, snapshots, tupleFile, ownBlobs, blobs, ended] in
                 guard let replica = handed.takeAll()?.first else { return }
                 ReplicaThread(

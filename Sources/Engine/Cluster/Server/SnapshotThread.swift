@@ -3,10 +3,10 @@ import Glibc
 import Raft
 import Replica
 import Synchronization
+import Threads
 import TupleFiles
 import TupleSpace
 import WriteAheadLog
-import ZeroMQ
 
 /// The thread that writes, reads, receives and loads snapshot files, so that neither the log nor the replica waits for them.
 final class SnapshotThread<Files: FileSystem>: Sendable {
@@ -49,8 +49,8 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
         self.onNotice = onNotice
     }
 
-    func start() throws(ZeroMQError) {
-        try startThread(named: "snapshots") { self.run() }
+    func start() throws(ThreadError) {
+        try spawnThread(named: "snapshots") { self.run() }
     }
 
     func perform(_ job: Job) { queue.add(job) }

@@ -1,9 +1,9 @@
 import Raft
 import Synchronization
+import Threads
 import TupleFiles
 import TupleSpace
 import WriteAheadLog
-import ZeroMQ
 
 /// Builds the state from the snapshot that is read anyway to check it while the log is opened. So a large snapshot is read once, and another thread
 /// indexes its tuples meanwhile.
@@ -103,8 +103,8 @@ private final class IndexingThread: Sendable {
 
     private let work = Work()
 
-    init() throws(ZeroMQError) {
-        try startThread(named: "indexing") { [work] in work.run() }
+    init() throws(ThreadError) {
+        try spawnThread(named: "indexing") { [work] in work.run() }
     }
 
     deinit { work.queue.close() }

@@ -1,7 +1,7 @@
 import ByteCoding
 import Raft
+import Threads
 import WriteAheadLog
-import ZeroMQ
 
 /// The thread that makes the log durable. It makes one write and one `fdatasync` for all writes that have gathered while the last ones ran.
 final class StorageThread<Files: FileSystem>: Sendable {
@@ -37,9 +37,9 @@ final class StorageThread<Files: FileSystem>: Sendable {
         self.onFailure = onFailure
     }
 
-    func start() throws(ZeroMQError) {
-        try startThread(named: "storage") { self.run() }
-        try startThread(named: "segments") { self.prepare() }
+    func start() throws(ThreadError) {
+        try spawnThread(named: "storage") { self.run() }
+        try spawnThread(named: "segments") { self.prepare() }
     }
 
     func perform(_ writes: [StorageWrite]) {

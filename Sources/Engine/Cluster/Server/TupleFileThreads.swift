@@ -1,9 +1,9 @@
 import PeerTransport
 import Raft
 import Replica
+import Threads
 import TupleFiles
 import TupleSpace
-import ZeroMQ
 
 /// The threads that do long work on the tuple file: one moves tuples to it, and one applies the entries that read much of it.
 ///
@@ -24,12 +24,12 @@ final class TupleFileThreads: Sendable {
         self.tell = tell
     }
 
-    func start() throws(ZeroMQError) {
-        try startThread(named: "tuple file") { [self] in
+    func start() throws(ThreadError) {
+        try spawnThread(named: "tuple file") { [self] in
             defer { movesEnded.close() }
             while let jobs = moves.takeAll() { for job in jobs { perform(job) } }
         }
-        try startThread(named: "long entries") { [self] in
+        try spawnThread(named: "long entries") { [self] in
             while let jobs = entries.takeAll() { for job in jobs { inbox.post(.applied(job.apply())) } }
         }
     }

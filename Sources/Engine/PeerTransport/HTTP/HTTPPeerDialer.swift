@@ -1,4 +1,5 @@
 import StarlingSockets
+import Threads
 import ZeroMQ
 
 /// Keeps a lane connected: it looks the peer's name up, tries the addresses, and begins again whenever the connection ends.
@@ -44,9 +45,9 @@ actor HTTPPeerDialer: LoopActor {
     private func lookUp() {
         guard let endpoint = lane?.route.endpoint else { return }
         if let address = SocketAddress(ip: endpoint.host, port: endpoint.port) { return begin(with: [address]) }
-        do throws(ZeroMQError) {
+        do throws(ThreadError) {
             // A slow name server must not stop the loop, which carries the messages of all peers.
-            try startThread(named: "peer-lookup") { [self] in
+            try spawnThread(named: "peer-lookup") { [self] in
                 let found = try? SocketAddress.resolve(endpoint.host, port: endpoint.port, inAllFamilies: true)
                 post { $0.begin(with: found ?? []) }
             }

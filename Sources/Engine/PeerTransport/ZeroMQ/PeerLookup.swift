@@ -1,4 +1,5 @@
 import Synchronization
+import Threads
 import ZeroMQ
 
 /// Looks up a peer's name on a thread of its own. libzmq would do that on the thread that carries all messages, so one missing peer and a slow name
@@ -29,8 +30,8 @@ final class PeerLookup: Sendable {
             return true
         }
         guard isDue else { return }
-        do throws(ZeroMQError) {
-            try startThread(named: "peer-lookup") { [self] in finish(try? name.resolved()) }
+        do throws(ThreadError) {
+            try spawnThread(named: "peer-lookup") { [self] in finish(try? name.resolved()) }
         } catch {
             finish(nil)
         }

@@ -1,6 +1,6 @@
 import Glibc
 import Synchronization
-import ZeroMQ
+import Threads
 
 /// Lets workers finish their current jobs after a SIGTERM, unless the program handles or ignores that signal itself.
 ///
@@ -50,7 +50,7 @@ enum TerminationSignal {
             if !state.hasCome, present == 0 {
                 // The handler must not be the first to use the semaphore, which is made then.
                 _ = semaphore
-                state.isWatched = state.isWatched || (try? startThread(named: "termination") { watch() }) != nil
+                state.isWatched = state.isWatched || (try? spawnThread(named: "termination") { watch() }) != nil
                 if state.isWatched { signal(SIGTERM, handler) }
             }
             return (state.lastNumber, state.hasCome)
@@ -66,7 +66,7 @@ enum TerminationSignal {
             removeHandler()
             guard state.hasCome else { return }
             do {
-                _ = try startThread(named: "termination") {
+                _ = try spawnThread(named: "termination") {
                     sleep(cleaningSeconds)
                     terminate()
                 }
