@@ -49,9 +49,12 @@ let base = folder(
         module("ZeroMQ", imports: "CZeroMQ", "Threads", "WebBasics"),
         module("Zlib", imports: "CZlib"),
         module("SMTP", imports: "CCurl", "Threads", "WebBasics"),
-        module("Certificates", imports: "InputFiles", "Sodium", "StarlingCrypto", "WebBasics", "ZeroMQ"),
-        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "Threads", "WebBasics"),
         module("Base64Coding"),
+        module("HexCoding"),
+        module(
+            "Certificates", imports: "Base64Coding", "HexCoding", "InputFiles", "Sodium", "StarlingCrypto", "WebBasics",
+            "ZeroMQ"),
+        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "Threads", "WebBasics"),
         module("Clocks"),
         module("FileSystems"),
     ])
@@ -60,15 +63,15 @@ let base = folder(
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", imports: "ByteCoding", "Clocks", "StarlingCollections"),
+        module("Raft", imports: "ByteCoding", "Clocks", "HexCoding", "StarlingCollections"),
         module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections"),
-        module("TupleJSON", imports: "Base64Coding", "ByteCoding", "TupleSpace"),
+        module("TupleJSON", imports: "Base64Coding", "ByteCoding", "HexCoding", "TupleSpace"),
         module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
-        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "Raft"),
+        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft"),
         module("Storage", imports: "ByteCoding", "CSQLite", "FileSystems"),
-        module("TupleFiles", imports: "ByteCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
+        module("TupleFiles", imports: "ByteCoding", "HexCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
         module("Replica", imports: "ByteCoding", "CVersion", "Raft", "StarlingCollections", "TupleSpace"),
-        module("Blobs", imports: "ByteCoding", "FileSystems", "Raft", "Sodium", "StarlingCollections"),
+        module("Blobs", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", "Sodium", "StarlingCollections"),
         module("Queues", imports: "TupleSpace", "WebBasics"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
@@ -78,10 +81,13 @@ let engine = folder(
             "PeerTransport", imports: "Certificates", "InputFiles", "Raft", "StarlingCollections", "StarlingCrypto",
             "StarlingSockets", "Threads", "WebBasics", "ZeroMQ"),
         module(
-            "Cluster", imports: "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "ClusterStatus", "InputFiles",
-            "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage", "Threads", "Timeouts", "TupleFiles",
-            "TupleSpace", "WebBasics", "WriteAheadLog", "ZeroMQ", needs: "CProcessID"),
-        module("ObjectStorage", imports: "Blobs", "FileSystems", "InputFiles", "OutgoingHTTP", "Sodium", "WebBasics"),
+            "Cluster", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol",
+            "ClusterStatus", "InputFiles", "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage",
+            "Threads", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog", "ZeroMQ",
+            needs: "CProcessID"),
+        module(
+            "ObjectStorage", imports: "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP", "Sodium",
+            "WebBasics"),
     ])
 
 /// The microblog: accounts, posts, pictures and federation.
@@ -92,12 +98,12 @@ let social = folder(
             "WebResources", exclude: "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt",
             "openapi.json", "sample-people.json", "sample-posts.json"),
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Threads", "Zlib"),
-        module("WebPush", imports: "OutgoingHTTP", "Sodium", "StarlingCrypto"),
+        module("WebPush", imports: "Base64Coding", "OutgoingHTTP", "Sodium", "StarlingCrypto"),
         module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
         module("RecordCoding", imports: "TupleSpace"),
         module(
-            "Federation", imports: "RecordCoding", "RichText", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace",
-            "WebBasics"),
+            "Federation", imports: "Base64Coding", "HexCoding", "RecordCoding", "RichText", "Sodium", "StarlingCrypto",
+            "TupleJSON", "TupleSpace", "WebBasics"),
         module(
             "Microblog", imports: "Base64Coding", "Blobs", "ByteCoding", "Federation", "FileSystems", "InputFiles",
             "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium",
@@ -117,25 +123,26 @@ let web = folder(
             "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto",
             "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
         module(
-            "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HTMLTemplates",
-            "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures", "RichText",
-            "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
+            "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HexCoding",
+            "HTMLTemplates", "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures",
+            "RichText", "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
             "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
             "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
         module(
-            "WebPages", imports: "AccountArchives", "ClusterStatus", "CQREncode", "Federation", "HTMLTemplates",
-            "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP", "Pictures",
-            "Queues", "Raft", "RichText", "SMTP", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON",
+            "WebPages", imports: "AccountArchives", "Base64Coding", "ClusterStatus", "CQREncode", "Federation",
+            "HTMLTemplates", "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP",
+            "Pictures", "Queues", "Raft", "RichText", "SMTP", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON",
             "TupleSpace", "WebBasics"),
         module(
-            "MastodonAPI", imports: "CVersion", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer",
-            "Localization", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging",
-            "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "WebPush"),
+            "MastodonAPI", imports: "Base64Coding", "CVersion", "Federation", "HexCoding", "HTMLTemplates",
+            "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures",
+            "RichText", "ServerLogging", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics",
+            "WebPush"),
         module(
-            "FederationHTTP", imports: "CVersion", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer",
-            "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging", "Sodium",
-            "StarlingCollections", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "FederationHTTP", imports: "CVersion", "Federation", "HexCoding", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging",
+            "Sodium", "StarlingCollections", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         module(
             "LegacyClients", imports: "CStarlingExpat", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
             "ServerLogging", "StarlingSockets", "Timeouts", "TupleJSON", "TupleSpace"),
@@ -228,6 +235,8 @@ let baseTests = folder(
             "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "OutgoingHTTP", "Repository", "SMTP",
             "StarlingSockets", "TestPlan", "TestReceiver", "Threads", "Waiting", "WebBasics", "ZeroMQ",
             needs: "CDescriptorGuard"),
+        tests("Base64CodingTests", imports: "Base64Coding"),
+        tests("HexCodingTests", imports: "HexCoding"),
     ])
 
 let engineTests = folder(
@@ -239,7 +248,9 @@ let engineTests = folder(
             "TupleSpace", "TupleStoreConformance", "Waiting"),
         tests("TupleJSONTests", imports: "Base64Coding", "ByteCoding", "TupleJSON", "TupleSpace"),
         tests("ClientProtocolTests", imports: "ByteCoding", "ClientProtocol", "TupleSpace"),
-        tests("WriteAheadLogTests", imports: "ByteCoding", "Raft", "Repository", "Simulation", "WriteAheadLog"),
+        tests(
+            "WriteAheadLogTests", imports: "ByteCoding", "HexCoding", "Raft", "Repository", "Simulation",
+            "WriteAheadLog"),
         tests("StorageTests", imports: "ByteCoding", "FileSystems", "Simulation", "Storage", "TestPlan"),
         tests(
             "TupleFilesTests", imports: "ByteCoding", "Raft", "Simulation", "TupleFiles", "TupleSpace",
@@ -275,10 +286,11 @@ let socialTests = folder(
             "AccountArchivesTests", imports: "AccountArchives", "Federation", "Localization", "Microblog", "RichText",
             "TupleJSON", "WebBasics"),
         tests(
-            "MicroblogTests", imports: "AccountArchives", "Blobs", "ByteCoding", "Federation", "FileSystems",
-            "HTMLTemplates", "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding", "Repository",
-            "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto", "Storage",
-            "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting", "WebBasics"),
+            "MicroblogTests", imports: "AccountArchives", "Base64Coding", "Blobs", "ByteCoding", "Federation",
+            "FileSystems", "HTMLTemplates", "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding",
+            "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
+            "Storage", "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting",
+            "WebBasics"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),

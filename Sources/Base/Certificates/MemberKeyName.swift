@@ -1,3 +1,4 @@
+import HexCoding
 import StarlingCrypto
 import WebBasics
 import ZeroMQ
@@ -7,35 +8,12 @@ import ZeroMQ
 enum MemberKeyName {
     private static let prefix = "urn:starling:member:"
 
-    static func uri(for key: CurvePublicKey) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        var text = Array(prefix.utf8)
-        for byte in key.bytes {
-            text.append(digits[Int(byte >> 4)])
-            text.append(digits[Int(byte & 15)])
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
+    static func uri(for key: CurvePublicKey) -> String { prefix + Hex.encode(key.bytes) }
 
     /// Nil unless the URI names a member.
     static func key(in uri: String) -> CurvePublicKey? {
         guard uri.hasPrefix(prefix) else { return nil }
-        let digits = Array(uri.utf8.dropFirst(prefix.utf8.count))
-        guard digits.count == 64 else { return nil }
-        var bytes: [UInt8] = []
-        for i in stride(from: 0, to: 64, by: 2) {
-            guard let high = value(digits[i]), let low = value(digits[i + 1]) else { return nil }
-            bytes.append(high << 4 | low)
-        }
-        return CurvePublicKey(bytes: bytes)
-    }
-
-    private static func value(_ digit: UInt8) -> UInt8? {
-        switch digit {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): digit - UInt8(ascii: "a") + 10
-        default: nil
-        }
+        return Hex.decode(String(uri.dropFirst(prefix.count)), byteCount: 32).flatMap { CurvePublicKey(bytes: $0) }
     }
 }
 

@@ -1,3 +1,4 @@
+import HexCoding
 import Sodium
 
 /// The name of a blob: the SHA-256 of its bytes. So two equal files are one blob.
@@ -37,29 +38,11 @@ public struct BlobID: Hashable, Comparable, Sendable, BitwiseCopyable, CustomStr
 
     /// Reads an id as written in tuples and names of files: 64 hexadecimal digits in lower case.
     public init?(_ text: String) {
-        let digits = Array(text.utf8)
-        guard digits.count == 2 * SHA256.byteCount else { return nil }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(SHA256.byteCount)
-        for offset in stride(from: 0, to: digits.count, by: 2) {
-            guard let high = Self.value(digits[offset]), let low = Self.value(digits[offset + 1]) else { return nil }
-            bytes.append(high << 4 | low)
-        }
+        guard let bytes = Hex.decode(text, byteCount: SHA256.byteCount) else { return nil }
         self.init(bytes: bytes)
     }
 
-    private static func value(_ digit: UInt8) -> UInt8? {
-        switch digit {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): digit - UInt8(ascii: "a") + 10
-        default: nil
-        }
-    }
-
-    public var description: String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
-    }
+    public var description: String { Hex.encode(bytes) }
 
     /// A number that differs for nearly every blob, and is the same at all servers.
     var spread: Int { Int(words.3 >> 1) }
@@ -69,7 +52,7 @@ public struct BlobID: Hashable, Comparable, Sendable, BitwiseCopyable, CustomStr
     public var folder: UInt8 { UInt8(words.0 >> 56) }
 
     /// A folder's number as two digits.
-    public static func name(ofFolder folder: UInt8) -> String { (folder < 16 ? "0" : "") + String(folder, radix: 16) }
+    public static func name(ofFolder folder: UInt8) -> String { Hex.encode([folder]) }
 
     public static func == (a: Self, b: Self) -> Bool { a.words == b.words }
     public static func < (a: Self, b: Self) -> Bool { a.words < b.words }

@@ -1,4 +1,5 @@
 import Glibc
+import HexCoding
 import OutgoingHTTP
 import Sodium
 
@@ -26,7 +27,7 @@ struct RequestSignature {
     /// - Parameter hash: the SHA-256 of the body.
     func signed(_ request: OutgoingRequest, hash: [UInt8]) -> OutgoingRequest {
         let halves = request.url.target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        let body = Self.digits(hash)
+        let body = Hex.encode(hash)
         let names = "host;x-amz-content-sha256;x-amz-date"
         let canonical = """
             \(request.method)
@@ -41,10 +42,10 @@ struct RequestSignature {
             """
         let scope = [String(time.prefix(8)), bucket.region, "s3", "aws4_request"]
         let scopeText = scope.joined(separator: "/")
-        let text = "AWS4-HMAC-SHA256\n\(time)\n\(scopeText)\n\(Self.digits(SHA256.hash(canonical)))"
+        let text = "AWS4-HMAC-SHA256\n\(time)\n\(scopeText)\n\(Hex.encode(SHA256.hash(canonical)))"
         var key = Array("AWS4\(bucket.secret)".utf8)
         for part in scope { key = SHA256.authenticationCode(of: Array(part.utf8), key: key) }
-        let signature = Self.digits(SHA256.authenticationCode(of: Array(text.utf8), key: key))
+        let signature = Hex.encode(SHA256.authenticationCode(of: Array(text.utf8), key: key))
 
         var signed = request
         signed.headers.append((name: "x-amz-content-sha256", value: body))
@@ -52,9 +53,5 @@ struct RequestSignature {
         let proof = "Credential=\(bucket.keyID)/\(scopeText),SignedHeaders=\(names),Signature=\(signature)"
         signed.headers.append((name: "Authorization", value: "AWS4-HMAC-SHA256 \(proof)"))
         return signed
-    }
-
-    private static func digits(_ bytes: [UInt8]) -> String {
-        bytes.map { (Int($0) < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 }

@@ -1,3 +1,5 @@
+import HexCoding
+
 /// A server's id: a random number that is created with its data directory. A server with a wiped disk gets a new id. Never 0.
 public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
@@ -6,7 +8,7 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     @inlinable public static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
 
     /// The id as operators see it: 16 hexadecimal digits.
-    public var description: String { paddedHexadecimal(rawValue) }
+    public var description: String { Hex.encode(rawValue) }
 }
 
 /// A cluster's id: a random number from `starling cluster plan`. Never 0.
@@ -14,7 +16,7 @@ public struct ClusterID: Hashable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
     @inlinable public init(_ rawValue: UInt64) { self.rawValue = rawValue }
-    public var description: String { paddedHexadecimal(rawValue) }
+    public var description: String { Hex.encode(rawValue) }
 }
 
 /// Raft's logical clock. Each term has at most one leader. Term 0 is before any election.
@@ -54,9 +56,4 @@ public struct WriteSequence: Hashable, Comparable, Sendable {
     @inlinable public static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
     @inlinable public var next: WriteSequence { WriteSequence(rawValue + 1) }
     public static let zero = WriteSequence(0)
-}
-
-func paddedHexadecimal(_ value: UInt64) -> String {
-    let digits = String(value, radix: 16)
-    return String(repeating: "0", count: 16 - digits.count) + digits
 }

@@ -1,3 +1,4 @@
+import HexCoding
 import Storage
 import Synchronization
 import TupleSpace
@@ -53,8 +54,7 @@ package final class TupleFolder: Sendable {
     }
 
     private func file(_ name: UInt64) -> String {
-        let digits = String(name, radix: 16)
-        return "\(path)/\(Self.prefix)\(String(repeating: "0", count: 16 - digits.count))\(digits)\(Self.suffix)"
+        "\(path)/\(Self.prefix)\(Hex.encode(name))\(Self.suffix)"
     }
 
     func requireRoom(for bytes: UInt64) throws(TupleFileError) {

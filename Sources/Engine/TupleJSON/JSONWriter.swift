@@ -1,3 +1,5 @@
+import HexCoding
+
 extension JSON {
     /// The JSON text in UTF-8, without superfluous space. Reading it gives the same value again, bit for bit.
     package var bytes: [UInt8] {
@@ -85,8 +87,8 @@ extension JSON {
         case UInt8(ascii: "\r"): bytes.append(UInt8(ascii: "r"))
         case UInt8(ascii: "\t"): bytes.append(UInt8(ascii: "t"))
         default:
-            let hex = String(byte, radix: 16)
-            bytes += "u00\(hex.count == 1 ? "0" : "")\(hex)".utf8
+            bytes += "u00".utf8
+            bytes += Hex.encode([byte]).utf8
         }
     }
 }

@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import OutgoingHTTP
 import Sodium
@@ -33,10 +34,7 @@ public struct WebPush: Sendable {
     }
 
     /// The public key by which push services know the cluster. It has padding, as in Mastodon.
-    public var publicKey: String {
-        Data(signingKey.publicKey.point).base64EncodedString().replacing("+", with: "-").replacing(
-            "/", with: "_")
-    }
+    public var publicKey: String { Base64URL.encode(signingKey.publicKey.point, padded: true) }
 
     /// Whether messages can be encrypted for this key.
     public static func isKey(_ bytes: [UInt8]) -> Bool {
@@ -52,7 +50,7 @@ public struct WebPush: Sendable {
         _ text: [UInt8], named name: String, to receiver: PushReceiver, from sender: OutgoingURL?, now: UInt64
     ) throws -> OutgoingRequest {
         let token = try signedToken(for: receiver.endpoint, from: sender, now: now)
-        let ownKey = signingKey.publicKey.point.urlText
+        let ownKey = Base64URL.encode(signingKey.publicKey.point)
         let message = try PushEncryption(for: receiver)
         var headers = [
             (name: "TTL", value: String(Self.lifetimeSeconds)), ("Urgency", "normal"),
@@ -64,8 +62,8 @@ public struct WebPush: Sendable {
             return OutgoingRequest("POST", receiver.endpoint, headers: headers, body: try message.standard(text))
         }
         headers += [
-            ("Content-Encoding", "aesgcm"), ("Encryption", "salt=\(message.salt.urlText)"),
-            ("Crypto-Key", "dh=\(message.publicKey.urlText);p256ecdsa=\(ownKey)"),
+            ("Content-Encoding", "aesgcm"), ("Encryption", "salt=\(Base64URL.encode(message.salt))"),
+            ("Crypto-Key", "dh=\(Base64URL.encode(message.publicKey));p256ecdsa=\(ownKey)"),
             ("Authorization", "WebPush \(token)"),
         ]
         return OutgoingRequest("POST", receiver.endpoint, headers: headers, body: try message.draft(text))
@@ -79,15 +77,16 @@ public struct WebPush: Sendable {
 
     /// The topic of RFC 8030, 5.4, with the 32 characters that it may have. It tells the service nothing about the message.
     private func topic(of name: String) -> String {
-        SHA256.authenticationCode(of: Array(name.utf8), key: topicKey).prefix(24).urlText
+        Base64URL.encode(SHA256.authenticationCode(of: Array(name.utf8), key: topicKey).prefix(24))
     }
 
     /// The signed token of RFC 8292, 2.
     private func signedToken(for endpoint: OutgoingURL, from sender: OutgoingURL?, now: UInt64) throws -> String {
         let subject = sender.map { #","sub":"https://\#($0.host)""# } ?? ""
         let claims = #"{"aud":"\#(endpoint.origin)","exp":\#(now + 12 * 3_600)\#(subject)}"#
-        let text = "\(#"{"typ":"JWT","alg":"ES256"}"#.utf8.urlText).\(claims.utf8.urlText)"
-        return "\(text).\(try signingKey.webSignature(of: Array(text.utf8)).urlText)"
+        let header = #"{"typ":"JWT","alg":"ES256"}"#
+        let text = "\(Base64URL.encode(header.utf8)).\(Base64URL.encode(claims.utf8))"
+        return "\(text).\(Base64URL.encode(try signingKey.webSignature(of: Array(text.utf8))))"
     }
 
     // MARK: - Stored tokens
@@ -106,12 +105,5 @@ public struct WebPush: Sendable {
             return nil
         }
         return String(validating: token, as: UTF8.self)
-    }
-}
-
-extension Sequence<UInt8> {
-    /// Base64 for URLs (RFC 4648, 5), without padding.
-    var urlText: String {
-        Data(self).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 }

@@ -1,4 +1,5 @@
 import ByteCoding
+import HexCoding
 import Raft
 import Simulation
 import Testing
@@ -83,9 +84,9 @@ struct OfflineRecoveryTests {
 
         // The replaced files are kept, and nothing else is left over.
         let names = try server.names
-        #expect(names.contains("before-" + hexadecimal(testCluster.rawValue) + "-" + FileNames.segment(1)) == false)
-        #expect(names.contains { $0.hasPrefix("before-" + hexadecimal(testCluster.rawValue) + "-segment-") })
-        #expect(names.contains("before-" + hexadecimal(testCluster.rawValue) + "-identity"))
+        #expect(names.contains("before-" + Hex.encode(testCluster.rawValue) + "-" + FileNames.segment(1)) == false)
+        #expect(names.contains { $0.hasPrefix("before-" + Hex.encode(testCluster.rawValue) + "-segment-") })
+        #expect(names.contains("before-" + Hex.encode(testCluster.rawValue) + "-identity"))
         #expect(!names.contains { $0.hasPrefix(FileNames.stagedPrefix) || $0 == FileNames.recovery })
 
         // The lost members' cluster is refused, and the log goes on.

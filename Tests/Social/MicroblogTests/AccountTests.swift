@@ -1,3 +1,4 @@
+import Base64Coding
 import Sodium
 import Testing
 import TupleSpace
@@ -278,7 +279,7 @@ struct AccountTests {
 
             // With PKCE no secret is needed, and none helps.
             let verifier = "a-verifier-of-some-length-that-nobody-guesses"
-            let challenge = Secret.text(of: SHA256.hash(verifier))
+            let challenge = Base64URL.encode(SHA256.hash(verifier))
             #expect(
                 try await !redeem(blog.sessions.grant(grant(challenge), by: bob), verifier: verifier, secret: false)
                     .isEmpty)

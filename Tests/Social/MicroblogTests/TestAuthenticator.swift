@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import Sodium
 import StarlingCrypto
@@ -27,7 +28,7 @@ struct TestAuthenticator {
 
     /// The model, the credential's id and its COSE key.
     private func credential() throws -> [UInt8] {
-        let id = Secret.bytes(of: id) ?? []
+        let id = Base64URL.decode(id) ?? []
         var bytes = [UInt8](repeating: 0, count: 17) + [UInt8(id.count)] + id
         if let rsaKey {
             // In PKCS #1 the modulus follows the version.
@@ -57,7 +58,7 @@ struct TestAuthenticator {
         let signed = data + SHA256.hash(client.bytes)
         let signature = try rsaKey?.signature(of: signed) ?? key.signature(of: signed)
         let publicKey = try rsaKey?.publicKey.der ?? key.publicKey.der
-        func encoded(_ bytes: some Sequence<UInt8>) -> JSON { .string(Secret.text(of: bytes)) }
+        func encoded(_ bytes: some Sequence<UInt8>) -> JSON { .string(Base64URL.encode(bytes)) }
         let response: JSON = [
             "id": .string(id), "clientData": encoded(client.bytes), "authenticatorData": encoded(data),
             "signature": encoded(signature), "user": encoded(String(account.rawValue).utf8),

@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import Sodium
 import StarlingCrypto
@@ -25,8 +26,8 @@ public struct AuthorityAccount: Sendable {
 
         init(of key: P256PrivateKey) {
             // The first byte only says that both coordinates follow.
-            let point = Data(key.publicKey.point.dropFirst())
-            (x, y) = (point.prefix(32).base64URL, point.suffix(32).base64URL)
+            let point = key.publicKey.point.dropFirst()
+            (x, y) = (Base64URL.encode(point.prefix(32)), Base64URL.encode(point.suffix(32)))
         }
     }
 
@@ -34,7 +35,7 @@ public struct AuthorityAccount: Sendable {
     var thumbprint: String {
         get throws {
             let text = try JSONEncoder.forAuthorities.encode(PublicKey(of: P256PrivateKey(scalar: scalar)))
-            return Data(SHA256.hash(Array(text))).base64URL
+            return Base64URL.encode(SHA256.hash(Array(text)))
         }
     }
 
@@ -58,11 +59,12 @@ public struct AuthorityAccount: Sendable {
     func sign(_ payload: Data, to url: String, nonce: String, address: String?) throws -> [UInt8] {
         let key = try P256PrivateKey(scalar: scalar)
         let header = Header(jwk: address == nil ? PublicKey(of: key) : nil, kid: address, nonce: nonce, url: url)
-        let (protected, payload) = (try JSONEncoder.forAuthorities.encode(header).base64URL, payload.base64URL)
-        let signature = Data(try key.webSignature(of: Array("\(protected).\(payload)".utf8)))
+        let protected = Base64URL.encode(try JSONEncoder.forAuthorities.encode(header))
+        let payload = Base64URL.encode(payload)
+        let signature = Base64URL.encode(try key.webSignature(of: Array("\(protected).\(payload)".utf8)))
         return Array(
             try JSONEncoder.forAuthorities.encode(
-                Message(payload: payload, protected: protected, signature: signature.base64URL)))
+                Message(payload: payload, protected: protected, signature: signature)))
     }
 }
 
@@ -71,12 +73,5 @@ extension JSONEncoder {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         return encoder
-    }
-}
-
-extension Data {
-    /// Base64 for addresses, without padding (RFC 4648, section 5).
-    var base64URL: String {
-        base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 }

@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import StarlingCrypto
 
@@ -86,7 +87,7 @@ public struct CertificateOrder {
         }
         let key = try P256PrivateKey()
         let request = AuthorityMessages.SigningRequest(
-            csr: Data(try SigningRequest.der(for: names, key: key)).base64URL)
+            csr: Base64URL.encode(try SigningRequest.der(for: names, key: key)))
         _ = try await authority.post(request, to: order.finalize)
         let url = try await issued(at: place)
         let chain = try await authority.post(nil, to: url)

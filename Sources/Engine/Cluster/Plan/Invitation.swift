@@ -1,3 +1,4 @@
+import Base64Coding
 import ByteCoding
 import Foundation
 import Sodium
@@ -85,8 +86,7 @@ public struct Invitation: Equatable, Sendable {
     /// The text to paste on the new machine: `b@10.0.0.1:7460/…`, with base64url after the slash.
     /// - Parameter address: the address at which the member listens for clients.
     public func text(at address: String) -> String {
-        let code = Data(member.bytes + proof).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")
-        return "\(name)@\(address)/\(code)"
+        "\(name)@\(address)/\(Base64URL.encode(member.bytes + proof))"
     }
 
     /// Nil unless the text is a complete invitation.
@@ -95,8 +95,8 @@ public struct Invitation: Equatable, Sendable {
         guard halves.count == 2, PlannedServer.isValid(name: halves[0]), let slash = halves[1].lastIndex(of: "/"),
             let address = Endpoint(String(halves[1][..<slash])), address.port > 0
         else { return nil }
-        let code = halves[1][halves[1].index(after: slash)...].replacing("-", with: "+").replacing("_", with: "/")
-        guard let bytes = Data(base64Encoded: String(code)).map({ [UInt8]($0) }), bytes.count == 32 + proofBytes,
+        let code = halves[1][halves[1].index(after: slash)...]
+        guard let bytes = Base64URL.decode(String(code)), bytes.count == 32 + proofBytes,
             let member = CurvePublicKey(bytes: Array(bytes.prefix(32)))
         else { return nil }
         let invitation = Invitation(

@@ -1,3 +1,4 @@
+import HexCoding
 import Raft
 
 /// The names of the files in a data directory. Numbers have 16 hexadecimal digits, so that the names sort like the numbers.
@@ -28,17 +29,17 @@ enum FileNames {
     static let temporarySuffix = ".tmp"
     static let damagedSuffix = ".damaged"
 
-    static func segment(_ id: UInt64) -> String { "segment-" + hexadecimal(id) }
-    static func prepared(_ number: UInt64) -> String { "prepared-" + hexadecimal(number) }
-    static func reserve(_ number: Int) -> String { "reserve-" + hexadecimal(UInt64(number)) }
+    static func segment(_ id: UInt64) -> String { "segment-" + Hex.encode(id) }
+    static func prepared(_ number: UInt64) -> String { "prepared-" + Hex.encode(number) }
+    static func reserve(_ number: Int) -> String { "reserve-" + Hex.encode(UInt64(number)) }
     static func snapshot(index: UInt64, term: UInt64) -> String {
-        "snapshot-" + hexadecimal(index) + "-" + hexadecimal(term)
+        "snapshot-" + Hex.encode(index) + "-" + Hex.encode(term)
     }
 
     static func staged(_ name: String) -> String { stagedPrefix + name }
     /// The new name of a file that a recovery replaces.
     static func before(_ cluster: ClusterID, _ name: String) -> String {
-        "before-" + hexadecimal(cluster.rawValue) + "-" + name
+        "before-" + Hex.encode(cluster.rawValue) + "-" + name
     }
     /// Whether a recovery renames this file. The identity and the first configuration are not renamed, but copied before each is replaced in one
     /// step.
@@ -82,9 +83,4 @@ enum FileNames {
     private static func isLowercaseHexadecimal(_ byte: UInt8) -> Bool {
         (0x30...0x39).contains(byte) || (0x61...0x66).contains(byte)
     }
-}
-
-func hexadecimal(_ value: UInt64) -> String {
-    let digits = String(value, radix: 16)
-    return String(repeating: "0", count: 16 - digits.utf8.count) + digits
 }

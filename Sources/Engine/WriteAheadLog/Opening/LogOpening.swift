@@ -1,4 +1,5 @@
 import ByteCoding
+import HexCoding
 import Raft
 
 /// Reads a data directory's segments from the oldest to the newest, judges them, and repairs what can be repaired.
@@ -171,9 +172,9 @@ struct LogOpening<Files: FileSystem> {
                 }
                 let segment = SegmentHeader(header)
                 if segment.id != id {
-                    this.whyNot = "it is segment \(hexadecimal(segment.id))"
+                    this.whyNot = "it is segment \(Hex.encode(segment.id))"
                 } else if !segment.isPossible {
-                    this.whyNot = "segment \(hexadecimal(id)) or its first batch is out of range"
+                    this.whyNot = "segment \(Hex.encode(id)) or its first batch is out of range"
                 } else {
                     this.header = segment
                 }

@@ -1,3 +1,5 @@
+import HexCoding
+
 /// The treatment of a segment that was read. This table has all decisions. docs/formats/write-ahead-log.md has the same table with the reasons.
 enum OpeningDecision: Equatable {
     /// The log continues in this segment, after its last batch.
@@ -104,7 +106,7 @@ extension OpeningDecision.Successor {
         case .segment(_, let first):
             "batch \(scan.nextBatch) is unreadable, and the next segment begins with batch \(first)"
         case .stranger(let id):
-            "the segment that should follow is missing: the next one follows \(hexadecimal(id))"
+            "the segment that should follow is missing: the next one follows \(Hex.encode(id))"
         case .unreadable: "the header of the next segment is unreadable"
         }
     }

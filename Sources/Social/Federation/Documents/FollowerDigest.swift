@@ -1,3 +1,4 @@
+import HexCoding
 import Sodium
 
 /// The header `Collection-Synchronization` (FEP-8fcf). It tells an instance which of its actors follow the sender, so that lost
@@ -37,6 +38,6 @@ package struct FollowerDigest: Equatable, Sendable {
         for id in Set(followers) {
             for (index, byte) in SHA256.hash(id).enumerated() { sum[index] ^= byte }
         }
-        return sum.hexadecimalDigits
+        return Hex.encode(sum)
     }
 }

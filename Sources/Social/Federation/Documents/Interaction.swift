@@ -1,3 +1,4 @@
+import HexCoding
 import Sodium
 import TupleJSON
 
@@ -13,7 +14,7 @@ package enum Interaction: String, Sendable, CaseIterable {
     /// The last part of the address of an approval. A local quote has its own id there, and a local reply `r` and its id.
     /// - Parameter post: the id of the quote or reply.
     package func token(for post: String) -> String {
-        "\(rawValue.lowercased())-\(SHA256.hash(post).hexadecimalDigits.prefix(32))"
+        "\(rawValue.lowercased())-\(Hex.encode(SHA256.hash(post)).prefix(32))"
     }
 
     /// The document by which `author` approves of `post`, which quotes or replies to `target`. All are ids.

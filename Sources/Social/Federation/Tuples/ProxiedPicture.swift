@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import Sodium
 
@@ -16,7 +17,7 @@ package struct ProxiedPicture: Equatable, Sendable {
     /// - Parameter secret: the cluster's secret.
     package func path(secret: [UInt8]) -> String {
         let content = "\(subject) \(url)"
-        return "/proxy/\(Self.text(of: Array(content.utf8)))/\(Self.signature(of: content, secret))"
+        return "/proxy/\(Base64URL.encode(content.utf8))/\(Self.signature(of: content, secret))"
     }
 
     /// Returns nil if the signature is wrong.
@@ -35,9 +36,7 @@ package struct ProxiedPicture: Equatable, Sendable {
     }
 
     private static func content(_ encoded: String, signature: String, secret: [UInt8]) -> String? {
-        let plain = encoded.replacing("-", with: "+").replacing("_", with: "/")
-        let padding = String(repeating: "=", count: (4 - plain.utf8.count % 4) % 4)
-        guard let bytes = Data(base64Encoded: plain + padding), let content = String(bytes: bytes, encoding: .utf8)
+        guard let bytes = Base64URL.decode(encoded), let content = String(bytes: bytes, encoding: .utf8)
         else {
             return nil
         }
@@ -45,10 +44,6 @@ package struct ProxiedPicture: Equatable, Sendable {
     }
 
     private static func signature(of content: String, _ secret: [UInt8]) -> String {
-        text(of: Array(SHA256.authenticationCode(of: Array("proxy:\(content)".utf8), key: secret).prefix(12)))
-    }
-
-    private static func text(of bytes: [UInt8]) -> String {
-        Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
+        Base64URL.encode(SHA256.authenticationCode(of: Array("proxy:\(content)".utf8), key: secret).prefix(12))
     }
 }

@@ -1,5 +1,6 @@
 import Localization
 import RecordCoding
+import Sodium
 import TupleSpace
 
 /// The tuples of the microblog, and the index that this server derives from them. All services read and write here.
@@ -86,5 +87,5 @@ package final class BlogDatabase: Sendable {
 
 extension Secret {
     /// 256 random bits.
-    static func bytes() -> [UInt8] { Secret.bytes(of: Secret(prefix: "").text) ?? [] }
+    static func bytes() -> [UInt8] { RandomBytes.make(32) }
 }

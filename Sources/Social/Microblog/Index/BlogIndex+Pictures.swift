@@ -1,3 +1,4 @@
+import Base64Coding
 import Sodium
 import TupleSpace
 
@@ -131,6 +132,6 @@ extension BlogIndex.State {
     ) -> String {
         let text = "\(readers.rawValue):\(image):\(owner)"
         let code = SHA256.authenticationCode(of: Array(text.utf8), key: secret)
-        return Secret.text(of: code.prefix(12))
+        return Base64URL.encode(code.prefix(12))
     }
 }

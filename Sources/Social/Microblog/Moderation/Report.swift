@@ -1,3 +1,4 @@
+import Base64Coding
 import Localization
 import RecordCoding
 import Sodium
@@ -93,7 +94,7 @@ package struct Report: Sendable, Identifiable {
     /// Replaces the name of a reporter whose account was deleted. It is no valid user name, and the same each time.
     static func pseudonym(of name: AccountName, _ secret: [UInt8]) -> AccountName {
         let code = SHA256.authenticationCode(of: Array("reporter:\(name)".utf8), key: secret)
-        return AccountName(formerReporter + Secret.text(of: code.prefix(9)))
+        return AccountName(formerReporter + Base64URL.encode(code.prefix(9)))
     }
 }
 

@@ -1,3 +1,4 @@
+import Base64Coding
 import Foundation
 import Localization
 import Sodium
@@ -82,7 +83,7 @@ package struct PasskeyResponse: Sendable {
         guard text.utf8.count <= BlogLimits.passkeyResponseBytes, let json = try? JSONParser.parse(Array(text.utf8))
         else { throw .wrongPasskey }
         func bytes(_ name: String) -> [UInt8] {
-            if case .string(let encoded)? = json[name] { Secret.bytes(of: encoded) ?? [] } else { [] }
+            if case .string(let encoded)? = json[name] { Base64URL.decode(encoded) ?? [] } else { [] }
         }
         let (clientData, data) = (bytes("clientData"), bytes("authenticatorData"))
         guard let client = try? JSONParser.parse(clientData), case .string(ceremony.rawValue)? = client["type"],
@@ -91,7 +92,7 @@ package struct PasskeyResponse: Sendable {
             data.count >= Self.counter.upperBound, data.starts(with: Sodium.SHA256.hash(party.host)),
             data[Self.flags] & Self.userPresent != 0, (1...1_023).contains(bytes("id").count)
         else { throw .wrongPasskey }
-        id = Secret.text(of: bytes("id"))
+        id = Base64URL.encode(bytes("id"))
         self.challenge = challenge
         host = party.host
         account = UInt64(String(decoding: bytes("user"), as: UTF8.self)).map { TupleID($0) }
@@ -109,7 +110,7 @@ package struct PasskeyResponse: Sendable {
         var publicKey = publicKey
         if authenticatorData[Self.flags] & Self.hasCredential != 0 {
             guard let credential = AttestedCredential(authenticatorData[Self.counter.upperBound...]),
-                Secret.text(of: credential.id) == id, let key = credential.publicKey
+                Base64URL.encode(credential.id) == id, let key = credential.publicKey
             else { throw .wrongPasskey }
             publicKey = key
         }

@@ -1,3 +1,4 @@
+import Base64Coding
 import Sodium
 import TupleSpace
 
@@ -11,13 +12,13 @@ struct Ticket: Sendable {
 
     /// - Parameter key: differs for each purpose.
     init(key: [UInt8], at now: WallTime) {
-        nonce = Secret.text(of: RandomBytes.make(24))
+        nonce = Base64URL.encode(RandomBytes.make(24))
         let body = "\(now + BlogLimits.ticketLifetime).\(nonce)"
-        text = Secret.text(of: "\(body).\(ClientApplication.sign(body, key))".utf8)
+        text = Base64URL.encode("\(body).\(ClientApplication.sign(body, key))".utf8)
     }
 
     init(_ text: String, key: [UInt8], at now: WallTime) throws(BlogError) {
-        let parts = String(decoding: Secret.bytes(of: text) ?? [], as: UTF8.self).split(separator: ".")
+        let parts = String(decoding: Base64URL.decode(text) ?? [], as: UTF8.self).split(separator: ".")
         guard parts.count == 3, let expiry = WallTime(digits: parts[0]), now < expiry,
             ConstantTime.areEqual(parts[2].utf8, ClientApplication.sign("\(parts[0]).\(parts[1])", key).utf8)
         else { throw .expiredTicket }

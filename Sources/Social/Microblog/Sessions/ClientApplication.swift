@@ -1,3 +1,4 @@
+import Base64Coding
 import Localization
 import Sodium
 import TupleJSON
@@ -65,7 +66,7 @@ package struct ClientApplication: Equatable, Sendable {
     private var fields: [String] { [name, redirects.joined(separator: "\n"), scopes.text, website] }
 
     package func id(_ key: [UInt8]) -> String {
-        let text = Secret.text(of: JSON.array(fields.map { .string($0) }).bytes)
+        let text = Base64URL.encode(JSON.array(fields.map { .string($0) }).bytes)
         return "\(text).\(Self.sign("id:" + text, key))"
     }
 
@@ -75,7 +76,7 @@ package struct ClientApplication: Equatable, Sendable {
         // Anybody can send any id, so a malformed one is no fault of the server.
         guard id.utf8.count <= 8_000, halves.count == 2,
             ConstantTime.areEqual(halves[1].utf8, Self.sign("id:" + halves[0], key).utf8),
-            let bytes = Secret.bytes(of: String(halves[0])), case .array(let items)? = try? JSONParser.parse(bytes)
+            let bytes = Base64URL.decode(String(halves[0])), case .array(let items)? = try? JSONParser.parse(bytes)
         else { return nil }
         let fields = items.compactMap { if case .string(let text) = $0 { text } else { nil } }
         guard fields.count == 4 else { return nil }
@@ -97,6 +98,6 @@ package struct ClientApplication: Equatable, Sendable {
     package static let ownTokenPrefix = "application_"
 
     package static func sign(_ text: String, _ key: [UInt8]) -> String {
-        Secret.text(of: SHA256.authenticationCode(of: Array(text.utf8), key: key))
+        Base64URL.encode(SHA256.authenticationCode(of: Array(text.utf8), key: key))
     }
 }

@@ -1,4 +1,4 @@
-import Foundation
+import Base64Coding
 import Sodium
 import TupleSpace
 
@@ -9,7 +9,7 @@ package struct Secret: Sendable {
 
     /// - Parameter prefix: lets scanners find secrets in published files.
     package init(prefix: String = "starling_") {
-        text = prefix + Self.text(of: RandomBytes.make(32))
+        text = prefix + Base64URL.encode(RandomBytes.make(32))
     }
 
     package static func digest(_ text: String) -> TokenDigest {
@@ -17,16 +17,5 @@ package struct Secret: Sendable {
             preconditionFailure("SHA-256 has 32 bytes")
         }
         return digest
-    }
-
-    /// URL-safe Base64 (RFC 4648, section 5) without padding.
-    package static func text(of bytes: some Sequence<UInt8>) -> String {
-        Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
-    }
-
-    package static func bytes(of text: String) -> [UInt8]? {
-        let plain = text.replacing("-", with: "+").replacing("_", with: "/")
-        let padding = String(repeating: "=", count: (4 - plain.count % 4) % 4)
-        return Data(base64Encoded: plain + padding).map { Array($0) }
     }
 }

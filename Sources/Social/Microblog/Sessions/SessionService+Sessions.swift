@@ -1,3 +1,4 @@
+import Base64Coding
 import Localization
 import RecordCoding
 import Sodium
@@ -268,7 +269,7 @@ extension SessionService {
         let grant = issued.grant
         let isRight =
             grant.challenge.isEmpty
-            ? hasShownSecret : verifier.map { Secret.text(of: SHA256.hash($0)) == grant.challenge } ?? false
+            ? hasShownSecret : verifier.map { Base64URL.encode(SHA256.hash($0)) == grant.challenge } ?? false
         guard isRight, grant.client == client, grant.redirect == redirect,
             let account = try await database.currentAccount(issued.user)
         else {

@@ -1,6 +1,7 @@
 import CoreFoundation
 import Glibc
 import Foundation
+import HexCoding
 import Sodium
 import Synchronization
 
@@ -48,7 +49,7 @@ final class MediaCache: Sendable {
 
     /// The name of the entry for a key of any length.
     static func name(_ key: String) -> String {
-        SHA256.hash(key).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        Hex.encode(SHA256.hash(key))
     }
 
     private func path(_ name: String) -> String { "\(directory)/\(name)" }

@@ -1,3 +1,4 @@
+import Base64Coding
 import MicroblogHTTP
 import HTTPServer
 import HTTPMessages
@@ -43,10 +44,10 @@ package struct PushSubscriber: PushSubscribing {
 
     private static func keys(_ parameters: Parameters) throws(APIError) -> (key: [UInt8], secret: [UInt8]) {
         let names = ["subscription[keys][p256dh]", "subscription[keys][auth]"]
-        guard let key = Secret.bytes(of: try parameters.required(names[0])), WebPush.isKey(key) else {
+        guard let key = Base64URL.decode(try parameters.required(names[0])), WebPush.isKey(key) else {
             throw invalid("'\(names[0])' is a public key on the curve P-256, uncompressed, in base64.")
         }
-        guard let secret = Secret.bytes(of: try parameters.required(names[1])), secret.count == PushReceiver.secretBytes
+        guard let secret = Base64URL.decode(try parameters.required(names[1])), secret.count == PushReceiver.secretBytes
         else { throw invalid("'\(names[1])' has \(PushReceiver.secretBytes) bytes, in base64.") }
         return (key, secret)
     }

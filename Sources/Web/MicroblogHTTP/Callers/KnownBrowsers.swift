@@ -1,3 +1,4 @@
+import Base64Coding
 import HTTPServer
 import Microblog
 import Sodium
@@ -23,7 +24,7 @@ extension WebSessions {
     package func knownBrowserCookie(_ context: RequestContext, _ name: AccountName) async throws -> String {
         let former = try await knownBrowser(context, name)
         let others = await marks(context).filter { mark in former.map { mark.hasPrefix($0) } != true }
-        let number = Secret.text(of: RandomBytes.make(8))
+        let number = Base64URL.encode(RandomBytes.make(8))
         let new = Self.mark(number, name, try await microblog.secrets.current())
         let text = (others.suffix(Self.people - 1) + [new]).joined(separator: ".")
         return await cookie("known", text, for: Self.seconds, context)

@@ -1,3 +1,4 @@
+import Base64Coding
 import HTTPServer
 import HTTPMessages
 import Microblog
@@ -132,7 +133,7 @@ package struct PasswordGuard: Sendable {
         RequestLimits.Kind, String
     )] {
         // Somebody may have typed a long text, so do not keep it.
-        let key = Secret.text(of: SHA256.hash(subject))
+        let key = Base64URL.encode(SHA256.hash(subject))
         if let browser { return [(.wrong, "\(key) in \(browser)")] }
         return [(.wrong, "\(key) at \(network)"), (.wrongForName, key)]
     }

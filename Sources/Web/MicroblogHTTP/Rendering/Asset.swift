@@ -2,6 +2,7 @@ import Base64Coding
 import HTMLTemplates
 import HTTPServer
 import HTTPMessages
+import HexCoding
 import Sodium
 import TupleJSON
 
@@ -23,10 +24,7 @@ package struct Asset: Sendable {
 
     /// 16 digits by which browsers and feed readers recognize the content that they have.
     package static func digest(of bytes: [UInt8]) -> String {
-        SHA256.hash(bytes).prefix(8).map { byte in
-            let hex = String(byte, radix: 16)
-            return hex.count == 1 ? "0" + hex : hex
-        }.joined()
+        Hex.encode(Array(SHA256.hash(bytes).prefix(8)))
     }
 
     package var url: String { "/assets/\(name)?v=\(digest)" }

@@ -1,3 +1,4 @@
+import Base64Coding
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -56,7 +57,7 @@ struct FlashMessage: Encodable, Sendable {
     fileprivate var encoded: String {
         let undo = undo.map { [$0.action] + $0.fields.flatMap { [$0.name, Self.short($0)] } } ?? []
         let parts = [Self.short(text), secret ?? ""] + undo
-        return Secret.text(of: parts.joined(separator: String(Self.separator)).utf8)
+        return Base64URL.encode(parts.joined(separator: String(Self.separator)).utf8)
     }
 
     /// Half an address leads nowhere, so a long one is replaced.
@@ -71,7 +72,7 @@ struct FlashMessage: Encodable, Sendable {
     }
 
     fileprivate init?(encoded: String) {
-        guard let bytes = Secret.bytes(of: encoded) else { return nil }
+        guard let bytes = Base64URL.decode(encoded) else { return nil }
         let parts = String(decoding: bytes, as: UTF8.self)
             .split(separator: Self.separator, omittingEmptySubsequences: false).map(String.init)
         guard parts.count >= 2 else { return nil }

@@ -1,3 +1,4 @@
+import HexCoding
 import Sodium
 
 /// RDF Dataset Canonicalization (https://www.w3.org/TR/rdf-canon/): labels blank nodes so that equal graphs have equal N-Quads.
@@ -43,7 +44,7 @@ struct CanonicalGraph {
     var nQuads: String { Self.lines(statements) { canonical.label(of: $0) ?? $0 } }
 
     /// SHA-256 in hexadecimal digits.
-    static func hash(_ text: String) -> String { SHA256.hash(text).hexadecimalDigits }
+    static func hash(_ text: String) -> String { Hex.encode(SHA256.hash(text)) }
 
     /// Section 4.4: nodes with a hash of their own come first. The others are told apart by their neighbours.
     private mutating func labelNodes() {
@@ -106,12 +107,5 @@ struct CanonicalGraph {
         func written(_ part: String) -> String { isBlank(part) ? label(part) : part }
         return statements.map { "\(written($0.subject)) \($0.predicate) \(written($0.object)) .\n" }
             .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }.joined()
-    }
-}
-
-extension [UInt8] {
-    var hexadecimalDigits: String {
-        let digits = [UInt8]("0123456789abcdef".utf8)
-        return String(decoding: flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
     }
 }

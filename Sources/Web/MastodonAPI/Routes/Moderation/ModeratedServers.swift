@@ -1,6 +1,7 @@
 import Federation
 import HTTPServer
 import HTTPMessages
+import HexCoding
 import Microblog
 import MicroblogHTTP
 import Sodium
@@ -113,7 +114,7 @@ extension MastodonAPI {
     }
 
     static func digest(of host: String) -> String {
-        SHA256.hash(host).map { byte in (byte < 16 ? "0" : "") + String(byte, radix: 16) }.joined()
+        Hex.encode(SHA256.hash(host))
     }
 
     /// The blocked and limited instances as everybody may see them; nil if the admins keep them to themselves.
