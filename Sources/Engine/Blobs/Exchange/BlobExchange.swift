@@ -217,7 +217,7 @@ public struct BlobExchange: Sendable {
         (self.references, missing, doubtful) = (references, MissingBlobs(), [:])
         for folder in UInt8.min...UInt8.max {
             let (needed, here) = (references.summary(ofFolder: folder), stored(folder))
-            guard needed.count > 0, needed != here || needed.count <= FolderTallies.smallFolder else { continue }
+            guard needed.count > 0, needed != here || needed.count <= BlobSettings.smallFolder else { continue }
             doubtful[folder] = here.map { max(0, needed.count - $0.count) } ?? 0
         }
     }

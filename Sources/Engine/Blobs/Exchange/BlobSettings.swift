@@ -1,5 +1,8 @@
 /// The times and limits for the exchange of blobs. They are the same at all servers, except in tests.
 public struct BlobSettings: Sendable {
+    /// A folder with at most this many blobs is listed at each start, which takes next to no time.
+    static let smallFolder = 64
+
     /// A blob without references is deleted this long after it was last added or referred to.
     public var keptMilliseconds: UInt64 = 7_200_000
     /// Adding a blob fails if no server has taken any of it for this long, and after `longestAddingMilliseconds` in any case.

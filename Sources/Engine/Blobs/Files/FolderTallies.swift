@@ -9,9 +9,6 @@ struct FolderTallies: Sendable {
         var isMeasured = false
     }
 
-    /// A folder with at most this many blobs is listed at each start, which takes next to no time.
-    static let smallFolder = 64
-
     /// By folder; nil for one that was neither listed nor saved.
     private var tallies = [Tally?](repeating: nil, count: 256)
     /// The folder that is being measured, and the blobs whose bytes its tally still lacks.
@@ -70,7 +67,7 @@ struct FolderTallies: Sendable {
     /// The tallies of large folders, as docs/formats/write-ahead-log.md describes them. Empty if there are none.
     var encoded: [UInt8] {
         var writer = ByteWriter()
-        for case (let folder, let tally?) in tallies.enumerated() where tally.summary.count > Self.smallFolder {
+        for case (let folder, let tally?) in tallies.enumerated() where tally.summary.count > BlobSettings.smallFolder {
             writer.write(UInt8(folder))
             writer.write(UInt32(clamping: tally.summary.count))
             writer.write(tally.summary.sum)

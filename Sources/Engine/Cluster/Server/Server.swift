@@ -13,17 +13,6 @@ import TupleSpace
 import WriteAheadLog
 import ZeroMQ
 
-/// The reason why a server did not start, as a sentence that tells a person what to do.
-public struct StartFailure: Error, Sendable, CustomStringConvertible {
-    public var description: String
-    /// Whether the server was removed from its cluster, and can never start again.
-    public var isRemoved = false
-    /// Whether the server has lost data, and has no peers that could repair it.
-    public var needsBackup = false
-
-    public init(_ description: String) { self.description = description }
-}
-
 /// One server of a cluster in this process: its threads, its ports for peers and native clients, and the tuplespace for its own gateways.
 public final class Server: Sendable {
     public let node: NodeID
@@ -391,15 +380,5 @@ public final class Server: Sendable {
             )
         }
         return StartFailure("cannot listen for \(whom) at \(address): \(error.text)")
-    }
-}
-
-typealias OwnedDirectory = LogDirectory<PosixFileSystem>
-
-extension LogDirectory {
-    /// - Precondition: the directory is initialised.
-    var node: NodeID {
-        guard let identity else { preconditionFailure("the directory has been initialised") }
-        return identity.node
     }
 }

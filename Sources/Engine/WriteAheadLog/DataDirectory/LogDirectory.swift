@@ -265,7 +265,7 @@ public struct LogDirectory<Files: FileSystem>: Sendable {
         case .damaged: pendingRepair = "the reason has become unreadable"
         case .valid(let header):
             pendingRepair = String(decoding: body, as: UTF8.self)
-            if header.fields.0 < LogReplay.bound { pendingRepairTerm = Term(header.fields.0) }
+            if header.fields.0 < LogLimits.counterBound { pendingRepairTerm = Term(header.fields.0) }
         }
     }
 

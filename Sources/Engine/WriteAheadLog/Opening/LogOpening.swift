@@ -75,7 +75,7 @@ struct LogOpening<Files: FileSystem> {
         for name in names {
             let id = FileNames.segmentID(name) ?? FileNames.segmentID(name, damaged: true) ?? 0
             // Ignore impossible ids. They do not come from this program, and there would be no ids after them.
-            if id < LogReplay.bound { nextSegmentID = max(nextSegmentID, id + 1) }
+            if id < LogLimits.counterBound { nextSegmentID = max(nextSegmentID, id + 1) }
         }
         if found.isEmpty { noteMissingSegments(names) }
         for position in found.indices {

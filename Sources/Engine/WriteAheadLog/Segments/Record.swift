@@ -108,7 +108,7 @@ extension SnapshotMetadata {
     }
 
     init(index: LogIndex, term: Term, body: UnsafeRawBufferPointer) throws(MalformedBytes) {
-        guard index.rawValue < LogReplay.bound, term.rawValue < LogReplay.bound else {
+        guard index.rawValue < LogLimits.counterBound, term.rawValue < LogLimits.counterBound else {
             throw MalformedBytes("index \(index) of term \(term) is out of range", at: 0)
         }
         var reader = ByteReader(body)

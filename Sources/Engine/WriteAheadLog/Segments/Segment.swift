@@ -33,7 +33,7 @@ struct SegmentHeader: Equatable, Sendable {
     }
 
     /// Whether the numbers are plausible. Both count up from 1, so they never reach the bound.
-    var isPossible: Bool { id < LogReplay.bound && firstBatch < LogReplay.bound }
+    var isPossible: Bool { id < LogLimits.counterBound && firstBatch < LogLimits.counterBound }
 
     /// The initial value for the checksums of a segment's records.
     static func salt(_ identity: LogIdentity, id: UInt64) -> UInt32 {

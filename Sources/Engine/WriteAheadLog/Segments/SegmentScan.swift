@@ -106,7 +106,7 @@ struct SegmentScanner {
     /// The highest term of all records with a valid header, or the certain one. Payloads of valid records are skipped: they contain users' data.
     static func highestTerm(in bytes: UnsafeRawBufferPointer, salt: UInt32, certain: UInt64) -> UInt64 {
         var highest = certain
-        let bound = min(certain + farthestTerm, LogReplay.bound)
+        let bound = min(certain + farthestTerm, LogLimits.counterBound)
         var offset = SegmentHeader.recordsBegin
         while offset < bytes.count, bytes.count - offset >= RecordHeader.byteCount {
             guard let header = RecordHeader.read(bytes, at: offset, salt: salt) else {

@@ -98,9 +98,6 @@ struct LogReplay: Sendable {
         return snapshot.index.next
     }
 
-    /// All indices and terms are below this bound.
-    static let bound = UInt64(Int64.max)
-
     /// Checks a batch by its indices only, so that `apply` never has to be undone.
     private func check(
         _ records: [(header: RecordHeader, payload: Range<Int>)], in bytes: UnsafeRawBufferPointer
@@ -110,8 +107,8 @@ struct LogReplay: Sendable {
         var first = entries.first?.index
         for (header, payload) in records {
             // A vote may have any 64 bits. Indices and terms must stay far below 2^64, so that additions cannot overflow.
-            let countable = header.kind == .hardState || header.index < LogReplay.bound
-            guard countable, header.term < LogReplay.bound else {
+            let countable = header.kind == .hardState || header.index < LogLimits.counterBound
+            guard countable, header.term < LogLimits.counterBound else {
                 throw MalformedBytes(
                     "index \(header.index) of term \(header.term) is out of range", at: payload.lowerBound)
             }
