@@ -55,7 +55,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
         let name = file.hasSuffix(".yaml") ? String(file.dropLast(".yaml".count)) : file
         if settings.configPath == service(name) {
             // The unit starts the server with these flags.
-            let flags = [Setting.name: name, .data: SetupPlan.Paths().data(of: name)]
+            let flags = [Setting.name: name, .data: ServicePaths().data(of: name)]
             settings = (try? Settings(flags: flags, config: path)) ?? settings
             problems = ServiceSandbox(of: "starling@\(name).service")?.problems(settings) ?? []
         }
@@ -80,7 +80,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
     private static func hasMappings(_ node: YAMLNode) -> Bool { node.sequence?.contains { $0.mapping != nil } ?? false }
 
     /// The settings file of a unit of the package.
-    private static func service(_ name: String) -> String { SetupPlan.Paths().settings(of: name) }
+    private static func service(_ name: String) -> String { ServicePaths().settings(of: name) }
 
     private static func report(_ problems: [String]) throws(CLIError) {
         guard !problems.isEmpty else { return }

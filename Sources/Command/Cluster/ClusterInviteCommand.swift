@@ -49,7 +49,7 @@ struct ClusterInviteCommand: AsyncParsableCommand {
     }
 
     /// The flags that the new machine needs, by the settings of this machine's server. Empty on other machines.
-    static func flags(_ cluster: ClusterID, _ paths: SetupPlan.Paths = .init()) -> String {
+    static func flags(_ cluster: ClusterID, _ paths: ServicePaths = .init()) -> String {
         guard paths.isOfCluster(cluster) else { return "" }
         for server in paths.servers {
             let settings = try? ConfigFile(path: paths.settings(of: server)).values

@@ -28,7 +28,7 @@ struct ClusterMayStopCommand: AsyncParsableCommand {
 
     func run() async throws {
         let settings = try connection.settings()
-        let installed = SetupPlan.Paths().servers
+        let installed = ServicePaths().servers
         guard let server = name ?? settings[.name] ?? (installed.count == 1 ? installed.first : nil) else {
             throw CLIError(.wrongUsage, "name the server, as in `starling cluster may-stop a`")
         }

@@ -195,7 +195,7 @@ struct Demo {
                 while (try? await Task.sleep(for: .seconds(1))) != nil { _ = try? SavedContext(demo: cluster).offer() }
             }
             group.addTask {
-                let hasPerson = DemoConsole.hasPerson
+                let hasPerson = Terminal.isInForeground
                 if DemoConsole.isOpen {
                     for await line in DemoConsole.lines() {
                         guard await obey(line) else { return }

@@ -4,10 +4,7 @@ import Threads
 /// Reads the commands that a person or a program gives during the demo.
 enum DemoConsole {
     /// Whether commands may come from a pipe, a file or a person.
-    static var isOpen: Bool { isatty(STDIN_FILENO) == 0 || hasPerson }
-
-    /// Whether this process may read from the terminal. In the background, reading would stop it.
-    static var hasPerson: Bool { isatty(STDIN_FILENO) == 1 && tcgetpgrp(STDIN_FILENO) == getpgrp() }
+    static var isOpen: Bool { isatty(STDIN_FILENO) == 0 || Terminal.isInForeground }
 
     /// The stream ends with the input. A person ends it with Ctrl-D.
     static func lines() -> AsyncStream<String> {

@@ -22,7 +22,7 @@ struct NewCluster {
     }
 
     func sayHowToStart() {
-        let isOfService = URL(fileURLWithPath: data).path == SetupPlan.Paths().data(of: plan.name)
+        let isOfService = URL(fileURLWithPath: data).path == ServicePaths().data(of: plan.name)
         let command =
             isOfService
             ? "sudo starling setup --name \(plan.name)" : "starling serve --data \(data) --name \(plan.name)"

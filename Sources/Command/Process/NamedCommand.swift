@@ -29,7 +29,7 @@ final class NamedCommand: Sendable {
     func exit(passing signals: StopSignals) async -> ChildExit {
         let passing = Task {
             // The terminal sends SIGINT to both processes.
-            for await signal in signals.requests where signal != SIGINT || !DemoConsole.hasPerson { send(signal) }
+            for await signal in signals.requests where signal != SIGINT || !Terminal.isInForeground { send(signal) }
         }
         defer { passing.cancel() }
         return await process.reap()

@@ -22,7 +22,7 @@ extension ServePlan {
         guard OutgoingURL(url)?.isSecure == true else {
             throw CLIError(
                 .wrongUsage,
-                "\(origin): \"\(url)\" is not the address of an authority, such as \(SetupPlan.letsEncrypt)")
+                "\(origin): \"\(url)\" is not the address of an authority, such as \(ServiceDefaults.letsEncrypt)")
         }
         guard let address = try publicAddress(settings), address.isSecure, IPAddress(address.name) == nil else {
             throw CLIError(

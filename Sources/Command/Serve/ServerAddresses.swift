@@ -82,7 +82,7 @@ struct ServerAddresses: Equatable, Sendable {
 extension ServerPlacement {
     /// Reads `HOST`, `HOST:PORT` or `HOST:PEER:CLIENT:HTTP`. Returns nil unless others could connect to it.
     init?(name: String, at text: String) {
-        let forms = [text, "\(text):\(SetupPlan.peerPort)", "[\(text)]:\(SetupPlan.peerPort)"]
+        let forms = [text, "\(text):\(ServiceDefaults.peerPort)", "[\(text)]:\(ServiceDefaults.peerPort)"]
         guard let found = forms.lazy.compactMap({ try? Self.parse(list: "\(name)=\($0)") }).first, found.count == 1,
             !Endpoint(host: found[0].host, port: 1).isWildcard, !text.contains(where: \.isWhitespace)
         else { return nil }

@@ -14,7 +14,7 @@ extension ClusterAddress {
     }
 
     /// Tries this machine's own addresses first, if its server announces another one. Many routers do not forward connections from inside.
-    mutating func preferOwnServer(in file: ClientFile, _ paths: SetupPlan.Paths = .init()) {
+    mutating func preferOwnServer(in file: ClientFile, _ paths: ServicePaths = .init()) {
         for server in file.servers where FileManager.default.fileExists(atPath: paths.settings(of: server.name)) {
             guard endpoints.contains(server.endpoint), !Machine.has(server.endpoint.address.host) else { continue }
             let local = (["127.0.0.1"] + Machine.addresses().map(\.description)).map {

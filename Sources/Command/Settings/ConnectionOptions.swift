@@ -92,7 +92,7 @@ struct ClusterAddress {
                 .wrongUsage,
                 """
                 no servers are known: no cluster is saved for you, and this machine has no \
-                \(SetupPlan.Paths().clientFile). Name the cluster's client file with --client-file FILE (or \
+                \(ServicePaths().clientFile). Name the cluster's client file with --client-file FILE (or \
                 STARLING_CLIENT_FILE), or start `starling demo`, which saves its own for you.
                 """)
         }
@@ -115,7 +115,7 @@ struct ClusterAddress {
                 Name the cluster's client file with --client-file, or use --no-curve if its servers run unencrypted.
                 """)
         }
-        if let file, settings[.clientFile] == SetupPlan.Paths().clientFile { preferOwnServer(in: file) }
+        if let file, settings[.clientFile] == ServicePaths().clientFile { preferOwnServer(in: file) }
         switch role {
         case .user: break
         case .operator: keys = try Self.operatorKeys(settings, cluster)
@@ -223,7 +223,7 @@ struct ClusterAddress {
 
     /// Without an operator file, root on the machine of a server uses the server's key, which is an operator's, too.
     private static func withServerKey(_ settings: Settings, _ cluster: UInt64) -> Settings {
-        guard settings[.operatorFile] == nil, let plan = SetupPlan.Paths().plan(ofCluster: cluster) else {
+        guard settings[.operatorFile] == nil, let plan = ServicePaths().plan(ofCluster: cluster) else {
             return settings
         }
         return settings.with(.operatorFile, plan)

@@ -46,7 +46,7 @@ struct SavedContext: Codable {
 
     /// The cluster of the server that `starling setup` made on this machine, or nil if there is none. All users may read the client file,
     /// which contains its own servers.
-    private static func ofMachine(_ paths: SetupPlan.Paths) -> SavedContext? {
+    private static func ofMachine(_ paths: ServicePaths) -> SavedContext? {
         guard FileManager.default.fileExists(atPath: paths.clientFile) else { return nil }
         let hasOperator = FileManager.default.fileExists(atPath: paths.operatorFile)
         var context = SavedContext(
@@ -58,7 +58,7 @@ struct SavedContext: Codable {
 
     /// The user's saved context, or else the machine's own. Ignores that of a demo that was killed.
     static func read(
-        _ directories: UserDirectories, machine paths: SetupPlan.Paths = SetupPlan.Paths()
+        _ directories: UserDirectories, machine paths: ServicePaths = ServicePaths()
     ) throws(CLIError) -> SavedContext? {
         let path = file(directories)
         guard let data = FileManager.default.contents(atPath: path) else { return ofMachine(paths) }

@@ -21,7 +21,7 @@ struct Settings {
     init(
         flags: [Setting: String?], config: String?,
         environment: [String: String] = ProcessInfo.processInfo.environment,
-        machine: SetupPlan.Paths = SetupPlan.Paths()
+        machine: ServicePaths = ServicePaths()
     ) throws(CLIError) {
         let named = config ?? environment["STARLING_CONFIG"].flatMap { $0.isEmpty ? nil : $0 }
         let path = named.map(UserDirectories.expanded) ?? UserDirectories(environment).config + "/config.yaml"
@@ -60,17 +60,11 @@ struct Settings {
         unknownVariables = environment.keys.filter { $0.hasPrefix("STARLING_") && !known.contains($0) }.sorted()
     }
 
-    /// The settings of a server that `starling up` starts, with their places in the file. The server itself gets them as environment variables.
-    init(of server: UpFile.Server, in file: UpFile) {
-        configPath = file.path
+    /// Settings that the caller has read from a file of another format.
+    init(_ values: [Setting: SettingValue], from path: String) {
+        self.values = values
+        configPath = path
         hasConfigFile = true
-        for setting in Setting.allCases {
-            values[setting] =
-                server.settings[setting].map {
-                    SettingValue(text: $0, source: .file(file.path), line: server.lines[setting])
-                } ?? setting.standard.map { SettingValue(text: $0, source: .standard) }
-        }
-        values[.name] = SettingValue(text: server.name, source: .file(file.path), line: server.lines[.name])
     }
 
     private static func fromEnvironment(_ setting: Setting, _ environment: [String: String]) -> SettingValue? {

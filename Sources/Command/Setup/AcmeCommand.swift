@@ -34,7 +34,7 @@ struct AcmeCommand: ParsableCommand {
     static func file(of server: String) throws(CLIError) -> String {
         let token = try variable("CERTBOT_TOKEN")
         guard SiteService.isChallenge(token) else { throw CLIError(.wrongUsage, "CERTBOT_TOKEN is not a valid token") }
-        return SiteService.challengeDirectory(inData: SetupPlan.Paths().data(of: server)) + "/" + token
+        return SiteService.challengeDirectory(inData: ServicePaths().data(of: server)) + "/" + token
     }
 }
 
@@ -49,7 +49,7 @@ struct AcmeAnswerCommand: AsyncParsableCommand {
     func run() async throws {
         let file = try AcmeCommand.file(of: name)
         let answer = try AcmeCommand.variable("CERTBOT_VALIDATION")
-        let settings = try ConfigFile(path: SetupPlan.Paths().settings(of: name)).values
+        let settings = try ConfigFile(path: ServicePaths().settings(of: name)).values
         guard let port = (settings[.httpRedirect] ?? settings[.http]).flatMap({ Endpoint($0) }) else {
             throw CLIError(
                 .wrongUsage, "server \(name) has no http-redirect setting, so it cannot answer the challenge")
@@ -94,7 +94,7 @@ struct AcmeInstallCommand: ParsableCommand {
         discussion: "  certbot certonly --manual --deploy-hook 'starling acme install' …")
 
     func run() throws {
-        let (lineage, paths) = (try AcmeCommand.variable("RENEWED_LINEAGE"), SetupPlan.Paths())
+        let (lineage, paths) = (try AcmeCommand.variable("RENEWED_LINEAGE"), ServicePaths())
         guard Certbot.isWanted(ProcessInfo.processInfo.environment["RENEWED_DOMAINS"] ?? "", in: paths) else {
             return Terminal.line("\(lineage) is for a former name of this site, so the servers keep theirs")
         }

@@ -49,7 +49,7 @@ enum Certbot {
 
     /// Whether a renewed certificate is for the public name of a server of this machine. After a move, certbot also renews the former one.
     /// - Parameter domains: the certificate's names, separated by spaces.
-    static func isWanted(_ domains: String, in paths: SetupPlan.Paths) -> Bool {
+    static func isWanted(_ domains: String, in paths: ServicePaths) -> Bool {
         let files = (try? FileManager.default.contentsOfDirectory(atPath: paths.settings)) ?? []
         let names = files.filter { $0.hasSuffix(".yaml") }.compactMap { file in
             (try? ConfigFile(path: "\(paths.settings)/\(file)").values)?[.publicAddress].flatMap(PublicAddress.init)?
@@ -61,7 +61,7 @@ enum Certbot {
     }
 
     /// Copies a certificate to the place where the service reads it. The service uses it within seconds.
-    static func install(from directory: String, in paths: SetupPlan.Paths) throws(CLIError) {
+    static func install(from directory: String, in paths: ServicePaths) throws(CLIError) {
         let certificate = try UserFile.text("\(directory)/fullchain.pem", .certificate)
         let key = try UserFile.text("\(directory)/privkey.pem", .certificate)
         do {

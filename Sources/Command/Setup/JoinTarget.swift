@@ -50,7 +50,7 @@ struct JoinTarget {
     }
 
     /// Gives a new server the key of an earlier attempt that was undone. An invitation that was used admits no other key.
-    func reuseWithdrawnKey(_ paths: SetupPlan.Paths) throws {
+    func reuseWithdrawnKey(_ paths: ServicePaths) throws {
         let (name, files) = (invitation.name, FileManager.default)
         let (withdrawn, data) = (paths.withdrawnPlan(of: name), paths.data(of: name))
         guard files.fileExists(atPath: withdrawn) else { return }

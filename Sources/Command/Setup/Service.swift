@@ -17,7 +17,7 @@ struct Service: ServerService {
     /// The service's server, if it has a process.
     func servers() async throws -> [RunningServer] {
         guard let pid = try unit.mainProcess() else { return [] }
-        let paths = SetupPlan.Paths()
+        let paths = ServicePaths()
         var settings = (try? ConfigFile(path: paths.settings(of: name)).values) ?? [:]
         settings[.data] = paths.data(of: name)
         return [await RunningServer(name: name, pid: pid, settings: settings)]

@@ -15,7 +15,7 @@ struct SetupDraft {
     /// The failover that the server has now.
     let formerFailover: Failover?
 
-    init(_ command: SetupCommand, _ joining: JoinTarget?, paths: SetupPlan.Paths = .init()) throws(CLIError) {
+    init(_ command: SetupCommand, _ joining: JoinTarget?, paths: ServicePaths = .init()) throws(CLIError) {
         let servers = paths.servers
         let name = joining?.invitation.name ?? command.name ?? (servers.count == 1 ? servers[0] : "a")
         let path = paths.settings(of: name)

@@ -40,7 +40,7 @@ struct SetupFiles {
         if plan.start == .plan, former[.plan] == nil {
             former[.setupSecret] = former[.setupSecret] ?? secret
             let placement = ServerPlacement(
-                name: plan.name, host: plan.address, peerPort: SetupPlan.peerPort, clientPort: SetupPlan.clientPort,
+                name: plan.name, host: plan.address, peerPort: ServiceDefaults.peerPort, clientPort: ServiceDefaults.clientPort,
                 httpPort: plan.httpAddress.port)
             let cluster = try ClusterPlan([placement])
             files = [
@@ -73,7 +73,7 @@ struct SetupFiles {
     }
 
     /// The client file for data that came from a backup. The present file is of another cluster.
-    private static func client(of kept: ServerPlan?, _ paths: SetupPlan.Paths) -> ClientPlan? {
+    private static func client(of kept: ServerPlan?, _ paths: ServicePaths) -> ClientPlan? {
         guard let kept, !paths.isOfCluster(kept.cluster) else { return nil }
         return ClientPlan(cluster: kept.cluster, servers: kept.servers)
     }

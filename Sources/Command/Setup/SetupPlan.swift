@@ -27,48 +27,6 @@ struct SetupPlan: Equatable {
         case member
     }
 
-    /// The paths of all files.
-    struct Paths: Equatable {
-        var settings = "/etc/starling"
-        var data = "/var/lib/starling"
-
-        func settings(of server: String) -> String { "\(settings)/\(server).yaml" }
-        func plan(of server: String) -> String { "\(settings)/\(server).plan.json" }
-        /// The plan of a server whose setup was undone. The next attempt to join needs its key.
-        func withdrawnPlan(of server: String) -> String { "\(settings)/\(server).withdrawn.json" }
-        func data(of server: String) -> String { "\(data)/\(server)" }
-        var clientFile: String { "\(settings)/client.json" }
-        var operatorFile: String { "\(settings)/operator.json" }
-        /// The certificate that certbot got for an earlier release.
-        var webCertificate: String { "\(settings)/web/fullchain.pem" }
-        var webKey: String { "\(settings)/web/privkey.pem" }
-
-        /// The names of the servers that have settings here.
-        var servers: [String] {
-            let files = (try? FileManager.default.contentsOfDirectory(atPath: settings)) ?? []
-            return files.filter { $0.hasSuffix(".yaml") && $0 != "cluster.yaml" }.map { String($0.dropLast(5)) }
-                .sorted()
-        }
-
-        /// The plan of a server here that belongs to the cluster. Only root and the service can read it.
-        func plan(ofCluster cluster: UInt64) -> String? {
-            servers.map { PlanSource.pathOfJoined(data(of: $0)) }.first {
-                (try? ServerPlan.read(from: $0))?.cluster.rawValue == cluster
-            }
-        }
-
-        /// Whether the client file here is of this cluster.
-        func isOfCluster(_ cluster: ClusterID) -> Bool {
-            (try? ClientPlan.read(from: clientFile))?.cluster == cluster
-        }
-
-        /// Reads the plan that a server has in its data directory, or returns nil if there is none.
-        func storedPlan(of server: String) throws(CLIError) -> ServerPlan? {
-            let path = PlanSource.pathOfJoined(data(of: server))
-            return try OptionalFile.exists(path) ? PlanSource.read(path, name: server) : nil
-        }
-    }
-
     var name: String
     /// The host at which the other machines reach this one.
     var address: String
@@ -78,18 +36,13 @@ struct SetupPlan: Equatable {
     var publicAddress: PublicAddress?
     var pages = Pages.plain
     /// The ACME directory of the authority that issues the certificate.
-    var acmeServer = SetupPlan.letsEncrypt
+    var acmeServer = ServiceDefaults.letsEncrypt
     /// The address to which the authority may write.
     var acmeEmail: String?
     /// Nil if the name leads to fixed addresses.
     var failover: Failover?
     var start = Start.plan
-    var paths = Paths()
-
-    static let letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
-    static let peerPort: UInt16 = 7440
-    static let clientPort: UInt16 = 7460
-    static let pagePort: UInt16 = 7480
+    var paths = ServicePaths()
 
     var isEncrypted: Bool {
         switch pages {
@@ -98,13 +51,13 @@ struct SetupPlan: Equatable {
         }
     }
 
-    private var peerListener: Endpoint { Endpoint(host: listen ?? address, port: Self.peerPort) }
-    private var clientListener: Endpoint { Endpoint(host: listen ?? address, port: Self.clientPort) }
+    private var peerListener: Endpoint { Endpoint(host: listen ?? address, port: ServiceDefaults.peerPort) }
+    private var clientListener: Endpoint { Endpoint(host: listen ?? address, port: ServiceDefaults.clientPort) }
     /// The address at which this machine reaches its own server.
     var localClientAddress: Endpoint { clientListener.reachable(at: "127.0.0.1") }
-    var clientAddress: Endpoint { Endpoint(host: address, port: Self.clientPort) }
+    var clientAddress: Endpoint { Endpoint(host: address, port: ServiceDefaults.clientPort) }
     /// The HTTP address that the cluster's members know.
-    var httpAddress: Endpoint { Endpoint(host: address, port: isEncrypted ? 443 : Self.pagePort) }
+    var httpAddress: Endpoint { Endpoint(host: address, port: isEncrypted ? 443 : ServiceDefaults.pagePort) }
 
     /// The addresses at which the server listens.
     var ports: [Endpoint] {
@@ -121,7 +74,7 @@ struct SetupPlan: Equatable {
         case .proxy(let addresses): " --proxy \(addresses)"
         case .acme:
             " --acme" + (acmeEmail.map { " --email \($0)" } ?? "")
-                + (acmeServer == Self.letsEncrypt ? "" : " --acme-server \(acmeServer)")
+                + (acmeServer == ServiceDefaults.letsEncrypt ? "" : " --acme-server \(acmeServer)")
         }
     }
 
@@ -174,7 +127,7 @@ extension SetupPlan {
     }
 
     /// Restores the plan from the settings file of an earlier setup. Returns nil if the file lacks the peer address.
-    init?(name: String, settings: [Setting: String], paths: Paths = Paths()) {
+    init?(name: String, settings: [Setting: String], paths: ServicePaths = ServicePaths()) {
         let announced = Self.announcedHost(settings)
         guard let peer = settings[.peer].flatMap({ Endpoint($0) }), !peer.isWildcard || announced != nil else {
             return nil
@@ -192,5 +145,13 @@ extension SetupPlan {
             pages = .proxy(proxies)
         }
         start = settings[.join].map { .joining($0) } ?? (settings[.plan] == nil ? .member : .plan)
+    }
+}
+
+extension ServicePaths {
+    /// Reads the plan that a server has in its data directory, or returns nil if there is none.
+    func storedPlan(of server: String) throws(CLIError) -> ServerPlan? {
+        let path = PlanSource.pathOfJoined(data(of: server))
+        return try OptionalFile.exists(path) ? PlanSource.read(path, name: server) : nil
     }
 }

@@ -13,7 +13,7 @@ import ZeroMQ
 struct SetupReset {
     /// The server's name, or nil for the only one of this machine.
     let name: String?
-    var paths = SetupPlan.Paths()
+    var paths = ServicePaths()
 
     /// A part of the names of files that are moved aside now.
     static var newMark: String { "before-" + Timestamp.now.filter { $0.isLetter || $0.isNumber } }

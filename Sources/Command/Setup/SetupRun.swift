@@ -172,7 +172,7 @@ struct SetupRun {
         try own.write(to: plan.paths.withdrawnPlan(of: plan.name))
         throw CLIError(
             .unavailable,
-            "the other servers do not reach this one at \(own.own.peerAddress), so its setup was undone. Open or forward the ports \(SetupPlan.peerPort) and \(SetupPlan.clientPort), and repeat the command; behind NAT, with --address PUBLIC --listen '*'"
+            "the other servers do not reach this one at \(own.own.peerAddress), so its setup was undone. Open or forward the ports \(ServiceDefaults.peerPort) and \(ServiceDefaults.clientPort), and repeat the command; behind NAT, with --address PUBLIC --listen '*'"
         )
     }
 

@@ -8,6 +8,9 @@ enum Terminal {
     /// Whether a person watches the progress.
     static var isWatched: Bool { isatty(STDERR_FILENO) == 1 }
 
+    /// Whether this process may read from the terminal. In the background, reading would stop it.
+    static var isInForeground: Bool { isatty(STDIN_FILENO) == 1 && tcgetpgrp(STDIN_FILENO) == getpgrp() }
+
     /// Prints one line, even if the text contains line ends.
     static func line(_ text: String = "") { write(text.harmless() + "\n", to: STDOUT_FILENO) }
 

@@ -30,7 +30,7 @@ struct UpFile {
 
         /// - Parameter directory: the one that contains the file. The packaged service may not write to the directory of its settings.
         init(of directory: String) {
-            let service = SetupPlan.Paths()
+            let service = ServicePaths()
             let isOfService = directory == service.settings
             data = isOfService ? service.data : directory + "/data"
             logs = isOfService ? "/var/log/starling" : directory + "/logs"
@@ -130,5 +130,20 @@ struct UpFile {
             try settings.set(setting, from: entry, path, directory)
         }
         return settings
+    }
+}
+
+extension Settings {
+    /// The settings of a server that `starling up` starts, with their places in the file. The server itself gets them as environment variables.
+    init(of server: UpFile.Server, in file: UpFile) {
+        var values: [Setting: SettingValue] = [:]
+        for setting in Setting.allCases {
+            values[setting] =
+                server.settings[setting].map {
+                    SettingValue(text: $0, source: .file(file.path), line: server.lines[setting])
+                } ?? setting.standard.map { SettingValue(text: $0, source: .standard) }
+        }
+        values[.name] = SettingValue(text: server.name, source: .file(file.path), line: server.lines[.name])
+        self.init(values, from: file.path)
     }
 }

@@ -7,11 +7,11 @@ import Testing
 /// Users of a server's machine reach its cluster without settings.
 @Suite("The cluster of this machine's own server") struct MachineContextTests {
     private let directory: TemporaryDirectory
-    private let paths: SetupPlan.Paths
+    private let paths: ServicePaths
 
     init() throws {
         directory = try TemporaryDirectory()
-        paths = SetupPlan.Paths(settings: "\(directory.path)/etc")
+        paths = ServicePaths(settings: "\(directory.path)/etc")
         _ = try ClusterPlan(try ServerPlacement.parse(list: "a=127.0.0.1:1")).write(to: paths.settings)
     }
 

@@ -8,7 +8,7 @@ import Testing
 
 /// Tests the messages of `setup` and `cluster invite` about servers that join.
 @Suite struct JoiningTests {
-    private let paths: SetupPlan.Paths
+    private let paths: ServicePaths
     private let directory: TemporaryDirectory
     private let cluster: ClusterPlan
     /// The cluster of a and c, as a sees it.
@@ -16,7 +16,7 @@ import Testing
 
     init() throws {
         directory = try TemporaryDirectory()
-        paths = SetupPlan.Paths(settings: directory.path + "/etc", data: directory.path + "/data")
+        paths = ServicePaths(settings: directory.path + "/etc", data: directory.path + "/data")
         cluster = try ClusterPlan(try ServerPlacement.parse(list: "a=10.0.0.1:7440,c=10.0.0.3:7440"))
         var status = ClusterStatus(id: cluster.client.cluster, server: "a")
         status.members = cluster.servers.enumerated().map { number, server in

@@ -10,12 +10,12 @@ import WriteAheadLog
 
 /// `setup` on a machine with data: of an earlier setup, or of a restored backup.
 @Suite struct KeptDataTests {
-    private let paths: SetupPlan.Paths
+    private let paths: ServicePaths
     private let directory: TemporaryDirectory
 
     init() throws {
         directory = try TemporaryDirectory()
-        paths = SetupPlan.Paths(settings: directory.path + "/etc", data: directory.path + "/data")
+        paths = ServicePaths(settings: directory.path + "/etc", data: directory.path + "/data")
         for folder in [paths.settings, paths.data(of: "a")] {
             try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         }

@@ -37,7 +37,7 @@ import Testing
         let values = try read(plan)
         #expect(values[.http] == "*:443" && values[.httpRedirect] == "*:80" && values[.peer] == "[2001:db8::1]:7440")
         #expect(values[.join] == "10.0.0.1:7460" && values[.plan] == nil)
-        #expect(values[.acmeServer] == SetupPlan.letsEncrypt && values[.webCertificate] == nil)
+        #expect(values[.acmeServer] == ServiceDefaults.letsEncrypt && values[.webCertificate] == nil)
         #expect("\(plan.httpAddress)" == "[2001:db8::1]:443" && plan.page == "https://starling.example/")
     }
 
@@ -121,7 +121,7 @@ import Testing
 
     @Test("After a move, certbot's certificate for the former name is not installed any more")
     func formerNames() throws {
-        var paths = SetupPlan.Paths()
+        var paths = ServicePaths()
         paths.settings = directory.path
         #expect(Certbot.isWanted("old.example", in: paths))
         _ = try directory.write("public-address: https://new.example\n", to: "a.yaml")
@@ -137,7 +137,7 @@ import Testing
         ]
         let plan = try #require(SetupPlan(name: "a", settings: former))
         let values = plan.settings(former: former)
-        #expect(plan.pages == .acme && values[.acmeServer] == SetupPlan.letsEncrypt && values[.webCertificate] == nil)
+        #expect(plan.pages == .acme && values[.acmeServer] == ServiceDefaults.letsEncrypt && values[.webCertificate] == nil)
     }
 
     @Test("Further servers are called by the next letters")

@@ -40,7 +40,7 @@ enum Failover: Equatable {
 struct FailoverFolder {
     let path: String
 
-    init(_ paths: SetupPlan.Paths) { path = "\(paths.settings)/failover" }
+    init(_ paths: ServicePaths) { path = "\(paths.settings)/failover" }
 
     var choice: String { "\(path)/choice.json" }
     var keepalived: String { "\(path)/keepalived.conf" }

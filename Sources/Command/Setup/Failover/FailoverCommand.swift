@@ -15,7 +15,7 @@ struct FailoverCommand: ParsableCommand {
         subcommands: [FailoverCheckCommand.self, FailoverUpdateCommand.self])
 
     /// The plan of this machine's server that has a failover, and the host of each member.
-    static func current(_ paths: SetupPlan.Paths = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
+    static func current(_ paths: ServicePaths = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
         guard let (name, failover) = try FailoverFolder(paths).read() else {
             throw CLIError(
                 .notFound,
