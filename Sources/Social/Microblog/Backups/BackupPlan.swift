@@ -38,8 +38,7 @@ package struct BackupPlan: Equatable, Sendable {
     private static let (hour, day): (Int64, Int64) = (3_600, 86_400)
 
     /// The last time that it was three o'clock at night.
-    /// - Parameters:
-    ///   - secondsEast: the difference between the local time and UTC.
+    /// - Parameter secondsEast: the difference between the local time and UTC.
     static func lastNight(before now: WallTime, secondsEast: Int) -> WallTime {
         let local = Int64(now.seconds) + Int64(secondsEast) - 3 * hour
         let night = local - local % day + 3 * hour - Int64(secondsEast)

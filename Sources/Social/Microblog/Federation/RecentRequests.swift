@@ -16,8 +16,7 @@ struct RecentRequests: Sendable {
     private var fullUntil: WallTime = .epoch
 
     /// Notes a request.
-    /// - Parameters:
-    ///   - reason: requests for the same reason are counted together.
+    /// - Parameter reason: requests for the same reason are counted together.
     /// - Returns: false if there were too many, so that this one must not be sent.
     mutating func add(_ reason: String, upTo limit: Int, within period: TimeSpan, at now: WallTime) -> Bool {
         if entries.count >= Self.limit {

@@ -114,8 +114,7 @@ extension SQLiteDatabase {
 
     /// Writes the rows that differ. Before any statement that might change several rows, FTS5 writes all that it has gathered to its file, and merges
     /// it. So there are only statements for one row, which take a quarter of the time.
-    /// - Parameters:
-    ///   - rows: in ascending order; nil for a post that is gone.
+    /// - Parameter rows: in ascending order; nil for a post that is gone.
     func update(
         _ rows: [(id: Int64, row: SearchRow?)], at now: WallTime, postLimit: Int64 = SearchPart.postLimit
     ) throws(StorageError) {

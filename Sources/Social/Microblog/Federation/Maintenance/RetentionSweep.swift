@@ -23,8 +23,7 @@ struct RetentionSweep<Access: RetentionAccess> {
     private let swept: WallTime
     private let now: WallTime
 
-    /// - Parameters:
-    ///   - swept: the time of an earlier sweep. The posts that it kept beyond their time stay, even if the quota has shrunk.
+    /// - Parameter swept: the time of an earlier sweep. The posts that it kept beyond their time stay, even if the quota has shrunk.
     init(_ access: Access, _ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime) {
         (self.access, self.limits, self.swept, self.now) = (access, limits, min(swept, now), now)
     }
