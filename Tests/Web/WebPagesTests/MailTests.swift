@@ -75,12 +75,12 @@ struct MailTests {
             try await eventually("the mention is known") {
                 reader.index.read { !$0.unread(of: .member("bob"), only: .init()).isEmpty }
             }
-            try await reader.mail.missed.announce(olderThan: .max)
+            try await reader.mail.missed.announce(olderThan: .distantFuture)
             #expect(try await site.mails().isEmpty)
             try await site.send("/account/email/options", [("missed", "yes")], as: site.bob)
-            try await reader.mail.missed.announce(olderThan: 0)
+            try await reader.mail.missed.announce(olderThan: .epoch)
             #expect(try await site.mails().isEmpty)
-            for _ in 0..<2 { try await reader.mail.missed.announce(olderThan: .max) }
+            for _ in 0..<2 { try await reader.mail.missed.announce(olderThan: .distantFuture) }
             let mails = try await site.mails()
             #expect(mails.count == 1 && !mails[0].contains("secret"))
             let path = String(
