@@ -204,6 +204,7 @@ let testSupport = folder(
             "TestGateway", imports: "ByteCoding", "ClusterStatus", "Federation", "FederationHTTP", "Gateways",
             "HTTPServer", "Microblog", "OutgoingHTTP", "Raft", "Repository", "ServerLogging", "StarlingSockets",
             "TestKeys", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "ZeroMQ"),
+        module("TestIDs", imports: "TupleSpace"),
     ])
 
 let baseTests = folder(
@@ -289,11 +290,11 @@ let socialTests = folder(
             "MicroblogTests", imports: "AccountArchives", "Base64Coding", "Blobs", "ByteCoding", "Federation",
             "FileSystems", "HTMLTemplates", "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding",
             "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "Storage", "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting",
+            "Storage", "TestIDs", "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting",
             "WebBasics"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
-            "StarlingCrypto", "TestPlan", "TupleJSON", "TupleSpace"),
+            "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
     ])
 
 /// Most of these tests send their requests to a whole gateway, which `TestGateway` starts.

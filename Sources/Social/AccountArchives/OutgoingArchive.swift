@@ -122,8 +122,8 @@ package struct OutgoingArchive: Sendable {
         let domain = site?.accountDomain ?? HTMLText.host(of: links.person(name)).map(String.init) ?? ""
         var addresses: [String: String] = [:]
         if let site, kind == .bookmarks {
-            for id in export.bookmarks.compactMap({ UInt64($0.id) }) {
-                addresses["\(id)"] = try await exports.outbox.uri(of: TupleID(id), at: site)
+            for id in export.bookmarks.compactMap({ TupleID($0.id) }) {
+                addresses["\(id)"] = try await exports.outbox.uri(of: id, at: site)
             }
         }
         return AccountListFile.text(kind, of: export) { name in

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The public address of this site, from which the ids of its people and posts are made. Other instances store these
 /// ids, so they never change.
 package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
@@ -27,10 +29,10 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     /// The instance actor. It signs the requests that fetch documents.
     package var actor: String { "\(self)/actor" }
     package func person(_ name: String) -> String { "\(self)/users/\(name)" }
-    package func post(_ id: UInt64) -> String { "\(self)/posts/\(id)" }
+    package func post(_ id: TupleID) -> String { "\(self)/posts/\(id)" }
     /// The id of the `Follow` by which a local user asked to follow somebody.
     /// - Parameter fact: the id of the tuple that says so.
-    package func follow(by name: String, _ fact: UInt64) -> String { "\(person(name))#follows/\(fact)" }
+    package func follow(by name: String, _ fact: TupleID) -> String { "\(person(name))#follows/\(fact)" }
     /// The id of an actor's public key. All local actors have the same key, but each publishes it under an id of its
     /// own.
     package static func key(of actor: String) -> String { "\(actor)#main-key" }
@@ -46,18 +48,18 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     package func followersAtCaller(of name: String) -> String { "\(person(name))/followers_synchronization" }
     package func following(of name: String) -> String { "\(person(name))/following" }
     package func featured(by name: String) -> String { "\(person(name))/featured" }
-    package func quoteRequest(for post: UInt64) -> String { "\(self.post(post))#quote-request" }
+    package func quoteRequest(for post: TupleID) -> String { "\(self.post(post))#quote-request" }
     /// The id of an approval by the author of a post: see `Interaction.token`.
-    package func approval(_ token: String, about post: UInt64) -> String { "\(self.post(post))/approvals/\(token)" }
+    package func approval(_ token: String, about post: TupleID) -> String { "\(self.post(post))/approvals/\(token)" }
     /// The list of the replies to a post: see `OutgoingCollection.replies`.
-    package func replies(to post: UInt64) -> String { "\(self.post(post))/replies" }
+    package func replies(to post: TupleID) -> String { "\(self.post(post))/replies" }
 
     // MARK: - Reading
 
     package enum Target: Hashable, Sendable {
         case actor
         case person(String)
-        case post(UInt64)
+        case post(TupleID)
     }
 
     /// The person or post with this id; nil for ids of other instances, and for all other local addresses.
@@ -68,16 +70,16 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
         case ("actor", 1): return .actor
         case ("users", 2) where !parts[1].isEmpty && !parts[1].contains("#"): return .person(String(parts[1]))
         // `+7` and `07` are numbers, too, but no post has two ids.
-        case ("posts", 2): return UInt64(parts[1]).flatMap { String($0) == parts[1] ? .post($0) : nil }
+        case ("posts", 2): return UInt64(parts[1]).flatMap { String($0) == parts[1] ? .post(TupleID($0)) : nil }
         default: return nil
         }
     }
 
     /// Reads an id that `follow(by:_:)` made.
-    func follow(_ id: String) -> (person: String, fact: UInt64)? {
+    func follow(_ id: String) -> (person: String, fact: TupleID)? {
         let parts = id.split(separator: "#", omittingEmptySubsequences: false)
         guard parts.count == 2, case .person(let name)? = target(of: String(parts[0])), parts[1].hasPrefix("follows/"),
-            let fact = UInt64(parts[1].dropFirst(8))
+            let fact = UInt64(parts[1].dropFirst(8)).map(TupleID.init)
         else { return nil }
         return (name, fact)
     }

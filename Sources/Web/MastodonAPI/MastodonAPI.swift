@@ -95,14 +95,14 @@ package struct MastodonAPI: Sendable {
         /// Reads an id from the path. Programs for Ruby on Rails may add the format that they want: `7.json`.
         func id(_ name: String = "id") throws -> TupleID {
             let text = context.parameter(name)
-            guard let id = UInt64(text.hasSuffix(".json") ? String(text.dropLast(5)) : text) else {
+            guard let id = TupleID(text.hasSuffix(".json") ? String(text.dropLast(5)) : text) else {
                 throw APIError.noRecord
             }
-            return TupleID(id)
+            return id
         }
 
         func account() throws -> Account {
-            guard let account = microblog.accounts.account(try id().rawValue) else { throw APIError.noRecord }
+            guard let account = microblog.accounts.account(try id()) else { throw APIError.noRecord }
             return account
         }
 
@@ -116,11 +116,11 @@ package struct MastodonAPI: Sendable {
 
         /// Adds the addresses of the next and previous page.
         /// - Parameter hasOlder: whether there is a next page. Some clients follow `next` until there is none.
-        func respond(_ items: [JSON], oldest: UInt64?, newest: UInt64?, hasOlder: Bool) -> Response {
+        func respond<ID: CustomStringConvertible>(_ items: [JSON], oldest: ID?, newest: ID?, hasOlder: Bool) -> Response {
             respond(.array(items), oldest: oldest, newest: newest, hasOlder: hasOlder)
         }
 
-        func respond(_ page: JSON, oldest: UInt64?, newest: UInt64?, hasOlder: Bool) -> Response {
+        func respond<ID: CustomStringConvertible>(_ page: JSON, oldest: ID?, newest: ID?, hasOlder: Bool) -> Response {
             let next = hasOlder ? oldest.map { "max_id=\($0)" } : nil
             return respond(page, next: next, previous: newest.map { "min_id=\($0)" })
         }

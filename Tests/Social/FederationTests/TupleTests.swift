@@ -1,5 +1,6 @@
 import Sodium
 import StarlingCrypto
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -7,8 +8,8 @@ import TupleSpace
 
 @Suite("Tuples of federation")
 struct TupleTests {
-    private func stored(_ fields: [Value], id: UInt64 = 9) -> StoredTuple {
-        StoredTuple(id: TupleID(id), tuple: Tuple(fields))
+    private func stored(_ fields: [Value], id: TupleID = 9) -> StoredTuple {
+        StoredTuple(id: id, tuple: Tuple(fields))
     }
 
     @Test("an outbox entry is read as it was written")

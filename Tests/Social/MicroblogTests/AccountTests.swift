@@ -1,5 +1,6 @@
 import Base64Coding
 import Sodium
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -14,8 +15,8 @@ struct AccountTests {
             // Ids of the same millisecond cannot be told apart after that.
             try await Task.sleep(for: .milliseconds(5))
             _ = try await accounts.create(name: "dan", password: TestMicroblog.password, role: .user, by: "a test")
-            let id = try #require(accounts.account(named: "dan")).id.rawValue
-            for known in [id, UInt64(Double(id))] { #expect(accounts.account(known)?.name == "dan") }
+            let id = try #require(accounts.account(named: "dan")).id
+            for known in [id, TupleID(UInt64(Double(id.rawValue)))] { #expect(accounts.account(known)?.name == "dan") }
             #expect(accounts.account(7) == nil)
         }
     }

@@ -1,5 +1,6 @@
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -179,8 +180,8 @@ struct LocalActionTests {
             let post = try await blog.posts.post(.init(message: "hi"), as: bob)
             _ = test.actions.take()
             let facts: [(Mark, Fact)] = [
-                (.favourite, .favourite(by: "carol", post: post.rawValue, author: "bob")),
-                (.boost, .boost(by: "carol", post: post.rawValue, author: "bob")),
+                (.favourite, .favourite(by: "carol", post: post, author: "bob")),
+                (.boost, .boost(by: "carol", post: post, author: "bob")),
             ]
             for (mark, fact) in facts {
                 for isSet in [true, true, false, false] { try await blog.posts.mark(post, mark, isSet, as: carol) }

@@ -31,7 +31,7 @@ struct AutoDeletionTests {
             return try await blog.posts.post(draft, as: bob)
         }
 
-        func has(_ post: TupleID) -> Bool { blog.index.read { $0.posts[post.rawValue] != nil } }
+        func has(_ post: TupleID) -> Bool { blog.index.read { $0.posts[post] != nil } }
         func confirm() async throws { try await blog.autoDeletion.set(AutoDeletionRule(days: 7), as: bob) }
 
         /// Lets both clocks advance. Then two servers try to do a round at once.
@@ -188,7 +188,7 @@ struct AutoDeletionTests {
             try await site.blog.autoDeletion.set(nil, as: site.bob)
             await expectProblem(.signedOut) { try await worker.delete(third, by: rule) }
             let entries = try await site.takeEntries()
-            #expect(entries.map(\.action) == [.delete] && entries.first?.object == first.rawValue)
+            #expect(entries.map(\.action) == [.delete] && entries.first?.object == first)
         }
     }
 }

@@ -1,6 +1,7 @@
 import ByteCoding
 @testable import Microblog
 import Sodium
+import TestIDs
 import Testing
 @testable import TupleSpace
 
@@ -136,7 +137,7 @@ struct BadRecordTests {
             for (post, user) in zip(posts, users) {
                 try await blog.posts.setQuotePolicy(.followers, of: post, as: user)
             }
-            for post in UInt64(1)...20 {
+            for post in TupleID(1)...20 {
                 try await plant(Fact.quotePolicy(by: "bob", post: post, .nobody).fields, in: BlogSpaces.relations, test)
             }
             var later = try await blog.restoring.latestState()
@@ -150,7 +151,7 @@ struct BadRecordTests {
             #expect(rights.records.all.count == 6)
             later.rights = rights
             try await backup.restore(later: later.encoded(try await blog.database.clusterSecret())) { restored in
-                let found = restored.index.read { state in posts.map { state.quotePolicy(of: $0.rawValue) } }
+                let found = restored.index.read { state in posts.map { state.quotePolicy(of: $0) } }
                 let leftOut = try await listed(.leftOutRecord, restored)
                 #expect(found == [.nobody, .followers] && leftOut == ["bob quote-policy"])
             }
@@ -189,7 +190,7 @@ struct BadRecordTests {
     func remotePost() async throws {
         try await FederatedMicroblog.use { site in
             try await site.letFollow(FederatedMicroblog.person("bea"), as: site.alice)
-            let post = try await site.deliver(try FederatedMicroblog.note("x")).rawValue
+            let post = try await site.deliver(try FederatedMicroblog.note("x"))
             for _ in 0..<2 {
                 let fields: [Value] = [.string("sticker"), .name("bob"), .id(post), Self.filler(600_000)]
                 try await plant(fields, in: BlogSpaces.relations, site.test)
@@ -208,7 +209,7 @@ struct BadRecordTests {
                 try await plant(
                     PersonalRecord(.acceptingFollowers, by: "bob", [.null]).fields, in: BlogSpaces.own, test)
             }
-            let record = PersonalRecord(.acceptingFollowers, by: "carol", [.id(1)])
+            let record = PersonalRecord(.acceptingFollowers, by: "carol", [.int(1)])
             try await plant(record.fields, in: BlogSpaces.own, test)
             try await test.microblog.federationMaintenance.acceptWaitingFollowers()
             #expect(try await test.microblog.database.readAll(record.template, from: BlogSpaces.own).isEmpty)

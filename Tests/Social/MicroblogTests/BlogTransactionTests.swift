@@ -22,7 +22,7 @@ struct BlogTransactionTests {
             #expect(try await database.readAll(.strings("first"), from: Self.space).map(\.id) == [id])
             #expect(try await database.readAll(.strings("new"), from: Self.space).map(\.id) == [old])
             let stored = try await database.readAll(.strings("ids", nil, nil), from: Self.space)
-            #expect(stored.map(\.tuple.fields) == [[.string("ids"), .id(id.rawValue), .id(old.rawValue)]])
+            #expect(stored.map(\.tuple.fields) == [[.string("ids"), .id(id), .id(old)]])
         }
     }
 

@@ -1,5 +1,6 @@
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 

@@ -1,5 +1,6 @@
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -77,7 +78,7 @@ struct ClockTests {
             time.pass(600_000)
             blog.index.endPolls(upTo: time.now)
             let told = try await blog.notifications.notifications(of: alice, StatusPage()).first?.notification
-            #expect(told?.kind == .poll && told.map { blog.clock.time(of: TupleID($0.id)) } == time.now)
+            #expect(told?.kind == .poll && told.map { blog.clock.time(of: $0.id.tuple) } == time.now)
             await expectProblem(.invalid) { _ = try await blog.posts.vote([0], in: id, as: test.signIn("carol")) }
         }
     }

@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -30,30 +31,30 @@ struct ConversationTests {
             #expect(bobs.map(\.isUnread) == [true, false, true] && Set(bobs.map(\.id)).count == 3)
             #expect(try await list(carol).map(\.isUnread) == [false, true, false])
             #expect(try await list(mallory).isEmpty)
-            #expect(try await list(bob, StatusPage(limit: 1, maxID: wider.rawValue)).map(\.last.id) == [other])
-            #expect(try await list(bob, StatusPage(limit: 1, minID: answer.rawValue)).map(\.last.id) == [other])
+            #expect(try await list(bob, StatusPage(limit: 1, maxID: wider)).map(\.last.id) == [other])
+            #expect(try await list(bob, StatusPage(limit: 1, minID: answer)).map(\.last.id) == [other])
         }
     }
 
     @Test("are identified in a bounded number of steps, and another reply to a long one does not start a new one")
     func longThreads() {
         var state = BlogIndex.State()
-        let author = Int32(state.number(of: "mallory"))
-        let length = UInt64(BlogIndex.State.longestWalk) * 2 + 500
+        let author = state.number(of: "mallory")
+        let length = TupleID(UInt64(BlogIndex.State.longestWalk) * 2 + 500)
         for time in 1...length {
-            state.posts[time << 16] = PostTable.Place(author: author, topic: PostTable.noTopic)
+            state.posts[time << 16] = PostTable.Place(author: author, topic: .notPublic)
             guard time > 1 else { continue }
             let reply = Fact.reply(by: "mallory", post: time << 16, to: (time - 1) << 16, author: "mallory")
             state.change(reply, time << 16 + 1, isPresent: true)
         }
         let roots = [length - 1, length].map { post in
-            var known: [UInt64: UInt64] = [:]
+            var known: [TupleID: TupleID] = [:]
             let root = state.root(of: post << 16, &known)
             #expect(known.count <= BlogIndex.State.longestWalk)
             return root
         }
         #expect(roots[0] == roots[1])
-        var known: [UInt64: UInt64] = [:]
+        var known: [TupleID: TupleID] = [:]
         #expect(state.root(of: 300 << 16, &known) == 1 << 16)
     }
 
@@ -66,8 +67,8 @@ struct ConversationTests {
             #expect(try await !blog.timelines.mark(conversation: id, asRead: true, as: carol).isUnread)
             #expect(try await blog.timelines.mark(conversation: id, asRead: false, as: carol).isUnread)
             // Tuples that a program of theirs wrote, about another conversation.
-            for read: UInt64 in [.max, .max - 1] {
-                let fields: [Value] = [.string("conversation"), .string("carol"), .id(1), .id(read), .id(.max)]
+            for read: TupleID in [.max, .max - 1] {
+                let fields: [Value] = [.string("conversation"), .string("carol"), .int(1), .id(read), .id(TupleID.max)]
                 _ = try await test.raw("carol").write(Tuple(fields), to: BlogSpaces.own, key: nil)
             }
             try await eventually("the index has them") {

@@ -27,7 +27,7 @@ struct DeletingTests {
                 let any = Template(Array(repeating: .any, count: arity))
                 let found = try await test.raw(BlogSpaces.server).readAll(any, from: space, page: Page(limit: 1_000))
                 count += found.tuples.count { stored in
-                    [2, 3].contains { $0 < arity && stored.tuple.fields[$0] == .id(post.rawValue) }
+                    [2, 3].contains { $0 < arity && stored.tuple.fields[$0] == .id(post) }
                         && stored.tuple.fields[0].text != "reply"
                 }
             }

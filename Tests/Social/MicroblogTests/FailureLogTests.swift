@@ -2,6 +2,7 @@ import Federation
 import Localization
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import Timeouts
 import TupleSpace

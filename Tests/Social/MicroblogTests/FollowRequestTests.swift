@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -175,10 +176,10 @@ struct FollowRequestTests {
         return state
     }
 
-    private func event(_ id: UInt64, _ fields: [Value], in space: String, isPresent: Bool = true) -> Event {
+    private func event(_ id: TupleID, _ fields: [Value], in space: String, isPresent: Bool = true) -> Event {
         Event(
             position: Position(index: 0, ordinal: 0), kind: isPresent ? .write : .take, space: space,
-            tuple: StoredTuple(id: TupleID(id), tuple: Tuple(fields)), caller: "")
+            tuple: StoredTuple(id: id, tuple: Tuple(fields)), caller: "")
     }
 
     private func anyTuple(_ random: inout SeededGenerator) -> (space: String, fields: [Value]) {
@@ -201,11 +202,11 @@ struct FollowRequestTests {
     /// The follows in the index, as text.
     private func view(_ state: BlogIndex.State) -> [String] {
         Self.people.map { name in
-            func sorted(_ known: [AccountName: UInt64]?) -> String {
+            func sorted(_ known: [AccountName: TupleID]?) -> String {
                 "\((known ?? [:]).sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" })"
             }
             let person = state.person(name)
-            let followed = (person?.followed ?? []).map { state.people[Int($0)].name }.sorted()
+            let followed = (person?.followed ?? []).map { state.people[$0].name }.sorted()
             return [
                 sorted(state.followers[name]), sorted(state.requests.waiting[name]), sorted(person?.following),
                 "\((state.requests.asked[name] ?? []).sorted())", "\(followed)", sorted(person?.muted),
@@ -218,13 +219,13 @@ struct FollowRequestTests {
     @Test("mean the same in whatever order a server learns of them, and after a restart", arguments: UInt64(1)...12)
     func orders(seed: UInt64) throws {
         var random = SeededGenerator(state: seed)
-        var (streams, left) = ([String: [Event]](), [UInt64: (space: String, fields: [Value])]())
-        for id in UInt64(100)..<400 {
+        var (streams, left) = ([String: [Event]](), [TupleID: (space: String, fields: [Value])]())
+        for id in TupleID(100)..<400 {
             let tuple = anyTuple(&random)
             left[id] = tuple
             streams[tuple.space, default: []].append(event(id, tuple.fields, in: tuple.space))
             guard Int.random(in: 0..<3, using: &random) > 0 else { continue }
-            let gone = UInt64.random(in: 100...id, using: &random)
+            let gone = TupleID.random(in: 100...id, using: &random)
             guard let former = left.removeValue(forKey: gone) else { continue }
             streams[former.space, default: []].append(event(gone, former.fields, in: former.space, isPresent: false))
         }

@@ -226,7 +226,7 @@ struct FollowingTests {
                 store.gate.closeUntilAwaited()
                 let post = try await test.microblog.posts.post(.init(message: "hi"), as: bob)
                 try await other.database.catchUp(.linearizable)
-                #expect(other.index.read { $0.posts[post.rawValue] != nil })
+                #expect(other.index.read { $0.posts[post] != nil })
             }
         }
     }
@@ -243,7 +243,7 @@ struct FollowingTests {
         settings.directory = directory.path
         for word in ["needle", "thread"] {
             if word == "thread" {
-                let edit = Fact.edit(by: "a", post: post.rawValue, message: "needle", PostDetails())
+                let edit = Fact.edit(by: "a", post: post, message: "needle", PostDetails())
                 _ = try await store.write(Tuple(edit.fields), to: edit.space, key: nil)
                 _ = try await store.replace(post, in: "blog", with: Post.tuple(user: "a", topic: "t", message: word))
                 _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "later"), to: "blog", key: nil)

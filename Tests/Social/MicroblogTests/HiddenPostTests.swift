@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -57,10 +58,10 @@ struct HiddenPostTests {
                 var draft = Draft(message: "@carol hello")
                 draft.visibility = .direct
                 let post = try await blog.posts.post(draft, as: bob)
-                #expect(other.index.read { !$0.isPresent(post.rawValue) })
+                #expect(other.index.read { !$0.isPresent(post) })
                 #expect(try await other.posts.defaultVisibility(answering: post, as: carol) == .direct)
                 await expectProblem(.notFound) {
-                    _ = try await other.posts.defaultVisibility(answering: TupleID(post.rawValue + 99), as: carol)
+                    _ = try await other.posts.defaultVisibility(answering: post + 99, as: carol)
                 }
             }
         }

@@ -1,5 +1,6 @@
 @testable import Microblog
 import Storage
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -29,16 +30,16 @@ struct IndexTableTests {
     @Test("matches the facts that were added, and is empty after they are removed")
     func roundTrip() {
         var state = BlogIndex.State()
-        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: true) }
-        for (id, fact) in zip(UInt64(100)..., facts) {
+        for (id, fact) in zip(TupleID(100)..., facts) { state.change(fact, id, isPresent: true) }
+        for (id, fact) in zip(TupleID(100)..., facts) {
             #expect(state.facts[id] == fact)
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
             #expect(last.map { Array("\($0)".utf8) } == expected.map { Array("\($0)".utf8) })
         }
         let edits = (["ann", "bob"] as [AccountName]).map { state.numbers[$0].map(state.facts.edits)?.map(\.message) }
         #expect(edits == [["before"], []])
-        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: false) }
-        #expect(zip(UInt64(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
+        for (id, fact) in zip(TupleID(100)..., facts) { state.change(fact, id, isPresent: false) }
+        #expect(zip(TupleID(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
         #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.followed.isEmpty)
     }
 
@@ -46,13 +47,13 @@ struct IndexTableTests {
     func limited() {
         var (state, details) = (BlogIndex.State(), PostDetails())
         details.warning = "spiders"
-        for (number, visibility) in zip(UInt64(1)..., Visibility.allCases) {
-            var post = Post(id: TupleID(number), user: "ann", topic: "Tea", message: "hi")
-            post.limited = LimitedPost(tuple: TupleID(50 + number), visibility: visibility, audience: ["bob"])
-            if number.isMultiple(of: 2) { post.limited?.details = details }
+        for (number, visibility) in zip(TupleID(1)..., Visibility.allCases) {
+            var post = Post(id: number, user: "ann", topic: "Tea", message: "hi")
+            post.limited = LimitedPost(tuple: number + 50, visibility: visibility, audience: ["bob"])
+            if number.rawValue.isMultiple(of: 2) { post.limited?.details = details }
             state.add(post)
             let known = state.limited[number]
-            #expect(known?.tuple == 50 + number && known?.visibility == visibility && known?.audience == ["bob"])
+            #expect(known?.tuple == number + 50 && known?.visibility == visibility && known?.audience == ["bob"])
             #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isBackfilled == false)
         }
         #expect(state.limited.open(inTopic: "tea") == [1, 2] && state.limited.open(inTopic: "coffee").isEmpty)
@@ -63,7 +64,7 @@ struct IndexTableTests {
     @Test("has one mark of each kind for a person and a post: the latest")
     func marks() {
         var marks = MarkTable()
-        for (id, person) in [(10, 1), (11, 2), (12, 1)] as [(UInt64, Int32)] {
+        for (id, person) in [(10, 1), (11, 2), (12, 1)] as [(TupleID, PersonID)] {
             marks.set(.favourite, id, by: person, on: 5, isPresent: true)
             marks.set(.boost, id + 10, by: person, on: 6, isPresent: true)
         }
@@ -77,7 +78,7 @@ struct IndexTableTests {
         #expect(marks.id(of: .favourite, by: 1, on: 5) == 12)
         marks.set(.favourite, 12, by: 1, on: 5, isPresent: false)
         #expect(marks.id(of: .favourite, by: 1, on: 5) == nil)
-        var answers: [UInt64] = []
+        var answers: [TupleID] = []
         marks.forEachAnswer(to: 5, below: 31, newestFirst: true) { answer in
             answers.append(answer)
             return true
@@ -89,8 +90,8 @@ struct IndexTableTests {
     func edits() {
         var marks = MarkTable()
         marks.set(.details, 10, by: 1, on: 5, isPresent: true)
-        for id in UInt64(11)...2_000 { marks.set(.edit, id, by: 1, on: 5, isPresent: true) }
-        var claims: [UInt64] = []
+        for id in TupleID(11)...2_000 { marks.set(.edit, id, by: 1, on: 5, isPresent: true) }
+        var claims: [TupleID] = []
         marks.forEachClaim(by: 1, on: 5) { _, id in claims.append(id) }
         #expect(claims == [10, 2_000])
     }
@@ -102,10 +103,10 @@ struct LongListShareTests {
     @Test("a page of a thread scans a limited number of replies, and later pages have the rest")
     func thread() {
         var state = BlogIndex.State()
-        var last: UInt64 = 1
-        func add(_ author: AccountName, to parent: UInt64?) -> UInt64 {
-            last += 1
-            state.add(Post(id: TupleID(last << 16), user: author, topic: "tea", message: "hi"))
+        var last: TupleID = 1
+        func add(_ author: AccountName, to parent: TupleID?) -> TupleID {
+            last = last.next
+            state.add(Post(id: last << 16, user: author, topic: "tea", message: "hi"))
             guard let parent else { return last << 16 }
             let reply = Fact.reply(by: author, post: last << 16, to: parent, author: "bob")
             state.change(reply, last << 16 + 1, isPresent: true)
@@ -115,7 +116,7 @@ struct LongListShareTests {
         let post = add("bob", to: nil)
         let answers = (0..<3).map { _ in add("bob", to: post) }
         for answer in answers { for _ in 0..<1_500 { _ = add("mallory", to: answer) } }
-        var (found, before, pages) = ([UInt64](), UInt64?.none, 0)
+        var (found, before, pages) = ([TupleID](), TupleID?.none, 0)
         repeat {
             let page = state.answers(to: post, before: before, upTo: 50, for: "carol")
             found += page.ids.reversed()
@@ -128,10 +129,10 @@ struct LongListShareTests {
     func conversation() {
         let index = BlogIndex()
         index.change { state in
-            for number in UInt64(1)...1_700 {
+            for number in TupleID(1)...1_700 {
                 let (author, other): (AccountName, AccountName) =
-                    number.isMultiple(of: 2) ? ("ann", "bob") : ("bob", "ann")
-                var post = Post(id: TupleID(number << 16), user: author, topic: "general", message: "hi")
+                    number.rawValue.isMultiple(of: 2) ? ("ann", "bob") : ("bob", "ann")
+                var post = Post(id: number << 16, user: author, topic: "general", message: "hi")
                 post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: [other])
                 state.add(post)
                 guard number > 1 else { continue }
@@ -150,9 +151,9 @@ struct LongListShareTests {
         var state = BlogIndex.State()
         let hour: UInt64 = 3_600_000 << 16
         func boost(_ post: UInt64, by name: AccountName, at time: UInt64) {
-            state.change(.boost(by: name, post: post, author: "mallory"), time, isPresent: true)
+            state.change(.boost(by: name, post: TupleID(post), author: "mallory"), TupleID(time), isPresent: true)
         }
-        for (id, name) in zip(UInt64(1)..., ["ann", "bob", "eve"] as [AccountName]) {
+        for (id, name) in zip(TupleID(1)..., ["ann", "bob", "eve"] as [AccountName]) {
             state.change(.follow(by: "carol", name), id, isPresent: true)
         }
         state.add(Post(id: TupleID(hour), user: "mallory", topic: "tea", message: "far away"))
@@ -163,10 +164,10 @@ struct LongListShareTests {
         boost(hour, by: "eve", at: 17 * hour)
         state.add(Post(id: TupleID(20 * hour), user: "ann", topic: "tea", message: "near"))
         boost(20 * hour, by: "bob", at: 21 * hour)
-        let all = [21, 20, 17, 4, 3].map { $0 * hour }
+        let all = [21, 20, 17, 4, 3].map { TupleID($0 * hour) }
         #expect(state.home(of: "carol", withRepeats: true, StatusPage()).ids == all)
-        #expect(state.home(of: "carol", withRepeats: false, StatusPage()).ids == [20, 17, 3].map { $0 * hour })
-        #expect(state.isAtHome(3 * hour, by: "ann", of: "carol") && !state.isAtHome(4 * hour, by: "bob", of: "carol"))
+        #expect(state.home(of: "carol", withRepeats: false, StatusPage()).ids == [20, 17, 3].map { TupleID($0 * hour) })
+        #expect(state.isAtHome(TupleID(3 * hour), by: "ann", of: "carol") && !state.isAtHome(TupleID(4 * hour), by: "bob", of: "carol"))
     }
 
     @Test("a search does not wait for another one")

@@ -118,14 +118,14 @@ struct IrreversibleJobTests {
                 let seen = try await blog.posts.cleanUp.finishInterrupted(among: [], permit)
                 _ = try await blog.posts.cleanUp.finishInterrupted(among: seen, permit)
             }
-            #expect(try await !blog.database.facts(about: post.rawValue).isEmpty)
+            #expect(try await !blog.database.facts(about: post).isEmpty)
             try await finish()
             if deletion == .undone { try await blog.posts.restore(post, as: bob) }
             await test.store.pass(milliseconds: blog.posts.undoWindow.milliseconds)
             try await finish()
             await test.letLooseImagesGo()
             let (facts, picture) = try await (
-                blog.database.facts(about: post.rawValue), blog.pictures.image(draft.details.images[0].id)
+                blog.database.facts(about: post), blog.pictures.image(draft.details.images[0].id)
             )
             #expect(facts.isEmpty == (deletion != .undone))
             #expect((picture == nil) == (deletion != .undone))

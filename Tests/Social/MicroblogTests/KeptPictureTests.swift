@@ -2,6 +2,7 @@ import Blobs
 import InputFiles
 import Pictures
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -248,7 +249,7 @@ struct KeptPictureTests {
             (settings.blobs, settings.pictures) = (blobs, Self.processor)
             let other = Microblog(store: test.store, settings: settings)
             try await test.following(other) {
-                var done: Set<UInt64> = []
+                var done: Set<TupleID> = []
                 // One server does the work for all.
                 let claim = Claim(.portraits, of: blog.database)
                 #expect(try await claim.take(for: .seconds(60)))
@@ -256,7 +257,7 @@ struct KeptPictureTests {
                 #expect(done.isEmpty)
                 try await claim.release()
                 await other.pictures.resizeProfilePictures(except: &done, try await other.database.permit())
-                #expect(done == [photo.id.rawValue])
+                #expect(done == [photo.id])
             }
             let face = try #require(try await blog.pictures.image(photo.id))
             #expect((face.width, face.height) == (32, 32))

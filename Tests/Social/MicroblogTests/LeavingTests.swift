@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -55,7 +56,7 @@ struct LeavingTests {
             _ = try await blog.database.add(
                 PersonalRecord(.acceptedNotifications, by: one.name, [.name(other)]), as: one)
             _ = try await blog.database.add(
-                PersonalRecord(.refusedNotifications, by: one.name, [.name(other), .id(1)]), as: one)
+                PersonalRecord(.refusedNotifications, by: one.name, [.name(other), .int(1)]), as: one)
         }
         try await blog.accounts.pin(post, true, as: dora)
         var filter = PostFilter(title: "No tea", places: [.home])
@@ -77,7 +78,7 @@ struct LeavingTests {
     func nothing() async throws {
         try await TestMicroblog.use { test in
             let (blog, (dora, post, answer)) = (test.microblog, try await useDora(test))
-            let id = dora.account.id.rawValue
+            let id = dora.account.id
             #expect(try await tuples(naming: "dora", test).count > 20)
             try await blog.accounts.deleteAccount(of: dora, password: TestMicroblog.password)
             let left = try await tuples(naming: "dora", test)

@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -19,8 +20,8 @@ struct LocalPostsTests {
             try await blog.posts.edit(posts[1], "edited", PostDetails(), as: bob)
             _ = try await blog.posts.delete(posts.remove(at: 3), as: bob)
             let state = try await blog.restoring.latestState()
-            #expect(state.posts == posts.map(\.rawValue) && state.older == nil)
-            #expect(state.rights.map { Array($0.edits.keys) } == [posts[1].rawValue])
+            #expect(state.posts == posts && state.older == nil)
+            #expect(state.rights.map { Array($0.edits.keys) } == [posts[1]])
         }
     }
 
@@ -44,7 +45,7 @@ struct LocalPostsTests {
     @Test("a new index lists all posts until there is a backup after which it has seen all removals")
     func newIndex() {
         let index = BlogIndex()
-        index.write { state in for id in UInt64(1)...12_000 { state.localPosts.add(id) } }
+        index.write { state in for id in TupleID(1)...12_000 { state.localPosts.add(id) } }
         var state = LatestState(time: 1)
         (state.rights, state.lastBackup) = (CarriedRights(), nil)
         state.updatePosts(from: index, limit: 10)
@@ -54,7 +55,7 @@ struct LocalPostsTests {
             state.lastBackup = Backup(file: "a", machine: "m")
             state.lastBackup?.time = time
             state.updatePosts(from: index, limit: 10)
-            #expect(state.posts == Array((UInt64(1)...12_000).suffix(count)))
+            #expect(state.posts == Array((TupleID(1)...12_000).suffix(count)))
         }
         // Release 0.2.0 may have to read a state without rights.
         state.rights = nil
@@ -66,9 +67,9 @@ struct LocalPostsTests {
     func manyRemovals() {
         let posts = LocalPosts()
         posts.removalsSince.value = 0
-        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(id, at: WallTime(milliseconds: id)) }
+        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(TupleID(id), at: WallTime(milliseconds: id)) }
         let forgotten = UInt64(LocalPosts.removalLimit / 4)
-        #expect(posts.removalsSince.value == forgotten && posts.removals.oldest(1, above: 0) == [forgotten + 1])
+        #expect(posts.removalsSince.value == forgotten && posts.removals.oldest(1, above: 0) == [TupleID(forgotten + 1)])
     }
 
     @Test("a large site carries only the quote policies that were changed, and a restore repeats these")
@@ -85,7 +86,7 @@ struct LocalPostsTests {
                 records.map(\.fields).filter { $0[0].text == FactKind.quotePolicy.rawValue }
             }
             func fields(_ policy: QuotePolicy) -> [Value] {
-                Fact.quotePolicy(by: "bob", post: changed.rawValue, policy).fields
+                Fact.quotePolicy(by: "bob", post: changed, policy).fields
             }
             #expect(policies(later.records.all) == [fields(.nobody)])
             // Now the site is as in a backup from before the change.

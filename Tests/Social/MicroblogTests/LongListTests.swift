@@ -1,5 +1,6 @@
 import InputFiles
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -16,24 +17,24 @@ struct LongListTests {
             }
             return list
         }
-        let (above, below) = (UInt64.random(in: 0...100, using: &random), UInt64.random(in: 400...501, using: &random))
+        let (above, below) = (TupleID.random(in: 0...100, using: &random), TupleID.random(in: 400...501, using: &random))
         let period = UInt64.random(in: 1...60, using: &random)
-        var wanted: Set<UInt64> = []
+        var wanted: Set<TupleID> = []
         for list in lists {
             list.forEach(above: above, below: below, newestFirst: true) { id in
-                if id % period == 0 { wanted.insert(id) }
+                if id.rawValue % period == 0 { wanted.insert(id) }
                 return true
             }
         }
         for isUpwards in [false, true] {
             var page = StatusPage(limit: .random(in: 1...20, using: &random), maxID: below)
             if isUpwards { page.minID = above } else { page.sinceID = above }
-            var found: [UInt64] = []
+            var found: [TupleID] = []
             while true {
                 var lookedAt = 0
                 let part = page.merge(lists, lookingAt: 7) { id in
                     lookedAt += 1
-                    return id % period == 0
+                    return id.rawValue % period == 0
                 }
                 #expect(lookedAt <= 7 && part.ids.count <= page.limit)
                 found = isUpwards ? part.ids + found : found + part.ids
@@ -48,24 +49,24 @@ struct LongListTests {
     func home(seed: UInt64) {
         var (random, state) = (SeededGenerator(state: seed), BlogIndex.State())
         let names = (0..<80).map { AccountName("user\($0)") }
-        for (number, name) in zip(UInt64(1)..., names) where number % 8 > 0 {
+        for (number, name) in zip(TupleID(1)..., names) where number.rawValue % 8 > 0 {
             state.change(.follow(by: "ann", name), number, isPresent: true)
         }
         state.change(.mute(by: "ann", names[9]), 100, isPresent: true)
-        var told: [(id: UInt64, by: AccountName)] = []
-        for step in UInt64(200)..<1_200 {
+        var told: [(id: TupleID, by: AccountName)] = []
+        for step in TupleID(200)..<1_200 {
             // Few of those who write in the middle are followed.
             let name = (500..<800).contains(step) ? names[8] : names.randomElement(using: &random) ?? "ann"
             let boosted = told.randomElement(using: &random)
             if let boosted, state.posts[boosted.id] != nil, Bool.random(using: &random) {
                 state.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
             } else {
-                state.add(Post(id: TupleID(step << 16), user: name, topic: "tea", message: "hi"))
+                state.add(Post(id: step << 16, user: name, topic: "tea", message: "hi"))
             }
             told.append((step << 16, name))
         }
         let expected = told.reversed().filter { state.isAtHome($0.id, by: $0.by, of: "ann") }.map(\.id)
-        var (found, page) = ([UInt64](), StatusPage(limit: 20))
+        var (found, page) = ([TupleID](), StatusPage(limit: 20))
         while let oldest = state.home(of: "ann", withRepeats: false, page).oldest {
             found += state.home(of: "ann", withRepeats: false, page).ids
             page.maxID = oldest
@@ -85,7 +86,7 @@ struct LongListTests {
             let picture = try await blog.posts.post(draft, as: bob)
             blog.index.change { state in
                 for number in 1...UInt64(25_000) {
-                    let id = TupleID(picture.rawValue + number << 16)
+                    let id = picture + number << 16
                     state.add(Post(id: id, user: "bob", topic: "tea", message: "words"))
                 }
             }

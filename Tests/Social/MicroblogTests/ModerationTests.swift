@@ -1,6 +1,7 @@
 import InputFiles
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -125,14 +126,14 @@ struct ModerationTests {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             let (bob, mallory) = (try await test.signIn("bob"), try await test.signIn("mallory"))
-            func report(_ post: UInt64, _ comment: String, as user: SignedInUser) async throws {
+            func report(_ post: TupleID, _ comment: String, as user: SignedInUser) async throws {
                 _ = try await blog.moderation.report(
-                    "carol", [TupleID(post)], category: "spam", comment: comment, as: user)
+                    "carol", [post], category: "spam", comment: comment, as: user)
             }
             let carol = try await test.signIn("carol")
-            var posts: [UInt64] = []
+            var posts: [TupleID] = []
             for number in 1...21 {
-                posts.append(try await blog.posts.post(.init(message: "pill \(number)"), as: carol).rawValue)
+                posts.append(try await blog.posts.post(.init(message: "pill \(number)"), as: carol))
             }
             for post in posts.prefix(20) { try await report(post, "", as: mallory) }
             await expectProblem(.tooMany) { try await report(posts[20], "", as: mallory) }

@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -28,7 +29,7 @@ struct NewIndexTests {
             try await blog.site.change("cake", change, by: "a test")
         case 18..<36:
             let samples = RecordSamples(
-                owner: user.name, other: other, post: post.rawValue, author: author.name,
+                owner: user.name, other: other, post: post, author: author.name,
                 number: .random(in: 1...2, using: &random))
             let kind = PersonalRecord.Kind.allCases[.random(in: 0..<PersonalRecord.Kind.allCases.count, using: &random)]
             try await replace(
@@ -37,7 +38,7 @@ struct NewIndexTests {
         case 36:
             let kind = [FactKind.bookmark, .topic, .dismissed, .quotePolicy][.random(in: 0..<4, using: &random)]
             let samples = RecordSamples(
-                owner: user.name, other: other, post: post.rawValue, author: author.name, number: 1)
+                owner: user.name, other: other, post: post, author: author.name, number: 1)
             try await replace(
                 kind.template(by: user.name), in: kind.layout.space, by: isSet ? samples.fields(of: kind) : nil, blog)
         case 37:
@@ -71,7 +72,7 @@ struct NewIndexTests {
             if isSet { return try await blog.moderation.resolveReports(about: other, by: users[0]) }
             let isModerator = blog.accounts.account(named: "carol")?.role == .moderator
             _ = try await blog.accounts.change("carol", byOperator: "a test", role: isModerator ? .user : .moderator)
-        default: try await blog.notifications.clearNotifications(of: user, upTo: post.rawValue)
+        default: try await blog.notifications.clearNotifications(of: user, upTo: NotificationID(post))
         }
     }
 

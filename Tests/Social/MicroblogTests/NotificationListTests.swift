@@ -1,5 +1,7 @@
 @testable import Microblog
+import TestIDs
 import Testing
+import TupleSpace
 
 @Suite("A user's list of notifications")
 struct NotificationListTests {
@@ -14,10 +16,10 @@ struct NotificationListTests {
         let person = state.number(of: "ann")
         let (limit, ids) = (BlogLimits.notifications, Array(1...UInt64(3 * BlogLimits.notifications)))
         for id in isReversed ? ids.reversed() : ids {
-            let sender = Int32(state.number(of: AccountName("fan\(id % 50)")))
-            state.notify(Int32(person), .init(id: id, kind: .favourite, from: sender, post: 1, pollEnd: nil))
+            let sender = state.number(of: AccountName("fan\(id % 50)"))
+            state.notify(person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
         }
-        #expect(state.people[person].notifications.suffix(limit).map(\.id) == Array(ids.suffix(limit)))
+        #expect(state.people[person].notifications.suffix(limit).map(\.id.rawValue) == Array(ids.suffix(limit)))
         #expect(state.people[person].notifications.count <= limit * 17 / 16)
     }
 
@@ -32,19 +34,19 @@ struct NotificationListTests {
             if Int.random(in: 0..<10, using: &random) > 1 {
                 let isNew =
                     list.insert(
-                        .init(id: id, kind: .favourite, from: Int32(step), post: id, pollEnd: nil)) != nil
+                        .init(id: NotificationID(rawValue: id), kind: .favourite, from: PersonID(index: step), post: TupleID(id), pollEnd: nil)) != nil
                 #expect(isNew == !model.contains { $0.id == id })
                 if isNew { model.insert(Entry(id: id, from: Int32(step)), at: model.count { $0.id < id }) }
                 let gone = model.count > limit ? model.indices.filter { _ in Bool.random(using: &random) } : []
                 list.shorten(removing: gone)
                 for position in gone.reversed() { model.remove(at: position) }
             } else if let gone = model.indices.randomElement(using: &random) {
-                #expect(list.position(of: model[gone].id) == gone)
+                #expect(list.position(of: NotificationID(rawValue: model[gone].id)) == gone)
                 list.remove(at: gone)
                 model.remove(at: gone)
             }
             #expect(list.count == model.count)
-            if step.isMultiple(of: 50) { #expect(list.map { Entry(id: $0.id, from: $0.from) } == model) }
+            if step.isMultiple(of: 50) { #expect(list.map { Entry(id: $0.id.rawValue, from: $0.from.rawValue) } == model) }
         }
     }
 }

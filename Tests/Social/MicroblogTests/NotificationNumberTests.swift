@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -73,7 +74,7 @@ struct NotificationNumberTests {
     func polls() async throws {
         try await useOneSecond { test, _ in
             let (blog, first) = (test.microblog, await numbers(test.microblog))
-            let id = blog.index.read { ($0.notifications(of: "carol").first?.id ?? 0) - 1 }
+            let id = blog.index.read { ($0.notifications(of: "carol").first?.id ?? 0).previous }
             blog.index.change { $0.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
             var now = await numbers(blog)
             let poll = now.removeValue(forKey: "carol")
@@ -87,34 +88,34 @@ struct NotificationNumberTests {
         // A thousand in one second, and one in each second after that.
         let times = Array(repeating: Self.noon, count: 1_000) + (1...1_000).map { Self.noon + $0 * 1_000 }
         for (number, time) in zip(UInt64(0)..., times) {
-            _ = person.notifications.insert(.init(id: time << 16 | number, kind: .favourite, from: 0, post: 1))
+            _ = person.notifications.insert(.init(id: NotificationID(rawValue: time << 16 | number), kind: .favourite, from: 0, post: 1))
         }
         let (all, new) = person.notificationNumbers
-        let first = NotificationNumbers.second(of: Self.noon << 16)
+        let first = NotificationNumbers.second(of: NotificationID(rawValue: Self.noon << 16))
         #expect(all.entries.map(\.number) == (0..<2_000).map { first + $0 } && new.count == 1_999)
     }
 
     @Test("find the same page as the ids that earlier releases gave to apps")
     func pages() {
-        let ids = (1...3).map { (Self.noon + $0 * 10_000) << 16 }
+        let ids = (1...3).map { NotificationID(rawValue: (Self.noon + $0 * 10_000) << 16) }
         let numbers = NotificationNumbers(
             entries: ids.map { .init(id: $0, number: NotificationNumbers.second(of: $0)) })
         let middle = numbers.number(of: ids[1])
-        for known in [middle, ids[1]] {
+        for known in [middle, ids[1].rawValue] {
             #expect(numbers.id(of: known) == ids[1] && numbers.lastID(upTo: known) == ids[1])
-            #expect(numbers.ids(StatusPage(maxID: known)).maxID == ids[1])
-            let page = numbers.ids(StatusPage(minID: known))
-            #expect(page.minID == ids[1] && page.maxID == ids[2] + 1)
+            #expect(numbers.ids(StatusPage(maxID: TupleID(known))).maxID == ids[1].tuple)
+            let page = numbers.ids(StatusPage(minID: TupleID(known)))
+            #expect(page.minID == ids[1].tuple && page.maxID == ids[2].tuple + 1)
         }
         #expect(numbers.name(ofGroup: "ungrouped-\(ids[1])") == "ungrouped-\(middle)")
         #expect(numbers.key(ofGroup: "ungrouped-\(middle)") == "ungrouped-\(ids[1])")
         #expect(numbers.key(ofGroup: "favourite-7-1") == "favourite-7-1")
         // The notification with this number is gone.
         #expect(numbers.id(of: middle + 5) == nil && numbers.lastID(upTo: middle + 5) == ids[1])
-        #expect(numbers.ids(StatusPage(maxID: middle + 5)).maxID == ids[2])
+        #expect(numbers.ids(StatusPage(maxID: TupleID(middle + 5))).maxID == ids[2].tuple)
         // All notifications came later.
         #expect(numbers.number(of: numbers.lastID(upTo: middle - 100)) == middle - 100)
-        #expect((middle...middle + 9).contains(numbers.number(of: ids[1] + 5_000 << 16)))
+        #expect((middle...middle + 9).contains(numbers.number(of: NotificationID(rawValue: ids[1].rawValue + 5_000 << 16))))
     }
 
     @Test("dismiss a notification also by the rounded id that a browser has kept from an earlier release")
@@ -124,14 +125,14 @@ struct NotificationNumberTests {
             let post = try await blog.posts.post(.init(message: "@carol hello"), as: try await test.signIn("bob"))
             // Ids end in 16 bits that are mostly zero, so a double holds them. Those of polls do not.
             blog.index.change { state in
-                state.notify("carol", Notification(id: post.rawValue + 9, kind: .follow, from: "bob", post: nil))
+                state.notify("carol", Notification(id: NotificationID(post + 9), kind: .follow, from: "bob", post: nil))
             }
-            let rounded = UInt64(Double(post.rawValue + 9))
-            #expect(rounded != post.rawValue + 9)
-            func left() -> [UInt64] { blog.index.read { Array($0.notifications(of: "carol")) }.map(\.id) }
-            try await blog.notifications.dismissNotification(rounded, of: carol)
-            #expect(left() == [post.rawValue])
-            try await blog.notifications.dismissNotification(post.rawValue, of: carol)
+            let rounded = TupleID(UInt64(Double(post.rawValue + 9)))
+            #expect(rounded != post + 9)
+            func left() -> [TupleID] { blog.index.read { Array($0.notifications(of: "carol")) }.map(\.id.tuple) }
+            try await blog.notifications.dismissNotification(NotificationID(rounded), of: carol)
+            #expect(left() == [post])
+            try await blog.notifications.dismissNotification(NotificationID(post), of: carol)
             #expect(left().isEmpty)
         }
     }
@@ -146,7 +147,7 @@ struct NotificationNumberTests {
             let number = try #require(await numbers(blog)["bob"])
             // Some apps sent a part of an id, which may mean a time to come.
             for last in [1, number + 1_000_000_000, number] {
-                let marker = Marker.record(of: "carol", .notifications, last, version: 1)
+                let marker = Marker.record(of: "carol", .notifications, TupleID(last), version: 1)
                 let written = try await test.raw("carol").write(Tuple(marker.fields), to: BlogSpaces.own, key: nil)
                 try await eventually("the marker is known") {
                     blog.notifications.markers(of: carol)[.notifications]?.tuple == written.id

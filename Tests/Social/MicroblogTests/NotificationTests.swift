@@ -1,5 +1,6 @@
 @testable import Microblog
 import StarlingCollections
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -12,14 +13,14 @@ struct NotificationTests {
     func groups() {
         let day = Self.day
         let all = [
-            Notification(id: 3 * day + 3, kind: .favourite, from: "a", post: 7),
-            Notification(id: 3 * day + 2, kind: .mention, from: "a", post: 8),
-            Notification(id: 3 * day + 1, kind: .favourite, from: "b", post: 7),
-            Notification(id: 2 * day + 2, kind: .favourite, from: "c", post: 7),
-            Notification(id: 2 * day + 1, kind: .favourite, from: "c", post: 9),
+            Notification(id: NotificationID(rawValue: 3 * day + 3), kind: .favourite, from: "a", post: 7),
+            Notification(id: NotificationID(rawValue: 3 * day + 2), kind: .mention, from: "a", post: 8),
+            Notification(id: NotificationID(rawValue: 3 * day + 1), kind: .favourite, from: "b", post: 7),
+            Notification(id: NotificationID(rawValue: 2 * day + 2), kind: .favourite, from: "c", post: 7),
+            Notification(id: NotificationID(rawValue: 2 * day + 1), kind: .favourite, from: "c", post: 9),
         ]
         func page(_ notifications: [Notification], _ limit: Int, _ kinds: Set<NotificationKind>) -> [[UInt64]] {
-            NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id) }
+            NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id.rawValue) }
         }
         #expect(
             page(all, 9, NotificationKind.grouped) == [
@@ -92,7 +93,7 @@ struct NotificationTests {
                 for server in [blog, next] {
                     let told = try await server.notifications.notifications(of: moderator, StatusPage()).map(
                         \.notification.id)
-                    #expect(told == [report.rawValue])
+                    #expect(told == [NotificationID(report)])
                 }
             }
         }
@@ -113,7 +114,7 @@ struct NotificationTests {
             try await test.following(next) {
                 for server in [blog, next] {
                     let new = try await server.notifications.notifications(
-                        of: carol, StatusPage(sinceID: read.rawValue))
+                        of: carol, StatusPage(sinceID: read))
                     #expect(new.map(\.status?.id) == [post])
                     #expect(try await server.notifications.notifications(of: carol, StatusPage()).count == 2)
                     #expect(
@@ -222,8 +223,8 @@ struct NotificationTests {
             let newest = try #require(
                 try await blog.notifications.notifications(of: carol, StatusPage()).first?.notification.id)
             // As a browser knows it.
-            let marker = try await blog.notifications.setMarker(.notifications, to: UInt64(Double(newest)), as: carol)
-            #expect(marker.lastRead == newest && marker.version == 1)
+            let marker = try await blog.notifications.setMarker(.notifications, to: TupleID(UInt64(Double(newest.rawValue))), as: carol)
+            #expect(marker.lastRead == newest.tuple && marker.version == 1)
             #expect(try await unread() == 0)
             #expect(try await blog.notifications.setMarker(.home, to: 7, as: carol).version == 1)
             #expect(try await blog.notifications.setMarker(.home, to: 5, as: carol).version == 2)
@@ -317,9 +318,9 @@ struct NotificationTests {
                 store.gate.open(false)
                 try await blog.relationships.relate("bob", .mute, true, as: carol)
                 let post = try await blog.posts.post(.init(message: "hi"), as: bob)
-                #expect(other.index.read { $0.posts[post.rawValue] == nil }, "the post does not overtake the mute")
+                #expect(other.index.read { $0.posts[post] == nil }, "the post does not overtake the mute")
                 store.gate.open(true)
-                try await eventually("it is there") { other.index.read { $0.posts[post.rawValue] != nil } }
+                try await eventually("it is there") { other.index.read { $0.posts[post] != nil } }
                 #expect(!other.timelines.isAtHome(post, by: "bob", for: "carol"))
             }
         }

@@ -55,7 +55,7 @@ struct OperatorActionTests {
     @Test("Other instances learn that an account was suspended, and that it was deleted")
     func outbox() async throws {
         try await withCommand { command, site in
-            let id = site.bob.account.id.rawValue
+            let id = site.bob.account.id
             _ = try await site.takeEntries()
             _ = try await command.accounts.change("bob", byOperator: Self.name, standing: .suspended)
             _ = try await command.accounts.deleteAccount("bob", byOperator: Self.name)

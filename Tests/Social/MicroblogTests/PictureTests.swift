@@ -1,6 +1,7 @@
 import Blobs
 @testable import Microblog
 import Pictures
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -128,7 +129,7 @@ struct PictureTests {
             claims.images = [image]
             for topic in ["lair", "tea"] {
                 let trap = try await blog.posts.post(.init(message: "mine", topic: topic), as: mallory)
-                let details = Fact.details(by: "mallory", post: trap.rawValue, claims)
+                let details = Fact.details(by: "mallory", post: trap, claims)
                 _ = try await test.raw("mallory").write(Tuple(details.fields), to: details.space, key: nil)
                 try await eventually("the index has heard") {
                     try await blog.timelines.status(trap, for: "mallory").original.post.details.images == [image]

@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -296,7 +297,7 @@ struct PolicyBypassTests {
                 Tuple([.string("follow"), .string("mallory"), .string("bob")]), to: "relations", key: nil)
             _ = try await mallory.write(Post.tuple(user: "mallory", topic: "end", message: "x"), to: "blog", key: nil)
             try await eventually("the index has seen it all") {
-                blog.index.read { $0.facts[mark.id.rawValue] != nil && $0.topics["end"] != nil }
+                blog.index.read { $0.facts[mark.id] != nil && $0.topics["end"] != nil }
             }
             let after = blog.index.read { ($0.topics.count, $0.people.count) }
             // At most one post's words at a time; and mallory.
@@ -316,7 +317,7 @@ struct PolicyBypassTests {
             try await eventually("it is there") { blog.accounts.counts(of: "mallory").posts == 1 }
             _ = try await mallory.replace(new.id, in: "blog", with: Tuple([.string("mallory"), .int(0)]))
             try await eventually("it has gone") {
-                try await blog.timelines.statuses(.everything, StatusPage(limit: 1), for: nil).newest == old.rawValue
+                try await blog.timelines.statuses(.everything, StatusPage(limit: 1), for: nil).newest == old
             }
         }
     }
@@ -388,7 +389,7 @@ struct PolicyBypassTests {
             // A post that was written before the topic was private, or by an operator.
             let old = Post.tuple(user: "bob", topic: "Board", message: "bonuses")
             let id = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil).id
-            try await eventually("the index has heard") { blog.index.read { $0.posts[id.rawValue] != nil } }
+            try await eventually("the index has heard") { blog.index.read { $0.posts[id] != nil } }
             for reader in [nil, "mallory"] as [AccountName?] {
                 await expectProblem(.notFound) {
                     _ = try await blog.timelines.status(id, for: reader.map(Reader.member))
@@ -423,14 +424,14 @@ struct PolicyBypassTests {
                 let reply = Tuple([.string("reply"), .string("mallory"), .int(post), .int(1), .string("carol")])
                 _ = try await test.raw("mallory").write(reply, to: "relations", key: nil)
             }
-            for id in [UInt64.min, .max] {
-                await expectProblem(.notFound) { _ = try await blog.timelines.status(TupleID(id), for: "mallory") }
-                await expectProblem(.notFound) { _ = try await blog.timelines.context(of: TupleID(id), for: nil) }
-                await expectProblem(.notFound) { try await blog.posts.mark(TupleID(id), .boost, true, as: mallory) }
-                await expectProblem(.notFound) { _ = try await blog.posts.delete(TupleID(id), as: mallory) }
-                #expect(try await blog.pictures.image(TupleID(id)) == nil)
-                #expect(try await blog.notifications.notice(id, for: "carol") == nil)
-                #expect(!blog.timelines.hasHashtag("t", TupleID(id)))
+            for id in [TupleID.zero, .max] {
+                await expectProblem(.notFound) { _ = try await blog.timelines.status(id, for: "mallory") }
+                await expectProblem(.notFound) { _ = try await blog.timelines.context(of: id, for: nil) }
+                await expectProblem(.notFound) { try await blog.posts.mark(id, .boost, true, as: mallory) }
+                await expectProblem(.notFound) { _ = try await blog.posts.delete(id, as: mallory) }
+                #expect(try await blog.pictures.image(id) == nil)
+                #expect(try await blog.notifications.notice(NotificationID(id), for: "carol") == nil)
+                #expect(!blog.timelines.hasHashtag("t", id))
             }
         }
     }
@@ -446,12 +447,12 @@ struct PolicyBypassTests {
             let page = StatusPage(limit: 1)
             for selection in [PostSelection.everything, .topic("maps"), .by("bob")] {
                 let list = try await blog.timelines.statuses(selection, page, for: nil)
-                #expect(list.statuses.map(\.id) == [open] && list.newest == open.rawValue, "\(selection)")
+                #expect(list.statuses.map(\.id) == [open] && list.newest == open, "\(selection)")
             }
             let carol = try await test.signIn("carol")
             try await blog.relationships.relate("bob", .follow, true, as: carol)
-            #expect(try await blog.timelines.statuses(.home, page, for: "carol").newest == open.rawValue)
-            #expect(try await blog.timelines.statuses(.everything, page, for: "bob").newest == secret.rawValue)
+            #expect(try await blog.timelines.statuses(.home, page, for: "carol").newest == open)
+            #expect(try await blog.timelines.statuses(.everything, page, for: "bob").newest == secret)
             try await eventually("both are indexed") {
                 ((try? await blog.timelines.search("merger", limit: 9, for: "bob")) ?? []).map(\.id) == [secret, open]
             }

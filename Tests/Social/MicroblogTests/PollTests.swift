@@ -1,5 +1,6 @@
 @testable import Microblog
 import AccountArchives
+import TestIDs
 import Testing
 import TupleJSON
 import TupleSpace
@@ -164,7 +165,7 @@ struct PollTests {
             let old = try await blog.posts.post(.init(message: "And then?"), as: alice)
             var details = PostDetails()
             details.poll = try Poll(options: ["a", "b"], lasting: 300, from: Self.now - 300_000)
-            let fact = Fact.details(by: "alice", post: old.rawValue, details)
+            let fact = Fact.details(by: "alice", post: old, details)
             _ = try await test.raw("alice").write(Tuple(fact.fields), to: fact.space, key: nil)
             try await eventually("it has a poll") {
                 try await blog.timelines.status(old, for: nil).original.post.poll != nil
@@ -184,7 +185,7 @@ struct PollTests {
         try await Self.use { test, alice, id in
             let (blog, mallory) = (test.microblog, test.raw("mallory"))
             let details = try await blog.timelines.status(id, for: nil).original.post.details
-            let fact = Fact.details(by: "mallory", post: id.rawValue, details)
+            let fact = Fact.details(by: "mallory", post: id, details)
             let written = try await mallory.write(Tuple(fact.fields), to: fact.space, key: nil)
             _ = try await mallory.take(written.id, from: fact.space)
             // A like is in the same space, so the index has the earlier tuples once it has this one.
@@ -195,7 +196,7 @@ struct PollTests {
                     .poll))
         }
         var state = BlogIndex.State()
-        for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: time, isPresent: true) }
+        for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: TupleID(time), isPresent: true) }
         state.endPolls(upTo: 2_499)
         #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
     }

@@ -1,4 +1,5 @@
 import Localization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -48,7 +49,7 @@ struct PostQueryTests {
             ("until:2026", 0, year), ("after:2026-01-31", february - 1, .max), ("after:2025", year - 1, .max),
             ("since:2026-02-01", february - 1, .max),
         ] as [(String, UInt64, UInt64)] {
-            #expect(conditions(text) == [.time(above: above, below: below)], "\(text)")
+            #expect(conditions(text) == [.time(above: TupleID(above), below: TupleID(below))], "\(text)")
         }
     }
 

@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -66,7 +67,7 @@ struct PostponedPushTests {
         let test = TestMicroblog()
         let server = test.store.acting(as: .user(BlogSpaces.server))
         for number in 0..<BlogLimits.postponedPushesPerPerson {
-            let push = PostponedPush(of: "bob", to: TupleID(1), UInt64(number), due: 0)
+            let push = PostponedPush(of: "bob", to: TupleID(1), NotificationID(rawValue: UInt64(number)), due: 0)
             _ = try await server.run(Transaction([.init(.always, [push.written(at: 0)])]))
         }
         let problem = try await notifications(test).problem(postponingFor: "bob")

@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -90,7 +91,7 @@ struct QuoteTests {
             try await blog.relationships.relate("bob", .block, true, as: carol)
             _ = test.actions.take()
             for _ in 1...2 { try await blog.posts.withdraw(from: quote, as: bob) }
-            #expect(test.actions.take() == [.add(.withdrawnQuote(by: "bob", post: quote.rawValue, of: post.rawValue))])
+            #expect(test.actions.take() == [.add(.withdrawnQuote(by: "bob", post: quote, of: post))])
             try await blog.relationships.relate("bob", .block, false, as: carol)
             try await expect([], .revoked)
             let content = try await blog.timelines.status(quote, for: nil).original.post
@@ -124,8 +125,8 @@ struct QuoteTests {
             await expectProblem(.notAllowed) { try await blog.posts.setQuotePolicy(.everybody, of: post, as: carol) }
             // Another server has not heard of the change yet.
             try await blog.posts.setQuotePolicy(.nobody, of: post, as: bob)
-            let fact = Fact.quotePolicy(by: "bob", post: post.rawValue, .nobody)
-            let tuple = try #require(blog.index.read { $0.claims(of: post.rawValue)?.quoteTuples.policy })
+            let fact = Fact.quotePolicy(by: "bob", post: post, .nobody)
+            let tuple = try #require(blog.index.read { $0.claims(of: post)?.quoteTuples.policy })
             blog.index.change { $0.change(fact, tuple, isPresent: false) }
             await expectRefusal("does not let others", post)
             #expect(try await self.quote(quote, for: nil, blog)?.state == .accepted)
@@ -218,9 +219,9 @@ struct QuoteTests {
             let early = try await blog.posts.post(draft("early", quoting: post), as: carol)
             try await blog.posts.setQuotePolicy(.nobody, of: post, as: bob)
             let late = try await blog.posts.post(.init(message: "late"), as: carol)
-            let fact = Fact.quote(by: "carol", post: late.rawValue, of: post.rawValue)
+            let fact = Fact.quote(by: "carol", post: late, of: post)
             let id = try await test.raw("carol").write(Tuple(fact.fields), to: fact.space, key: nil).id
-            try await eventually("the claim is known") { blog.index.read { $0.facts[id.rawValue] != nil } }
+            try await eventually("the claim is known") { blog.index.read { $0.facts[id] != nil } }
             for reader in [nil, "bob"] as [AccountName?] {
                 #expect(try await quote(early, for: reader, blog)?.state == .accepted)
                 let shown = try await quote(late, for: reader, blog)
@@ -334,9 +335,9 @@ struct QuoteTests {
             for word in ["one", "two"] { ids.append(try await blog.posts.post(.init(message: word), as: bob)) }
             for (post, quoted) in [(ids[0], ids[1]), (ids[1], ids[0]), (ids[1], ids[1])] {
                 for name in ["mallory", "bob"] as [AccountName] {
-                    let fact = Fact.quote(by: name, post: post.rawValue, of: quoted.rawValue)
+                    let fact = Fact.quote(by: name, post: post, of: quoted)
                     let id = try await test.raw(name.text).write(Tuple(fact.fields), to: fact.space, key: nil).id
-                    try await eventually("the claim is known") { blog.index.read { $0.facts[id.rawValue] != nil } }
+                    try await eventually("the claim is known") { blog.index.read { $0.facts[id] != nil } }
                     guard name == "mallory", post == ids[0] else { continue }
                     #expect(try await quote(post, for: nil, blog) == nil)
                 }

@@ -1,4 +1,5 @@
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -6,24 +7,24 @@ import TupleSpace
 @Suite("Tuples that repeat or contradict others")
 struct RepeatedTupleTests {
     private static let people: [AccountName] = ["ann", "bob", "carol"]
-    private static let posts: [UInt64] = [1, 2, 3, 4]
+    private static let posts: [TupleID] = [1, 2, 3, 4]
 
     /// An index with the posts alone. Bob wrote the last one, and ann the others.
     private var beginning: BlogIndex.State {
         var state = BlogIndex.State()
         for post in Self.posts {
-            state.add(Post(id: TupleID(post), user: post == 4 ? "bob" : "ann", topic: "tea", message: "hi"))
+            state.add(Post(id: post, user: post == 4 ? "bob" : "ann", topic: "tea", message: "hi"))
         }
         return state
     }
 
     private func anyFact(_ random: inout SeededGenerator) -> Fact {
         let name = Self.people[Int.random(in: 0..<3, using: &random)]
-        let post = UInt64.random(in: 1...4, using: &random)
-        let other = UInt64.random(in: 1...4, using: &random)
+        let post = TupleID.random(in: 1...4, using: &random)
+        let other = TupleID.random(in: 1...4, using: &random)
         var details = PostDetails()
         if Bool.random(using: &random) {
-            details.images = [AttachedPicture(id: TupleID(50 + other), description: "", width: 3, height: 4)]
+            details.images = [AttachedPicture(id: other + 50, description: "", width: 3, height: 4)]
         }
         switch Int.random(in: 0..<8, using: &random) {
         case 0: return .favourite(by: name, post: post, author: "ann")
@@ -38,9 +39,9 @@ struct RepeatedTupleTests {
     }
 
     /// The index's data about a post, as text.
-    private func view(_ post: UInt64, in state: BlogIndex.State) -> [String] {
+    private func view(_ post: TupleID, in state: BlogIndex.State) -> [String] {
         let (claims, quotes, edits) = (state.claims(of: post), state.quotes[post], state.edits(of: post))
-        var answers: [UInt64] = []
+        var answers: [TupleID] = []
         state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
             answers.append(answer)
             return true
@@ -57,21 +58,21 @@ struct RepeatedTupleTests {
 
     @Test("give the same index on a running server as on one that loads what remains", arguments: UInt64(1)...8)
     func compared(seed: UInt64) {
-        var (random, old, left) = (SeededGenerator(state: seed), beginning, [UInt64: Fact]())
-        for id in UInt64(100)..<500 {
+        var (random, old, left) = (SeededGenerator(state: seed), beginning, [TupleID: Fact]())
+        for id in TupleID(100)..<500 {
             let fact = anyFact(&random)
             old.change(fact, id, isPresent: true)
             left[id] = fact
-            let gone = UInt64.random(in: 100...id, using: &random)
+            let gone = TupleID.random(in: 100...id, using: &random)
             if let fact = left.removeValue(forKey: gone) { old.change(fact, gone, isPresent: false) }
         }
         var new = beginning
         for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
-        func pictured(_ state: BlogIndex.State) -> [[UInt64]] {
+        func pictured(_ state: BlogIndex.State) -> [[TupleID]] {
             state.numbers.keys.sorted().map { name in
-                var posts: [UInt64] = []
-                state.picturedPosts.forEach(showing: 0...UInt64.max, by: name) { post in
+                var posts: [TupleID] = []
+                state.picturedPosts.forEach(showing: 0...TupleID.max, by: name) { post in
                     posts.append(post)
                     return true
                 }

@@ -1,4 +1,5 @@
 import Semaphores
+import TestIDs
 import Testing
 import TupleSpace
 import Waiting
@@ -34,7 +35,7 @@ struct ResponseLimitTests {
             let ids = [try await post("hi", test), try await post(huge, test), try await post("ho", by: "carol", test)]
             var details = PostDetails()
             (details.language, details.warning, details.replyPolicy) = (huge, huge, .nobody)
-            try await plant(Fact.details(by: "bob", post: ids[0].rawValue, details).fields, test)
+            try await plant(Fact.details(by: "bob", post: ids[0], details).fields, test)
             let list = try await blog.timelines.statuses(ids, for: nil)
             try #require(list.map(\.id) == ids && list.allSatisfy { $0.renderedBytes < 10_000 })
             let shown = list[0].original.post.details
@@ -73,7 +74,7 @@ struct ResponseLimitTests {
         try await TestMicroblog.use { test in
             let id = try await post("now", test)
             for _ in 1...6 {
-                try await plant(Fact.edit(by: "bob", post: id.rawValue, message: Self.long, PostDetails()).fields, test)
+                try await plant(Fact.edit(by: "bob", post: id, message: Self.long, PostDetails()).fields, test)
             }
             let versions = try await test.microblog.timelines.history(of: id, for: nil)
             #expect(versions.map(\.number) == [5, 6, 7] && versions.last?.message == "now")

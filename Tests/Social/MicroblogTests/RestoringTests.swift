@@ -2,6 +2,7 @@ import Federation
 
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -290,7 +291,7 @@ struct RestoringTests {
                 later.sessions[carol.session.digest] = nil
                 later.accounts["mallory"]?.standing = .suspended
                 later.accounts["dora"]?.role = .user
-                later.packedPosts = PackedIDs([stays.rawValue])
+                later.packedPosts = PackedIDs([stays])
                 later.passwords["carol"] = newer.fields(key: "carol")
             } _: { blog in
                 let actions = try await blog.restoring.undoneActions()
@@ -312,7 +313,7 @@ struct RestoringTests {
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended)
                 #expect(blog.accounts.account(named: "dora")?.role == .user)
                 #expect(blog.index.user(by: carol.session.digest) == nil)
-                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == [stays.rawValue])
+                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == [stays])
                 _ = try await blog.sessions.signIn(
                     name: "carol", password: "another horse on a battery", application: "")
             }
@@ -325,15 +326,15 @@ struct RestoringTests {
     func largeSite(missesRemovals: Bool) async throws {
         try await TestMicroblog.use { test in
             let bob = try await test.signIn("bob")
-            var posts: [UInt64] = []
-            for _ in 0..<3 { posts.append(try await test.microblog.posts.post(.init(message: "hi"), as: bob).rawValue) }
+            var posts: [TupleID] = []
+            for _ in 0..<3 { posts.append(try await test.microblog.posts.post(.init(message: "hi"), as: bob)) }
             try await restore(test) { later in
                 later.packedPosts = PackedIDs([posts[2]])
                 later.older = .init(
                     below: posts[2], count: 1, removed: [posts[0]], since: missesRemovals ? later.time + 1 : 0)
             } _: { blog in
                 let (actions, stage) = (try await blog.restoring.undoneActions(), try await blog.restoring.stage())
-                #expect(actions.map(\.posts) == [[TupleID(posts[0])]])
+                #expect(actions.map(\.posts) == [[posts[0]]])
                 #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == Array(posts[1...]))
                 #expect(stage == (missesRemovals ? .awaitsAdmin : nil))
             }

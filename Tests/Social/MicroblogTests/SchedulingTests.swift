@@ -221,7 +221,7 @@ struct SchedulingTests {
                 _ = try await blog.posts.schedule(.init(message: ""), at: noon, as: bob)
             }
             let newest = blog.posts.scheduledPosts(StatusPage(limit: 2), of: bob)
-            let next = blog.posts.scheduledPosts(StatusPage(limit: 40, maxID: newest[1].id.rawValue), of: bob)
+            let next = blog.posts.scheduledPosts(StatusPage(limit: 40, maxID: newest[1].id), of: bob)
             #expect(newest.map(\.draft.message) == ["x", "25"] && next.count == 24)
         }
     }

@@ -2,6 +2,7 @@ import FileSystems
 import Simulation
 import Storage
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -300,7 +301,7 @@ struct SearchFileTests {
         )
         var details = PostDetails()
         details.warning = "jackdaw"
-        let fact = Fact.details(by: "a", post: warned.rawValue, details)
+        let fact = Fact.details(by: "a", post: warned, details)
         let warning = try await machine.store.write(Tuple(fact.fields), to: fact.space, key: nil).id
         let secrets = ["ylophone", "uagmire", "ackdaw"]
         try await machine.withIndex { index in

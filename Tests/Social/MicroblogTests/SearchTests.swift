@@ -61,7 +61,7 @@ struct SearchTests {
             ).id
             try await expect("two", [id], in: test.microblog)
             let details = PostDetails([.init(key: "language", value: .string("pt"))])
-            let fact = Fact.details(by: "eve", post: id.rawValue, details)
+            let fact = Fact.details(by: "eve", post: id, details)
             _ = try await test.store.acting(as: .user(BlogSpaces.server)).write(
                 Tuple(fact.fields), to: fact.space, key: nil)
             try await expect("language:pt two", [id], in: test.microblog)

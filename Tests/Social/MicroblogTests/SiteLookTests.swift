@@ -55,7 +55,7 @@ struct SiteLookTests {
             await expectProblem(.conflict) { try await news.publish("1", by: admin) }
             await expectProblem(.invalid) { try await news.publish("more", by: admin) }
             let id = try #require(news.current(for: nil).first).announcement.id
-            let forged = PersonalRecord(.announcementReaction, by: "bob", [.id(id.rawValue), .string("an insult")])
+            let forged = PersonalRecord(.announcementReaction, by: "bob", [.id(id), .string("an insult")])
             try await test.microblog.database.set(forged, true, as: bob)
             let emoji = ["👍", "❤️", "🇯🇵", "1️⃣", "👩🏽‍🚀", "🎉", "🐱", "🐶"]
             for name in emoji { try await news.react(to: id, with: name, true, as: bob) }

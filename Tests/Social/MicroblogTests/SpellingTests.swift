@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 

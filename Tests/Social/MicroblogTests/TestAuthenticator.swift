@@ -61,7 +61,7 @@ struct TestAuthenticator {
         func encoded(_ bytes: some Sequence<UInt8>) -> JSON { .string(Base64URL.encode(bytes)) }
         let response: JSON = [
             "id": .string(id), "clientData": encoded(client.bytes), "authenticatorData": encoded(data),
-            "signature": encoded(signature), "user": encoded(String(account.rawValue).utf8),
+            "signature": encoded(signature), "user": encoded(account.description.utf8),
             "publicKey": hidesPublicKey ? "" : encoded(publicKey),
         ]
         return try PasskeyResponse(

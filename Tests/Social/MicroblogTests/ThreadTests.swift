@@ -45,7 +45,7 @@ struct ThreadTests {
             #expect(page.below.count < 59)
             func new(below post: TupleID, _ reader: AccountName? = nil) async throws -> Int {
                 try await blog.timelines.countAnswers(
-                    to: post, newerThan: page.newest.rawValue, for: reader.map(Reader.member))
+                    to: post, newerThan: page.newest, for: reader.map(Reader.member))
             }
             #expect(try await new(below: ids[0]) == 0)
             try await blog.relationships.relate("mallory", .mute, true, as: try await test.signIn("carol"))
@@ -77,7 +77,7 @@ struct ThreadTests {
             var filter = PostFilter(title: "Tea", places: [.thread])
             (filter.action, filter.words) = (.hide, [.init("tea", isWhole: true)])
             _ = try await blog.timelines.add(filter, as: try await test.signIn("bob"))
-            let newest = try await thread(blog, ids[0]).newest.rawValue
+            let newest = try await thread(blog, ids[0]).newest
             for message in ["tea", "coffee"] {
                 let answer = Draft(message: message, answers: ids[2])
                 _ = try await blog.posts.post(answer, as: try await test.signIn("mallory"))

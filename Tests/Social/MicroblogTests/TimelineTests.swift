@@ -68,7 +68,7 @@ struct TimelineTests {
                     let found = try await blog.timelines.statuses(.home, page, for: "alice").statuses.map(\.id)
                     #expect(found == Array(left.prefix(5)))
                     left = left.dropFirst(5)
-                    page.maxID = found.last?.rawValue
+                    page.maxID = found.last
                 }
             }
             try await expectHome(of: ["bob", "carol", "mallory"])

@@ -1,4 +1,5 @@
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -63,14 +64,14 @@ struct UpgradeTests {
             let other = Microblog(store: test.store, settings: .init(featureLevel: { level.withLock { $0 } }))
             try await test.following(other) {
                 let former = await other.notifications.numbers(of: "carol")
-                #expect(former.number(of: post.rawValue) == post.rawValue)
+                #expect(former.number(of: NotificationID(post)) == post.rawValue)
                 #expect(former.name(ofGroup: "ungrouped-\(post)") == "ungrouped-\(post)")
                 level.withLock { $0 = 7 }
                 let numbers = await other.notifications.numbers(of: "carol")
-                let number = numbers.number(of: post.rawValue)
+                let number = numbers.number(of: NotificationID(post))
                 #expect(number <= NotificationNumbers.highest)
                 for known in [former, numbers] {
-                    #expect(known.id(of: number) == post.rawValue && known.id(of: post.rawValue) == post.rawValue)
+                    #expect(known.id(of: number)?.tuple == post && known.id(of: post.rawValue)?.tuple == post)
                 }
             }
         }

@@ -133,7 +133,7 @@ struct VideoTests {
             let bytes = try SampleVideo.bytes("-f lavfi -i color=red:3840x2160:d=1:r=1 -c:v mpeg4")
             await expectProblem(.invalid) { _ = try await small.upload(bytes, description: "", as: bob) }
             let accepted = try await large.upload(bytes, description: "", as: bob)
-            #expect(!VideoConverter(pictures: small, videos: videos).canConvert(accepted.id.rawValue))
+            #expect(!VideoConverter(pictures: small, videos: videos).canConvert(accepted.id))
             #expect(try await convert(draft.details.images[0].id, small)?.type == "video/mp4")
         }
     }
@@ -149,7 +149,7 @@ struct VideoTests {
             }
             try await eventually("the upload is indexed") { !pictures.index.read { $0.media.pending.isEmpty } }
             #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes - 1))
-            let claim = Claim(.conversion(video: id.rawValue), of: pictures.database)
+            let claim = Claim(.conversion(video: id), of: pictures.database)
             #expect(try await claim.take(for: .seconds(600)))
             #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes))
             try await claim.release()

@@ -1,4 +1,5 @@
 import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 

@@ -14,14 +14,14 @@ struct WholeTransactionTests {
             let root = try await blog.posts.post(.init(message: "root"), as: bob)
             // A reply is two tuples in two spaces: the post, and the fact that names its parent.
             let reader = Task {
-                var orphans: Set<UInt64> = []
+                var orphans: Set<TupleID> = []
                 var sizes: Set<Int> = []
                 while !Task.isCancelled {
                     blog.index.read { state in
                         sizes.insert(state.everything.count)
                         var rest = Self.writers
-                        state.everything.forEach(above: root.rawValue, newestFirst: true) { post in
-                            if state.parent(of: post)?.post != root.rawValue { orphans.insert(post) }
+                        state.everything.forEach(above: root, newestFirst: true) { post in
+                            if state.parent(of: post)?.post != root { orphans.insert(post) }
                             rest -= 1
                             return rest > 0
                         }

@@ -288,8 +288,8 @@ struct DeliveryTests {
         let site = try #require(SiteAddress("https://blog.example"))
         let documents = SiteDocuments(microblog: Microblog(store: InMemoryTupleStore()), site: site)
         for (action, isSent) in [(OutboxEntry.Action.undoBoost, true), (.boost, false)] {
-            var entry = OutboxEntry(action, by: "ada", isByServer: true, id: 9, object: 8)
-            entry.post = 7
+            var entry = OutboxEntry(action, by: "ada", isByServer: true, id: TupleID(9), object: TupleID(8))
+            entry.post = TupleID(7)
             let activity = try await documents.activity(for: entry)?.json(at: site)
             #expect((activity?["object"]?["id"]?.string == "https://blog.example/users/ada#boosts/8") == isSent)
         }

@@ -85,19 +85,19 @@ struct NotificationKindTests {
                 var details = PostDetails()
                 details.poll = try Poll(options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000))
                 let post = try #require(UInt64(try await post(alice)))
-                try await write(Fact.details(by: "alice", post: post, details).fields, to: BlogSpaces.relations)
+                try await write(Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
                 return "made a poll that has ended:"
             case .report:
                 try await send(bob, "reports", #"{"account_id":"\#(id(of: "carol"))","comment":"spam"}"#)
                 return "reported:"
             case .severed:
-                let notice = AccountNotice.severed(target: "b.example", rule: 1, followers: 2, followed: 3)
+                let notice = AccountNotice.severed(target: "b.example", rule: TupleID(1), followers: 2, followed: 3)
                 try await write(notice.record(for: "alice").fields, to: BlogSpaces.own)
                 return "This site has blocked b.example."
             case .undelivered:
                 let post = try #require(UInt64(try await post(alice)))
                 try await write(
-                    AccountNotice.undelivered(target: "b.example", post: post).record(for: "alice").fields,
+                    AccountNotice.undelivered(target: "b.example", post: TupleID(post)).record(for: "alice").fields,
                     to: BlogSpaces.own)
                 return "Your post has not reached b.example."
             case .accountNotice:

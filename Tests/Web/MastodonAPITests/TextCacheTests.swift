@@ -14,7 +14,7 @@ struct TextCacheTests {
         init(bytes: Int) { texts = TextCache(bytes: bytes) }
 
         func text(_ id: UInt64, _ source: String, at origin: String = "here") -> String {
-            let text = texts.text(about: id, at: origin, of: source) {
+            let text = texts.text(about: TupleID(id), at: origin, of: source) {
                 made += 1
                 return Array("\(source) at \(origin)".utf8)
             }

@@ -1,4 +1,5 @@
 import TupleJSON
+import TupleSpace
 
 /// Votes, and the activities that ask for, give and withdraw an author's consent.
 extension OutgoingActivity {
@@ -39,7 +40,7 @@ extension OutgoingActivity {
     func revocation(at site: SiteAddress) -> JSON {
         let subject = entry.subject ?? ""
         let token =
-            if case .post(let id)? = site.target(of: subject) { String(id) } else {
+            if case .post(let id)? = site.target(of: subject) { id.description } else {
                 Interaction.quote.token(for: subject)
             }
         let id = site.approval(token, about: entry.object)

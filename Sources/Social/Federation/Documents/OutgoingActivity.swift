@@ -47,7 +47,7 @@ package struct OutgoingActivity: Sendable {
         guard isPublic && !isClosed || entry.action == .move else { return document.bytes }
         let signature = DocumentSignature(
             creator: SiteAddress.key(of: entry.sender(at: site)),
-            created: JSON.time(TupleID(entry.id).milliseconds).string ?? "")
+            created: JSON.time(entry.id.milliseconds).string ?? "")
         return signature.added(to: document, with: key).bytes
     }
 
@@ -66,7 +66,7 @@ package struct OutgoingActivity: Sendable {
         case .boost:
             let followers = site.followers(of: entry.person)
             return activity("Announce", "\(actor)#boosts/\(entry.object)", at: site)
-                .adding(["published": .time(TupleID(entry.id).milliseconds)]).adding(everybody)
+                .adding(["published": .time(entry.id.milliseconds)]).adding(everybody)
                 .adding(["cc": .list([followers] + people), "object": target(at: site)])
         case .like: return personal("Like", "\(actor)#likes/\(entry.object)", at: site)
         case .follow: return personal("Follow", site.follow(by: entry.person, entry.object), at: site)
@@ -121,7 +121,7 @@ package struct OutgoingActivity: Sendable {
     private func note(at site: SiteAddress) -> JSON {
         guard case .note(var note) = object else { return ["object": target(at: site)] }
         // Other instances apply an edit only if it is newer than what they have.
-        if entry.action == .edit, note.updated == nil { note.updated = TupleID(entry.id).milliseconds }
+        if entry.action == .edit, note.updated == nil { note.updated = entry.id.milliseconds }
         let time = entry.action == .edit ? note.updated ?? note.published : note.published
         return JSON.object([JSON.Member("published", .time(time))])
             .adding(note.addresses(at: site, also: people)).adding(["object": note.json(at: site, also: people)])
@@ -152,7 +152,7 @@ package struct OutgoingActivity: Sendable {
         case .person(let person): person.json(at: site)
         case .id(let id): .string(id)
         case .report(let objects, _): .list(objects)
-        case .none: .string(site.post(entry.post == 0 ? entry.object : entry.post))
+        case .none: .string(site.post(entry.post == TupleID(0) ? entry.object : entry.post))
         }
     }
 }

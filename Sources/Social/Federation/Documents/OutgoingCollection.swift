@@ -1,4 +1,5 @@
 import TupleJSON
+import TupleSpace
 
 /// The collections of a person: posts, followers, followed people. They are complete documents, with their context.
 package enum OutgoingCollection {
@@ -13,7 +14,7 @@ package enum OutgoingCollection {
     }
 
     /// The replies within a note. GoToSocial needs an embedded page, and Mastodon would otherwise fetch one for each post.
-    static func replies(to post: UInt64, at site: SiteAddress) -> JSON {
+    static func replies(to post: TupleID, at site: SiteAddress) -> JSON {
         let id = site.replies(to: post)
         let first: JSON = [
             "type": "CollectionPage", "partOf": .string(id), "items": [], "next": .string("\(id)?page=1"),
@@ -23,7 +24,7 @@ package enum OutgoingCollection {
 
     /// The public replies to a post, the oldest first: all of them, or only the first ones.
     /// - Parameter answers: the ids of the local and remote replies.
-    package static func replies(to post: UInt64, _ answers: [String], asPage isPage: Bool = false, at site: SiteAddress)
+    package static func replies(to post: TupleID, _ answers: [String], asPage isPage: Bool = false, at site: SiteAddress)
         -> JSON
     {
         let id = site.replies(to: post)

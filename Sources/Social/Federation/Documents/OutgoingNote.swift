@@ -1,5 +1,6 @@
 import RichText
 import TupleJSON
+import TupleSpace
 
 /// A local post, as other instances receive it.
 package struct OutgoingNote: Sendable {
@@ -36,7 +37,7 @@ package struct OutgoingNote: Sendable {
         }
     }
 
-    package var id: UInt64
+    package var id: TupleID
     /// The author's user name.
     package var author: String
     /// The address of the post's page.
@@ -72,7 +73,7 @@ package struct OutgoingNote: Sendable {
     package var counts: (likes: Int, boosts: Int)?
 
     package init(
-        id: UInt64, author: String, url: String, published: UInt64, audience: Note.Audience, content: String
+        id: TupleID, author: String, url: String, published: UInt64, audience: Note.Audience, content: String
     ) {
         self.id = id
         self.author = author

@@ -1,4 +1,5 @@
 import TupleJSON
+import TupleSpace
 
 /// The effect that an incoming activity has on this instance.
 enum ActivityEffect {
@@ -82,7 +83,7 @@ struct Interpreter<Known: KnownState> {
             // The boost may still be waiting for its post to be fetched, and must then find that it was undone. But
             // first this server must be up to date: a stored boost that it has not seen yet would stay for ever.
             guard isCurrent, isFollowed(person), RemoteURL.isValid(undone.objectID) else { return .nothing }
-            return .apply(.undo(.boost(KnownPost(id: 0, author: "", isForAll: true)), id: undone.id))
+            return .apply(.undo(.boost(KnownPost(id: TupleID(0), author: "", isForAll: true)), id: undone.id))
         default:
             return kind(of: undone, by: person, isUndone: true).map { .apply(.undo($0, id: undone.id)) } ?? .nothing
         }

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The local state, which this server can read without waiting. It is consulted before anything is fetched.
 package protocol KnownState: Sendable {
     /// The address of this site, from which nothing is fetched; nil if federation was never on.
@@ -23,9 +25,9 @@ package protocol KnownState: Sendable {
     func hasAsked(_ name: String, toFollow other: String) -> Bool
     /// The id of the follow's tuple; nil if it is unknown. Then an `Accept` or `Reject` of an earlier follow counts,
     /// too.
-    func follow(of other: String, by name: String) -> UInt64?
+    func follow(of other: String, by name: String) -> TupleID?
     /// Whether this remote actor may read a post, which need not be public.
-    func mayRead(_ post: UInt64, _ name: String) -> Bool
+    func mayRead(_ post: TupleID, _ name: String) -> Bool
     /// The ids of the remote accounts that may move to this local user.
     func aliases(of name: String) -> [String]
     /// Whether an admin ignores reports from this host.
@@ -37,7 +39,7 @@ package protocol KnownState: Sendable {
 }
 
 extension KnownState {
-    package func follow(of other: String, by name: String) -> UInt64? { nil }
+    package func follow(of other: String, by name: String) -> TupleID? { nil }
     package func refusesReports(from host: String) -> Bool { false }
     package func isTaken(_ name: String) -> Bool { false }
     package func relays(at host: String) -> [Relay] { [] }
@@ -67,7 +69,7 @@ extension KnownState {
 }
 
 package struct KnownPost: Hashable, Sendable {
-    package var id: UInt64
+    package var id: TupleID
     /// The author's name: `ada`, or `bea@b.example`.
     package var author: String
     /// Whether other instances may know of the post.
@@ -79,7 +81,7 @@ package struct KnownPost: Hashable, Sendable {
     /// Whether the post is a remote reply that this site publishes below a local post.
     package var isInLocalThread = false
 
-    package init(id: UInt64, author: String, isForAll: Bool) {
+    package init(id: TupleID, author: String, isForAll: Bool) {
         self.id = id
         self.author = author
         self.isForAll = isForAll

@@ -16,10 +16,10 @@ extension DeliveryScheduler {
         }
 
         var changes: [Change] = []
-        var position: UInt64?
+        var position: TupleID?
         var heard: Set<String> = []
         /// Activities with `deleting` that are replaced.
-        var deletions: [UInt64] = []
+        var deletions: [TupleID] = []
         var steps: [Transaction.Step] = []
         /// Whether nothing else is left to record.
         var isComplete = true
@@ -97,7 +97,7 @@ extension DeliveryScheduler {
         // Every instance has received the activities before the first one that is still queued. Instances that are
         // behind have records of their own.
         let reached = hosts.values.reduce(assigned) { reached, host in
-            host.isBehind ? reached : min(reached, host.queue.first.map { $0 - 1 } ?? reached)
+            host.isBehind ? reached : min(reached, host.queue.first.map { TupleID($0.rawValue - 1) } ?? reached)
         }
         var writing = Writing()
         let all = changes(reached)
@@ -125,7 +125,7 @@ extension DeliveryScheduler {
 
     /// The changes to each instance's records, given that all other instances have everything up to a position. The
     /// order is the same in each run.
-    private func changes(_ position: UInt64) -> [Writing.Change] {
+    private func changes(_ position: TupleID) -> [Writing.Change] {
         heard.union(hosts.lazy.compactMap { $0.value.isStored(position) ? nil : $0.key }).sorted().map { name in
             let host = hosts[name] ?? HostProgress(host: name)
             let record = host.neededRecord(position)
@@ -177,7 +177,7 @@ extension DeliveryScheduler {
 
 extension HostProgress {
     /// Whether the stored records of the instance are up to date.
-    fileprivate func isStored(_ position: UInt64) -> Bool {
+    fileprivate func isStored(_ position: TupleID) -> Bool {
         neededRecord(position) == storedRecord && late == storedLate
     }
 }

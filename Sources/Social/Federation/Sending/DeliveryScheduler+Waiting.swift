@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// Activities that wait beside an instance's queue, because they have failed or depend on others.
 extension DeliveryScheduler {
     /// Whether an instance may still be storing an activity. The next scheduler would not know that, so this one must stay.
@@ -23,7 +25,7 @@ extension DeliveryScheduler {
     /// Lets later activities overtake this one.
     /// - Returns: false if too many activities are postponed already. Then the instance is tried again later.
     mutating func postpone(
-        _ entry: UInt64, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
+        _ entry: TupleID, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
     ) -> Bool {
         isChanged = true
         let record = LateRecord(host: host.record.host, entry: entry, failures: failures, nextTry: time)

@@ -43,7 +43,7 @@ package struct DeliveryScheduler: Sendable {
     /// The instances that have something to receive, or a record.
     var hosts: [String: HostProgress] = [:]
     /// The newest activity whose recipients are known.
-    var assigned: UInt64
+    var assigned: TupleID
     /// Instances that may have a task now.
     private var ready: Set<String> = []
     /// No instance outside `ready` has a task before this time.
@@ -52,7 +52,7 @@ package struct DeliveryScheduler: Sendable {
     private(set) var recent: RecentDeliveries
 
     /// The activity in the record of `HostRecord.others`.
-    var position: UInt64
+    var position: TupleID
     /// Unreachable instances that have sent us something. The next record removes their `HeardRecord`.
     var heard: Set<String> = []
     /// Whether something may have to be recorded.
@@ -71,7 +71,7 @@ package struct DeliveryScheduler: Sendable {
         pause: UInt64 = FederationLimits.dependencyMilliseconds
     ) {
         recent = RecentDeliveries(pause: pause)
-        position = hosts.first { $0.host == HostRecord.others }?.sent ?? 0
+        position = hosts.first { $0.host == HostRecord.others }?.sent ?? TupleID(0)
         assigned = position
         for entry in entries.sorted(by: { $0.id < $1.id }) { add(entry) }
         for record in hosts where record.host != HostRecord.others { self.hosts[record.host] = HostProgress(record) }
@@ -90,7 +90,7 @@ package struct DeliveryScheduler: Sendable {
     }
 
     /// The activity's lease has ended, or its tuple was taken.
-    package mutating func remove(_ entry: UInt64) {
+    package mutating func remove(_ entry: TupleID) {
         entries.remove(entry)
         deletions.remove(entry)
     }
@@ -201,10 +201,10 @@ package struct DeliveryScheduler: Sendable {
     }
 
     /// The next activities for an instance that is behind: one, or several about follows.
-    private func waiting(for host: HostProgress, _ recipients: some Recipients) -> [UInt64] {
+    private func waiting(for host: HostProgress, _ recipients: some Recipients) -> [TupleID] {
         let (name, late) = (host.record.host, Set(host.late.map(\.entry)))
         let limit = host.isSilent ? 1 : FederationLimits.followsAtOnce
-        var waiting: [UInt64] = []
+        var waiting: [TupleID] = []
         while waiting.count < limit {
             let next = entries.first(after: waiting.last ?? host.record.sent, upTo: assigned) { entry in
                 entry.action != .deleting && !late.contains(entry.id) && host.companions[entry.id] != .done

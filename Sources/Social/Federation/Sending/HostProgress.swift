@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The delivery state of one instance: the activities that it has received, and those that are next.
 ///
 /// `record.sent` is the position in the outbox up to which the instance needs nothing more in order. `queue` has the activities after it, and
@@ -10,7 +12,7 @@
 struct HostProgress: Sendable {
     /// The attempt to deliver one activity, until the activity is settled or another one comes first.
     struct Attempt: Sendable {
-        let entry: UInt64
+        let entry: TupleID
         var isInFlight = false
         /// An inbox has moved, so fetch the actors again first. `isRefreshed` says that this was done.
         var needsRefresh = false
@@ -26,13 +28,13 @@ struct HostProgress: Sendable {
 
     var record: HostRecord
     /// The next activities, oldest first.
-    private(set) var queue: [UInt64] = []
+    private(set) var queue: [TupleID] = []
     /// Whether this instance has more activities waiting than the queue holds. They are looked up when it is their
     /// turn, so an unreachable instance needs no memory for each activity.
     private(set) var isBehind = false
     var attempt: Attempt?
     /// Activities that need not wait for the first one: see `DeliveryScheduler.follows`.
-    private(set) var companions: [UInt64: Companion] = [:]
+    private(set) var companions: [TupleID: Companion] = [:]
     /// Activities that are retried separately, oldest first.
     var late: [LateRecord] = []
     var lateAttempt: Attempt?
@@ -56,7 +58,7 @@ struct HostProgress: Sendable {
     // MARK: - Waiting activities
 
     /// Adds an activity that is newer than all before.
-    mutating func enqueue(_ entry: UInt64, at now: UInt64) {
+    mutating func enqueue(_ entry: TupleID, at now: UInt64) {
         guard entry > record.sent, !isBehind, !late.contains(where: { $0.entry == entry }) else { return }
         guard queue.count < FederationLimits.queuePerHost else { return fallBehind(at: now) }
         queue.append(entry)
@@ -68,14 +70,14 @@ struct HostProgress: Sendable {
     }
 
     /// Continues with activities that were searched.
-    mutating func resume(with entries: [UInt64]) {
+    mutating func resume(with entries: [TupleID]) {
         queue = entries
         companions = companions.filter { $0.value != .failed }
         promote()
     }
 
     /// No activity up to this one is left for the instance.
-    mutating func catchUp(to entry: UInt64) {
+    mutating func catchUp(to entry: TupleID) {
         isBehind = false
         record.sent = max(record.sent, entry)
         record.nextTry = 0
@@ -87,13 +89,13 @@ struct HostProgress: Sendable {
     // MARK: - Companions
 
     /// - Returns: false if the activity was begun before.
-    mutating func beginCompanion(_ entry: UInt64) -> Bool {
+    mutating func beginCompanion(_ entry: TupleID) -> Bool {
         guard companions[entry] == nil else { return false }
         companions[entry] = .inFlight
         return true
     }
 
-    mutating func finishCompanion(_ entry: UInt64, isSettled: Bool) { companions[entry] = isSettled ? .done : .failed }
+    mutating func finishCompanion(_ entry: TupleID, isSettled: Bool) { companions[entry] = isSettled ? .done : .failed }
 
     /// After the first activity is settled, its companions take its place.
     private mutating func promote() {
@@ -113,7 +115,7 @@ struct HostProgress: Sendable {
     // MARK: - Outcomes
 
     /// The activity needs no further try, at least not in its turn.
-    mutating func settle(_ entry: UInt64) {
+    mutating func settle(_ entry: TupleID) {
         queue.removeAll { $0 <= entry }
         record.sent = max(record.sent, entry)
         if attempt?.entry == entry { attempt = nil }
@@ -128,10 +130,10 @@ struct HostProgress: Sendable {
 
     /// The instance must be tried again later, with the same activity.
     /// - Parameter pause: the pause that the instance asked for; 0 if it named none.
-    mutating func fail(_ entry: UInt64, pause: UInt64, at now: UInt64) {
+    mutating func fail(_ entry: TupleID, pause: UInt64, at now: UInt64) {
         record.failures = min(record.failures + 1, 1_000)
         if record.silentSince == 0 { record.silentSince = max(1, now) }
-        record.sent = max(record.sent, entry - 1)
+        record.sent = max(record.sent, TupleID(entry.rawValue - 1))
         queue = [entry]
         isBehind = true
         let silence = now - min(now, record.silentSince)
@@ -165,10 +167,10 @@ struct HostProgress: Sendable {
     // MARK: - Records
 
     /// The record that the instance needs if all others have everything up to a position.
-    func neededRecord(_ position: UInt64) -> HostRecord? { isBehind || record.sent > position ? record : nil }
+    func neededRecord(_ position: TupleID) -> HostRecord? { isBehind || record.sent > position ? record : nil }
 
     /// Whether nothing is left to remember.
-    func isForgettable(_ position: UInt64) -> Bool {
+    func isForgettable(_ position: TupleID) -> Bool {
         queue.isEmpty && attempt == nil && companions.isEmpty && late.isEmpty && storedRecord == nil
             && storedLate.isEmpty && neededRecord(position) == nil
     }

@@ -10,15 +10,15 @@ struct OutboxQueue: Sendable {
         var follows = 0
     }
 
-    private var entries: [UInt64: OutboxEntry] = [:]
+    private var entries: [TupleID: OutboxEntry] = [:]
     /// The ids, oldest first. Ids of removed activities are dropped later, all at once.
-    private var order: [UInt64] = []
+    private var order: [TupleID] = []
     /// How many activities and follows each person has written in the latest hour in which they wrote any.
     private var written: [String: Written] = [:]
     /// The id of the newest activity that was ever added.
-    private(set) var newest: UInt64 = 0
+    private(set) var newest = TupleID(0)
 
-    subscript(id: UInt64) -> OutboxEntry? { entries[id] }
+    subscript(id: TupleID) -> OutboxEntry? { entries[id] }
 
     /// Adds an activity that is newer than all others. Others are ignored, because they are known already.
     mutating func add(_ entry: OutboxEntry) {
@@ -27,7 +27,7 @@ struct OutboxQueue: Sendable {
         // The caller has removed false seals.
         if !entry.isByServer, entry.seal == nil {
             // The ids decide, so that the next sender of the cluster leaves out the same activities.
-            let hour = TupleID(entry.id).milliseconds / Self.hour
+            let hour = entry.id.milliseconds / Self.hour
             var count = written[entry.person].flatMap { $0.hour == hour ? $0 : nil } ?? Written(hour: hour)
             let isFollow = entry.action == .follow
             if isFollow { count.follows += 1 } else { count.entries += 1 }
@@ -41,13 +41,13 @@ struct OutboxQueue: Sendable {
         order.append(entry.id)
     }
 
-    mutating func remove(_ id: UInt64) {
+    mutating func remove(_ id: TupleID) {
         guard entries.removeValue(forKey: id) != nil, order.count > 2 * entries.count + 100 else { return }
         order.removeAll { entries[$0] == nil }
     }
 
     /// The oldest activity in a range of ids for which a condition holds.
-    func first(after id: UInt64, upTo last: UInt64 = .max, where isWanted: (OutboxEntry) -> Bool) -> OutboxEntry? {
+    func first(after id: TupleID, upTo last: TupleID = TupleID(.max), where isWanted: (OutboxEntry) -> Bool) -> OutboxEntry? {
         var (low, high) = (0, order.count)
         while low < high {
             let middle = (low + high) / 2

@@ -3,16 +3,16 @@ import TupleSpace
 /// Deletions that other instances do not learn of yet, because users may undo them.
 struct PendingDeletions: Sendable {
     /// When each deletion is sent, by the ids of the activities with `deleting`.
-    private var times: [UInt64: UInt64] = [:]
+    private var times: [TupleID: UInt64] = [:]
     /// The activities by the ids of their posts.
-    private var entries: [UInt64: UInt64] = [:]
+    private var entries: [TupleID: TupleID] = [:]
 
     mutating func add(_ entry: OutboxEntry) {
-        times[entry.id] = TupleID(entry.id).milliseconds + FederationLimits.deletionMilliseconds
+        times[entry.id] = entry.id.milliseconds + FederationLimits.deletionMilliseconds
         entries[entry.object] = entry.id
     }
 
-    mutating func remove(_ entry: UInt64) {
+    mutating func remove(_ entry: TupleID) {
         guard times.removeValue(forKey: entry) != nil else { return }
         entries = entries.filter { $0.value != entry }
     }
@@ -22,13 +22,13 @@ struct PendingDeletions: Sendable {
         times = times.mapValues { min($0, now + FederationLimits.deletionMilliseconds) }
     }
 
-    mutating func postpone(_ entry: UInt64, by milliseconds: UInt64) { times[entry]? += milliseconds }
+    mutating func postpone(_ entry: TupleID, by milliseconds: UInt64) { times[entry]? += milliseconds }
 
     /// When it is certain whether a post is deleted; nil if that is certain already.
-    func time(of post: UInt64) -> UInt64? { entries[post].flatMap { times[$0] } }
+    func time(of post: TupleID) -> UInt64? { entries[post].flatMap { times[$0] } }
 
     /// The activities whose time has come, oldest first.
-    func due(at now: UInt64) -> [UInt64] { times.filter { $0.value <= now }.keys.sorted() }
+    func due(at now: UInt64) -> [TupleID] { times.filter { $0.value <= now }.keys.sorted() }
 
     var nextTime: UInt64? { times.values.min() }
 }

@@ -22,10 +22,12 @@ package enum FederationSpaces {
 extension Value {
     var text: String? { if case .string(let text) = self { text } else { nil } }
     var id: UInt64? { if case .int(let number) = self { UInt64(exactly: number) } else { nil } }
+    var tupleID: TupleID? { id.map(TupleID.init) }
     var entries: [MapEntry] { if case .map(let entries) = self { entries } else { [] } }
     var elements: [Value] { if case .list(let elements) = self { elements } else { [] } }
 
     static func id(_ id: UInt64) -> Value { .int(Int64(clamping: id)) }
+    static func id(_ id: TupleID) -> Value { .id(id.rawValue) }
 
     /// A map without empty entries. Its keys are sorted, as they must be.
     static func map(_ entries: KeyValuePairs<String, Value?>) -> Value {

@@ -16,7 +16,7 @@ package struct HostRecord: Hashable, Sendable {
     /// The host in the ids of the instance's actors.
     package var host: String
     /// The id of the last activity that is settled. Activities for one instance are sent in the order of their ids.
-    package var sent: UInt64 = 0
+    package var sent = TupleID(0)
     /// The number of attempts since the instance last responded.
     package var failures = 0
     /// Milliseconds since 1970; 0 if no activity after `sent` waits for the instance.
@@ -27,7 +27,7 @@ package struct HostRecord: Hashable, Sendable {
     package init(host: String) { self.host = host }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.format.row(fields), let host = row[.host].text, let sent = row[.sent].id,
+        guard let row = Self.format.row(fields), let host = row[.host].text, let sent = row[.sent].tupleID,
             let failures = row[.failures].id, let nextTry = row[.nextTry].id, let silentSince = row[.silentSince].id
         else { return nil }
         self.init(host: host)
@@ -62,12 +62,12 @@ package struct LateRecord: Hashable, Sendable {
     package static let format = RecordFormat<Column>("late")
 
     package var host: String
-    package var entry: UInt64
+    package var entry: TupleID
     package var failures: Int
     /// Milliseconds since 1970.
     package var nextTry: UInt64
 
-    package init(host: String, entry: UInt64, failures: Int, nextTry: UInt64) {
+    package init(host: String, entry: TupleID, failures: Int, nextTry: UInt64) {
         self.host = host
         self.entry = entry
         self.failures = failures
@@ -75,7 +75,7 @@ package struct LateRecord: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.format.row(fields), let host = row[.host].text, let entry = row[.entry].id,
+        guard let row = Self.format.row(fields), let host = row[.host].text, let entry = row[.entry].tupleID,
             let failures = row[.failures].id, let nextTry = row[.nextTry].id
         else { return nil }
         self.init(host: host, entry: entry, failures: Int(clamping: failures), nextTry: nextTry)
@@ -95,7 +95,7 @@ package struct LateRecord: Hashable, Sendable {
     package static let template = format.template()
 
     /// Finds the record, whatever its next try.
-    static func template(of host: String, _ entry: UInt64) -> Template {
+    static func template(of host: String, _ entry: TupleID) -> Template {
         Self.format.template([.host: .string(host), .entry: .id(entry)])
     }
 }
@@ -107,17 +107,17 @@ package struct SettledRecord: Hashable, Sendable {
     package static let format = RecordFormat<Column>("settled")
 
     /// The id of the newest activity that the sender knew.
-    package var entry: UInt64
+    package var entry: TupleID
     /// When an unreachable instance or a deletion is due, in milliseconds since 1970; 0 if nothing is.
     package var nextTry: UInt64
 
-    package init(entry: UInt64, nextTry: UInt64) {
+    package init(entry: TupleID, nextTry: UInt64) {
         self.entry = entry
         self.nextTry = nextTry
     }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.format.row(fields), let entry = row[.entry].id, let nextTry = row[.nextTry].id
+        guard let row = Self.format.row(fields), let entry = row[.entry].tupleID, let nextTry = row[.nextTry].id
         else {
             return nil
         }

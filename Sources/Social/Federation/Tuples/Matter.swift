@@ -1,15 +1,17 @@
+import TupleSpace
+
 /// The thing that an activity changes at another instance. Activities about one matter must take effect in the order of their ids.
 package enum Matter: Hashable, Sendable {
     /// A local post, or another tuple: see `OutboxEntry.object`.
-    case object(UInt64)
+    case object(TupleID)
     /// A local user's profile and standing.
     case profile(String)
     /// A local user's follow or block of a remote actor. A block ends the follow, so they are one matter.
     case relation(String, to: [String])
-    case like(by: String, of: UInt64)
-    case boost(by: String, of: UInt64)
+    case like(by: String, of: TupleID)
+    case boost(by: String, of: TupleID)
     /// A remote actor's replies to a local post.
-    case replies(by: [String], to: UInt64)
+    case replies(by: [String], to: TupleID)
 }
 
 extension OutboxEntry {

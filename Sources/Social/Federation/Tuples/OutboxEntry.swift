@@ -65,7 +65,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     }
 
     /// The id of the tuple. Ids ascend in the order of the log.
-    package var id: UInt64
+    package var id: TupleID
     /// The user name of the local user.
     package var person: String
     /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name.
@@ -75,9 +75,9 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var seal: UInt64?
     package var action: Action
     /// The id of the post, tuple or account: see `Action`.
-    package var object: UInt64
+    package var object: TupleID
     /// The post that is liked or boosted; 0 for other actions.
-    package var post: UInt64 = 0
+    package var post = TupleID(0)
     /// The full names of the only remote actors who get the activity. If it is empty, `Recipients` decides.
     package var to: [String] = []
     /// Whether a deletion goes to the person's followers, in addition to the people in `to`.
@@ -90,7 +90,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// - Parameters:
     ///   - id: the id of the tuple; 0 for an entry that is not written yet.
     ///   - object: 0 if only the transaction knows it: see `step(object:)`.
-    package init(_ action: Action, by person: String, isByServer: Bool = false, id: UInt64 = 0, object: UInt64 = 0) {
+    package init(_ action: Action, by person: String, isByServer: Bool = false, id: TupleID = TupleID(0), object: TupleID = TupleID(0)) {
         self.action = action
         self.person = person
         self.isByServer = isByServer
@@ -104,13 +104,13 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// Returns nil also for an entry that its writer may not write.
     package init?(_ stored: StoredTuple) {
         guard let row = Self.format.row(stored.tuple.fields), let writer = row[.writer].text, let action = row[.action].text.flatMap(Action.init),
-            let object = row[.object].id, let post = row[.post].id, case .map(let entries) = row[.map]
+            let object = row[.object].tupleID, let post = row[.post].tupleID, case .map(let entries) = row[.map]
         else { return nil }
         let isByServer = writer == Credential.serverName
         guard let person = isByServer ? entries["by"]?.text : writer, isByServer || !action.isForServers else {
             return nil
         }
-        self.init(action, by: person, isByServer: isByServer, id: stored.id.rawValue, object: object)
+        self.init(action, by: person, isByServer: isByServer, id: stored.id, object: object)
         self.post = post
         to = entries["to"]?.elements.compactMap(\.text) ?? []
         isForFollowers = entries["followers"] == .bool(true)

@@ -1,15 +1,16 @@
 import Base64Coding
 import Foundation
 import Sodium
+import TupleSpace
 
 /// The address at which our servers show a remote picture, so that its instance does not learn who sees it:
 /// `/proxy/<subject and URL in base64url>/<signature>`. The signature keeps strangers from using our servers as a proxy.
 package struct ProxiedPicture: Equatable, Sendable {
     /// The id of the post, account or reported copy that shows the picture. The address works only as long as it does.
-    package var subject: UInt64
+    package var subject: TupleID
     package var url: String
 
-    package init(_ url: String, of subject: UInt64) {
+    package init(_ url: String, of subject: TupleID) {
         self.url = url
         self.subject = subject
     }
@@ -25,7 +26,7 @@ package struct ProxiedPicture: Equatable, Sendable {
         guard
             let parts = Self.content(encoded, signature: signature, secret: secret)?.split(
                 separator: " ", maxSplits: 1),
-            parts.count == 2, let subject = UInt64(parts[0])
+            parts.count == 2, let subject = UInt64(parts[0]).map(TupleID.init)
         else { return nil }
         self.init(String(parts[1]), of: subject)
     }

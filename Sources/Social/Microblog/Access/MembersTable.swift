@@ -12,17 +12,17 @@ struct MembersTable {
     var posts: StoredList { ids.list() }
     var access: SiteAccess { choice.value ?? .open }
 
-    mutating func insert(_ post: UInt64, under words: [String]) {
+    mutating func insert(_ post: TupleID, under words: [String]) {
         ids.set(post, isPresent: true)
         for word in words { topics.insert(post, underWord: word) }
     }
 
-    mutating func remove(_ post: UInt64) {
+    mutating func remove(_ post: TupleID) {
         ids.set(post, isPresent: false)
         topics.remove(wordsOf: post)
     }
 
-    mutating func set(_ new: SiteAccess, _ id: UInt64, isPresent: Bool) {
+    mutating func set(_ new: SiteAccess, _ id: TupleID, isPresent: Bool) {
         choice.apply(new, id, isPresent: isPresent)
     }
 }
@@ -42,14 +42,14 @@ extension BlogIndex.State {
     func membersPosts(under key: String) -> StoredList? { members.posts.isEmpty ? nil : members.topics[key]?.posts }
 
     /// Whether a local post has this topic or hashtag.
-    func hasTopic(_ id: UInt64, _ name: String) -> Bool {
+    func hasTopic(_ id: TupleID, _ name: String) -> Bool {
         topics.contains(id, under: name) || membersPosts(under: name)?.contains(id) ?? false
     }
 
     /// The newest posts of the local timeline, newest first. The reader may not be allowed to read all of them.
-    func newestLocal(_ limit: Int, for reader: AccountName?) -> ArraySlice<UInt64> {
+    func newestLocal(_ limit: Int, for reader: AccountName?) -> ArraySlice<TupleID> {
         let lists = localLists(for: reader)
-        var ids: [UInt64] = []
+        var ids: [TupleID] = []
         ids.reserveCapacity(limit * lists.count)
         for list in lists {
             let end = ids.count + limit
@@ -72,15 +72,18 @@ extension BlogIndex.State {
         return topics.topics(beginningWith: start) + others.filter { topics.number(ofKey: $0.key) == nil }
     }
 
-    /// The numbers of a listed post's topics for `topic(numbered:)`, its own topic first. Topics without public posts have negative numbers.
-    func topicNumbers(of id: UInt64, at header: PostTable.Place) -> [Int32] {
-        guard header.topic == PostTable.noTopic else { return topics.numbers(of: id, postedTo: header.topic) }
+    /// A listed post's topics, its own topic first.
+    func listedTopics(of id: TupleID, at header: PostTable.Place) -> [ListedTopic] {
+        guard header.topic == .notPublic else { return topics.numbers(of: id, postedTo: header.topic).map { .public($0) } }
         return members.topics.numbers(of: id, postedTo: header.topic).dropFirst().map {
-            topics.number(ofKey: members.topics.key(of: $0)) ?? ~$0
+            topics.number(ofKey: members.topics.key(of: $0)).map { .public($0) } ?? .membersOnly($0)
         }
     }
 
-    func topic(numbered number: Int32) -> TopicTable.Topic {
-        number < 0 ? members.topics.topic(numbered: ~number) : topics.topic(numbered: number)
+    func topic(_ listed: ListedTopic) -> TopicTable.Topic {
+        switch listed {
+        case .public(let id): topics.topic(numbered: id)
+        case .membersOnly(let id): members.topics.topic(numbered: id)
+        }
     }
 }

@@ -136,8 +136,8 @@ package struct Profile: Equatable, Sendable {
     init(_ entries: [Value.MapEntry]) {
         displayName = entries["name"]?.text ?? ""
         note = entries["note"]?.text ?? ""
-        avatar = entries["avatar"]?.id.map(TupleID.init)
-        header = entries["header"]?.id.map(TupleID.init)
+        avatar = entries["avatar"]?.tupleID
+        header = entries["header"]?.tupleID
         isBot = entries["bot"] == .bool(true)
         for entry in entries["verified"]?.entries ?? [] { verified[entry.key] = entry.value.time }
         if case .list(let list)? = entries["fields"] {
@@ -155,7 +155,7 @@ package struct Profile: Equatable, Sendable {
         }
         return .map([
             "name": displayName.isEmpty ? nil : .string(displayName), "note": note.isEmpty ? nil : .string(note),
-            "avatar": avatar.map { .id($0.rawValue) }, "header": header.map { .id($0.rawValue) },
+            "avatar": avatar.map { .id($0) }, "header": header.map { .id($0) },
             "bot": isBot ? .bool(true) : nil, "verified": links.isEmpty ? nil : .map(links),
             "fields": fields.isEmpty ? nil : .list(fields.map { .list([.string($0.name), .string($0.value)]) }),
         ])

@@ -13,11 +13,11 @@ extension BlogIndex.State {
     func counts(of name: AccountName) -> AccountCounts {
         let hidden = followers.hiddenCounts[name] ?? (0, 0)
         var counts = AccountCounts(followers: (followers[name]?.count ?? 0) - hidden.followers)
-        guard let number = numbers[name].map(Int.init) else { return counts }
+        guard let number = numbers[name] else { return counts }
         // Do not copy the person out of the array: the record is large.
         counts.posts = people[number].posts.count - people[number].closedPosts
         counts.following = people[number].following.count - hidden.following
-        counts.lastPost = newestForAll(by: number).map(TupleID.init)
+        counts.lastPost = newestForAll(by: number)
         return counts
     }
 }

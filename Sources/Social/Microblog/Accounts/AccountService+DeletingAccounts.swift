@@ -179,7 +179,7 @@ extension AccountService {
     /// A bookmark does not name the post's author, so the index must find it.
     private func removeBookmarks(ofPostsBy name: AccountName) async throws {
         let posts = index.read { state in
-            var posts: [UInt64] = []
+            var posts: [TupleID] = []
             state.person(name)?.posts.forEach(newestFirst: false) { post in
                 posts.append(post)
                 return true
@@ -187,7 +187,7 @@ extension AccountService {
             return posts
         }
         let bookmarks = index.read(each: posts) { state, post in
-            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[Int($0)].name, post: post) }
+            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[$0].name, post: post) }
         }.joined()
         for bookmark in bookmarks { try await database.takeAll(bookmark.template, bookmark.space) }
     }

@@ -14,7 +14,7 @@ extension AccountService {
     // MARK: - Posts
 
     package func pin(_ id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
-        let pin = PersonalRecord.pin(by: user.name, post: .id(id.rawValue))
+        let pin = PersonalRecord.pin(by: user.name, post: .id(id))
         guard isSet else { return try await database.set(pin, false, as: user, federating: .pin(id, false)) }
         let status = try await timelines.status(id, for: user.reader)
         guard case .post(let post) = status.content else {
@@ -28,7 +28,7 @@ extension AccountService {
                 .invalid, "Validation failed: Posts that are only visible to mentioned users cannot be pinned")
         }
         let (others, gone) = index.read { state in
-            let others = (state.personal[user.name]?.pins ?? [:]).keys.filter { $0 != id.rawValue }
+            let others = (state.personal[user.name]?.pins ?? [:]).keys.filter { $0 != id }
             let gone = others.filter { state.author(ofPost: $0) != user.name }
             // A post that was deleted a moment ago may be restored with its pin. So keep that pin while the user is
             // below the limit.
@@ -57,7 +57,7 @@ extension AccountService {
             return state.newestFirst(pins).filter { state.author(ofPost: $0) == name }
         }
         guard !ids.isEmpty else { return [] }
-        return try await timelines.statuses(ids.map(TupleID.init), for: reader).filter { !$0.isHidden(in: .account) }
+        return try await timelines.statuses(ids, for: reader).filter { !$0.isHidden(in: .account) }
     }
 
     // MARK: - Hashtags
@@ -76,8 +76,7 @@ extension AccountService {
 
     /// The id of the record that features a topic; nil if the user does not feature it.
     package func featured(_ topic: String, by name: AccountName) -> TupleID? {
-        index.read { $0.personal[name]?.featuredTopics[TopicTable.key(PostRules.plain(topic: topic))] }.map(
-            TupleID.init)
+        index.read { $0.personal[name]?.featuredTopics[TopicTable.key(PostRules.plain(topic: topic))] }
     }
 
     package func feature(topic name: String, as user: SignedInUser) async throws -> FeaturedTopic {
@@ -94,13 +93,13 @@ extension AccountService {
             )
         }
         let id = try await database.add(PersonalRecord.featuredTopic(by: user.name, hashtag: .string(topic)), as: user)
-        return index.read { $0.featuredTopic(id.rawValue, TopicTable.key(topic), of: user.name) }
+        return index.read { $0.featuredTopic(id, TopicTable.key(topic), of: user.name) }
             ?? FeaturedTopic(id: id, name: topic)
     }
 
     /// - Throws: `notFound` if the user has no such record.
     package func unfeature(_ id: TupleID, as user: SignedInUser) async throws {
-        guard case .record(let record)? = index.read({ $0.facts[id.rawValue] }), record.kind == .featuredTopic,
+        guard case .record(let record)? = index.read({ $0.facts[id] }), record.kind == .featuredTopic,
             record.by == user.name
         else { throw BlogError.noRecord }
         try await database.set(record, false, as: user)
@@ -109,18 +108,18 @@ extension AccountService {
     /// The topics of most of the user's newest posts, without those that are already featured.
     package func topicsToFeature(of name: AccountName, limit: Int, now: WallTime) -> [TopicSummary] {
         index.read { state in
-            var (counts, rest) = ([Int32: Int](), 500)
+            var (counts, rest) = ([ListedTopic: Int](), 500)
             state.person(name)?.posts.forEach(newestFirst: true) { id in
                 // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
-                if let header = state.posts[id], header.topic != PostTable.noTopic || state.members.access == .closed {
-                    for topic in Set(state.hashtagNumbers(of: id, at: header)) { counts[topic, default: 0] += 1 }
+                if let header = state.posts[id], header.topic != .notPublic || state.members.access == .closed {
+                    for topic in Set(state.listedHashtags(of: id, at: header)) { counts[topic, default: 0] += 1 }
                 }
                 rest -= 1
                 return rest > 0
             }
             let featured = state.personal[name]?.featuredTopics ?? [:]
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-                .map { state.topic(numbered: $0.key) }
+                .map { state.topic($0.key) }
                 .filter { featured[$0.key] == nil && $0.name != Post.noTopic }.prefix(limit)
                 .map { state.summary(of: $0, for: .member(name), now: now) }
         }
@@ -155,9 +154,9 @@ extension AccountService {
 
 extension BlogIndex.State {
     /// The topic in its owner's spelling, with the number of the owner's posts there that everybody may read.
-    fileprivate func featuredTopic(_ id: UInt64, _ key: String, of name: AccountName) -> FeaturedTopic? {
+    fileprivate func featuredTopic(_ id: TupleID, _ key: String, of name: AccountName) -> FeaturedTopic? {
         guard case .record(let record)? = facts[id], let word = record[.hashtag].text else { return nil }
-        var topic = FeaturedTopic(id: TupleID(id), name: word)
+        var topic = FeaturedTopic(id: id, name: word)
         guard let posts = person(name)?.posts else { return topic }
         // Only members see the profiles of a closed site.
         let everybody = everybody(amongMembers: members.access == .closed)
@@ -168,7 +167,7 @@ extension BlogIndex.State {
         posts.forEach(newestFirst: true) { post in
             if lists.contains(where: { $0.contains(post) }), canRead(post, everybody) {
                 topic.posts += 1
-                topic.lastPost = topic.lastPost ?? TupleID(post)
+                topic.lastPost = topic.lastPost ?? post
             }
             rest -= 1
             return rest > 0

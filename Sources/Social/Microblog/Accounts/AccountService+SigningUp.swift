@@ -106,7 +106,7 @@ extension AccountService {
         guarded: Transaction.Guard,
         _ before: [Transaction.Step]
     ) async throws -> Account? {
-        var account = Account(id: TupleID(0), name: name, role: role)
+        var account = Account(id: .zero, name: name, role: role)
         let taken = Account.template(named: name)
         var transaction = BlogTransaction(if: guarded, before, federating: .nothing)
         transaction.add(.absent(space: BlogSpaces.accounts, .init(taken)))

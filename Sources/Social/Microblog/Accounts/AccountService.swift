@@ -61,17 +61,18 @@ package final class AccountService: BlogService {
     }
 
     /// The account with an id that a client sent. Some clients in browsers store it as a double, which loses the last digits.
-    package func account(_ id: UInt64) -> Account? {
+    package func account(_ id: TupleID) -> Account? {
         index.read { state in
             if let key = state.accounts.keysByID[id] { return state.accounts[key] }
-            guard id >= Account.strangers else {
-                let near = (id - min(id, 64)...id + 64).filter { Double($0) == Double(id) }
-                let keys = near.compactMap { state.accounts.keysByID[$0] }
+            guard id.rawValue >= Account.strangers else {
+                let sent = id.rawValue
+                let near = (sent - min(sent, 64)...sent + 64).filter { Double($0) == Double(sent) }
+                let keys = near.compactMap { state.accounts.keysByID[TupleID($0)] }
                 return keys.count == 1 ? state.accounts[keys[0]] : nil
             }
             if let remote = state.federation.account(id: id) { return remote }
             return state.people.lazy.filter { !$0.posts.isEmpty }.map { Account.stranger($0.name) }
-                .first { $0.id.rawValue == id }
+                .first { $0.id == id }
         }
     }
 

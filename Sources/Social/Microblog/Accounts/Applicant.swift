@@ -5,7 +5,7 @@ import TupleSpace
 /// Somebody whose sign-up waits for approval: `("sign-up", key, map)` in `BlogSpaces.reports`. There is no account
 /// until then, so no list, search or remote instance can show one.
 package struct Applicant: Sendable, Identifiable {
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var name: AccountName
     package var displayName = ""
     package var reason = ""

@@ -21,7 +21,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     package static let limit = 100
     package static let defaultDays = 7
 
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var role = Account.Role.user
     /// The user who made the invitation.
     package var host: AccountName = ""

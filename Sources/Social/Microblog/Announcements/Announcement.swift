@@ -3,7 +3,7 @@ import TupleSpace
 
 /// A message from the admins to all members. Kept as `("announcement", map)` in the settings, with a lease if it ends.
 package struct Announcement: Equatable, Sendable {
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     /// Markdown.
     package var text: String
     /// When the text was last written.

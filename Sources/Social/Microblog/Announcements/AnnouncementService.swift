@@ -14,7 +14,7 @@ package struct AnnouncementService: BlogService {
     package func counts(for reader: AccountName) -> (all: Int, unread: Int) {
         index.read { state in
             let current = state.announcements.all.values.filter { $0.isCurrent(at: clock.now) }
-            return (current.count, current.count { state.announcements.readers[$0.id.rawValue]?[reader] == nil })
+            return (current.count, current.count { state.announcements.readers[$0.id]?[reader] == nil })
         }
     }
 
@@ -35,14 +35,14 @@ package struct AnnouncementService: BlogService {
 
     /// The reaction that a record adds or removes, with its present count; nil if members do not see it.
     package func reaction(changedBy record: PersonalRecord) -> (announcement: TupleID, name: String, count: Int)? {
-        guard let (id, name) = record.announcementReaction, let shown = find(TupleID(id)),
+        guard let (id, name) = record.announcementReaction, let shown = find(id),
             index.read({ $0.isEmoji(name) })
         else { return nil }
-        return (TupleID(id), name, shown.reactions.first { $0.name == name }?.count ?? 0)
+        return (id, name, shown.reactions.first { $0.name == name }?.count ?? 0)
     }
 
     package func dismiss(_ id: TupleID, as user: SignedInUser) async throws {
-        let record = PersonalRecord.announcementRead(by: user.name, announcement: .id(id.rawValue))
+        let record = PersonalRecord.announcementRead(by: user.name, announcement: .id(id))
         try await set(record, true, about: try await existing(id).announcement, as: user)
     }
 
@@ -57,7 +57,7 @@ package struct AnnouncementService: BlogService {
                 "An announcement has at most \(BlogLimits.announcementReactions) different reactions. Choose one of them."
             )
         }
-        let record = PersonalRecord.announcementReaction(by: user.name, announcement: .id(id.rawValue), emoji: .string(name))
+        let record = PersonalRecord.announcementReaction(by: user.name, announcement: .id(id), emoji: .string(name))
         try await set(record, isSet, about: shown.announcement, as: user)
     }
 
@@ -122,7 +122,7 @@ package struct AnnouncementService: BlogService {
             transaction.add(.take(space: BlogSpaces.settings, .init(exactly: former.fields)))
         }
         for kind in [PersonalRecord.Kind.announcementRead, .announcementReaction] {
-            try await database.takeAll(kind.template(about: .id(id.rawValue)), kind.space)
+            try await database.takeAll(kind.template(about: .id(id)), kind.space)
         }
     }
 

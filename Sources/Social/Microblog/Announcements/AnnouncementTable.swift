@@ -3,22 +3,22 @@ import TupleSpace
 /// The announcements, and the members' records about them. A record may arrive before its announcement, or outlast it.
 struct AnnouncementTable: Sendable {
     /// Members, each with the id of the record.
-    typealias Members = [AccountName: UInt64]
+    typealias Members = [AccountName: TupleID]
 
     /// Members may write any records in their own name, so the table ignores further emoji.
     private static let emojiLimit = 8 * BlogLimits.announcementReactions
 
-    private(set) var all: [UInt64: Announcement] = [:]
-    private(set) var readers: [UInt64: Members] = [:]
+    private(set) var all: [TupleID: Announcement] = [:]
+    private(set) var readers: [TupleID: Members] = [:]
     /// By announcement and emoji. `first` orders the emoji.
-    private(set) var reactions: [UInt64: [String: (first: UInt64, members: Members)]] = [:]
+    private(set) var reactions: [TupleID: [String: (first: TupleID, members: Members)]] = [:]
 
     mutating func change(_ announcement: Announcement, isPresent: Bool) {
-        all[announcement.id.rawValue] = isPresent ? announcement : nil
+        all[announcement.id] = isPresent ? announcement : nil
     }
 
-    mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        if record.kind == .announcementRead, record.isWellFormed, let target = record[.announcement].id {
+    mutating func change(_ record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        if record.kind == .announcementRead, record.isWellFormed, let target = record[.announcement].tupleID {
             readers[target, default: [:]].set(record.by, id, isPresent: isPresent)
             if readers[target]?.isEmpty == true { readers[target] = nil }
         } else if let (target, name) = record.announcementReaction {
@@ -31,8 +31,8 @@ struct AnnouncementTable: Sendable {
 }
 
 extension PersonalRecord {
-    var announcementReaction: (announcement: UInt64, name: String)? {
-        guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].id,
+    var announcementReaction: (announcement: TupleID, name: String)? {
+        guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].tupleID,
             let name = self[.emoji].text,
             name.utf8.count <= 64
         else { return nil }
@@ -51,7 +51,7 @@ extension BlogIndex.State {
     }
 
     func shown(_ announcement: Announcement, to reader: Reader?) -> ShownAnnouncement {
-        let id = announcement.id.rawValue
+        let id = announcement.id
         let reactions = (announcements.reactions[id] ?? [:]).filter { isEmoji($0.key) }
             .sorted { $0.value.first < $1.value.first }.prefix(BlogLimits.announcementReactions)
         return ShownAnnouncement(

@@ -23,7 +23,7 @@ struct ConfirmedRule: Sendable {
     /// The time of the site's last restore before the confirmation, or 0.
     let restored: WallTime
 
-    init?(_ record: PersonalRecord, id: UInt64) {
+    init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .autoDeletion, record.isWellFormed, let entries = record[.map].entries,
             let days = entries["days"]?.int, BlogLimits.autoDeletionDays.contains(days)
         else { return nil }
@@ -31,7 +31,7 @@ struct ConfirmedRule: Sendable {
         rule.keepsPinned = entries["keep pinned"] != .bool(false)
         rule.keepsBookmarked = entries["keep bookmarked"] != .bool(false)
         rule.keepsDirect = entries["keep direct"] != .bool(false)
-        self.id = TupleID(id)
+        self.id = id
         self.record = record
         self.rule = rule
         restored = entries["restored"]?.time ?? .epoch
@@ -50,7 +50,7 @@ struct ConfirmedRule: Sendable {
 extension BlogIndex.State {
     var lastRestore: WallTime { settings.origin.value?.restored ?? .epoch }
 
-    mutating func change(autoDeletion record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(autoDeletion record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard let rule = ConfirmedRule(record, id: id), isPresent || autoDeletions[record.by]?.id == rule.id else {
             return
         }

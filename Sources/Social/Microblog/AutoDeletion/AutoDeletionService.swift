@@ -50,13 +50,13 @@ package struct AutoDeletionService: BlogService {
 
     /// The work that is left for the user's present rule.
     package func progress(of name: AccountName) -> Forecast? {
-        index.read { $0.autoDeletions[name] }.map { count($0.rule, of: name, confirmed: $0.id.rawValue) }
+        index.read { $0.autoDeletions[name] }.map { count($0.rule, of: name, confirmed: $0.id) }
     }
 
     /// The posts to delete next, oldest first.
     func due(by confirmed: ConfirmedRule, at now: WallTime, limit: Int) -> [TupleID] {
         var due: [TupleID] = []
-        visitOldPosts(confirmed.rule, of: confirmed.record.by, confirmed: confirmed.id.rawValue, at: now) {
+        visitOldPosts(confirmed.rule, of: confirmed.record.by, confirmed: confirmed.id, at: now) {
             id, verdict in
             if verdict == .due || verdict == .dueImport { due.append(id) }
             return due.count < limit
@@ -73,7 +73,7 @@ package struct AutoDeletionService: BlogService {
         }
     }
 
-    private func count(_ rule: AutoDeletionRule, of name: AccountName, confirmed: UInt64) -> Forecast {
+    private func count(_ rule: AutoDeletionRule, of name: AccountName, confirmed: TupleID) -> Forecast {
         var forecast = Forecast()
         visitOldPosts(rule, of: name, confirmed: confirmed, at: clock.now) { _, verdict in
             switch verdict {
@@ -90,19 +90,19 @@ package struct AutoDeletionService: BlogService {
     /// Calls `visit` under the index's lock, until it returns false.
     /// - Parameter confirmed: the id of the rule's tuple.
     private func visitOldPosts(
-        _ rule: AutoDeletionRule, of name: AccountName, confirmed: UInt64, at now: WallTime,
+        _ rule: AutoDeletionRule, of name: AccountName, confirmed: TupleID, at now: WallTime,
         _ visit: (TupleID, Verdict) -> Bool
     ) {
         let (cutoff, corrections) = (rule.cutoff(at: now), clock.corrections)
         // A post that was written while the clock was behind has too early a time, but its id is above this bound.
-        let bound = (cutoff.milliseconds + corrections.ahead) << 16
-        var (last, hasMore): (UInt64?, Bool) = (nil, true)
+        let bound = TupleID((cutoff.milliseconds + corrections.ahead) << 16)
+        var (last, hasMore): (TupleID?, Bool) = (nil, true)
         while hasMore {
             hasMore = index.read { state in
                 guard let person = state.person(name) else { return false }
                 var count = 0
                 person.posts.forEach(above: last, below: bound, newestFirst: false) { id in
-                    if corrections.wallTime(of: TupleID(id)) < cutoff {
+                    if corrections.wallTime(of: id) < cutoff {
                         let limited = state.limited[id]
                         var verdict = Verdict.due
                         if state.keeps(id, of: person, by: rule, at: now) {
@@ -110,7 +110,7 @@ package struct AutoDeletionService: BlogService {
                         } else if let limited, limited.isBackfilled {
                             verdict = limited.tuple > confirmed ? .held : .dueImport
                         }
-                        guard visit(TupleID(id), verdict) else { return false }
+                        guard visit(id, verdict) else { return false }
                     }
                     last = id
                     count = count + 1
@@ -123,7 +123,7 @@ package struct AutoDeletionService: BlogService {
 }
 
 extension BlogIndex.State {
-    fileprivate func keeps(_ post: UInt64, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime)
+    fileprivate func keeps(_ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime)
         -> Bool
     {
         if rule.keepsPinned, personal[author.name]?.pins[post] != nil { return true }

@@ -83,9 +83,9 @@ struct AutoDeletionWorker: BlogService {
         guard let account = index.read({ $0.accounts[name.key] }), account.name == name else { return }
         var exceptions: [Fact] = []
         if confirmed.rule.keepsPinned {
-            exceptions.append(.record(PersonalRecord.pin(by: name, post: .id(post.rawValue))))
+            exceptions.append(.record(PersonalRecord.pin(by: name, post: .id(post))))
         }
-        if confirmed.rule.keepsBookmarked { exceptions.append(.bookmark(by: name, post: post.rawValue)) }
+        if confirmed.rule.keepsBookmarked { exceptions.append(.bookmark(by: name, post: post)) }
         let session = SessionRecord(
             digest: Secret.digest(""), name: name, kind: .application, application: "Automatic deletion")
         try await posts.delete(

@@ -3,27 +3,27 @@ import TupleSpace
 /// The content of a tuple in `BlogSpaces.relations` or `BlogSpaces.own`. The first field is its kind, and the second its user.
 package enum Fact: Equatable, Sendable {
     // Facts that others see. `author` is the post's author as the writer of the tuple claims, so code that shows the fact must check the post.
-    case boost(by: AccountName, post: UInt64, author: AccountName)
-    case favourite(by: AccountName, post: UInt64, author: AccountName)
+    case boost(by: AccountName, post: TupleID, author: AccountName)
+    case favourite(by: AccountName, post: TupleID, author: AccountName)
     case follow(by: AccountName, AccountName)
-    case reply(by: AccountName, post: UInt64, to: UInt64, author: AccountName)
-    indirect case details(by: AccountName, post: UInt64, PostDetails)
+    case reply(by: AccountName, post: TupleID, to: TupleID, author: AccountName)
+    indirect case details(by: AccountName, post: TupleID, PostDetails)
     /// An earlier version of a post that its author edited.
-    indirect case edit(by: AccountName, post: UInt64, message: String, PostDetails)
+    indirect case edit(by: AccountName, post: TupleID, message: String, PostDetails)
     /// The post shows another post. See `Quote`.
-    case quote(by: AccountName, post: UInt64, of: UInt64)
+    case quote(by: AccountName, post: TupleID, of: TupleID)
     /// The post's quote policy. Without this fact, everybody may.
-    case quotePolicy(by: AccountName, post: UInt64, QuotePolicy)
+    case quotePolicy(by: AccountName, post: TupleID, QuotePolicy)
     /// The author of the quoted post no longer lets this post show it.
-    case withdrawnQuote(by: AccountName, post: UInt64, of: UInt64)
+    case withdrawnQuote(by: AccountName, post: TupleID, of: TupleID)
     // Facts that only the user sees.
-    case bookmark(by: AccountName, post: UInt64)
+    case bookmark(by: AccountName, post: TupleID)
     case mute(by: AccountName, AccountName)
     case block(by: AccountName, AccountName)
     case followedTopic(by: AccountName, String)
     /// The user cleared the notifications up to this one.
-    case cleared(by: AccountName, upTo: UInt64)
-    case dismissed(by: AccountName, UInt64)
+    case cleared(by: AccountName, upTo: NotificationID)
+    case dismissed(by: AccountName, NotificationID)
     /// Any other record.
     case record(PersonalRecord)
 
@@ -46,34 +46,34 @@ package enum Fact: Equatable, Sendable {
         func value(_ column: OwnedColumn) -> Value { row[column, of: columns] }
         switch kind {
         case .boost:
-            guard let post = value(.post).id, let author = value(.author).name else { return nil }
+            guard let post = value(.post).tupleID, let author = value(.author).name else { return nil }
             self = .boost(by: name, post: post, author: author)
         case .favourite:
-            guard let post = value(.post).id, let author = value(.author).name else { return nil }
+            guard let post = value(.post).tupleID, let author = value(.author).name else { return nil }
             self = .favourite(by: name, post: post, author: author)
         case .reply:
-            guard let post = value(.post).id, let parent = value(.parent).id, let author = value(.parentAuthor).name else { return nil }
+            guard let post = value(.post).tupleID, let parent = value(.parent).tupleID, let author = value(.parentAuthor).name else { return nil }
             self = .reply(by: name, post: post, to: parent, author: author)
         case .details:
-            guard let post = value(.post).id, let entries = value(.map).entries else { return nil }
+            guard let post = value(.post).tupleID, let entries = value(.map).entries else { return nil }
             self = .details(by: name, post: post, PostDetails(entries))
         case .edit:
-            guard let post = value(.post).id, let message = value(.formerMessage).text, let entries = value(.map).entries else { return nil }
+            guard let post = value(.post).tupleID, let message = value(.formerMessage).text, let entries = value(.map).entries else { return nil }
             self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
         case .quote:
-            guard let post = value(.post).id, let quoted = value(.quoted).id else { return nil }
+            guard let post = value(.post).tupleID, let quoted = value(.quoted).tupleID else { return nil }
             self = .quote(by: name, post: post, of: quoted)
         case .quotePolicy:
-            guard let post = value(.post).id, let policy = value(.policy).text.flatMap(QuotePolicy.init) else { return nil }
+            guard let post = value(.post).tupleID, let policy = value(.policy).text.flatMap(QuotePolicy.init) else { return nil }
             self = .quotePolicy(by: name, post: post, policy)
         case .withdrawnQuote:
-            guard let post = value(.post).id, let quoted = value(.quoted).id else { return nil }
+            guard let post = value(.post).tupleID, let quoted = value(.quoted).tupleID else { return nil }
             self = .withdrawnQuote(by: name, post: post, of: quoted)
         case .follow:
             guard let other = value(.user).text else { return nil }
             self = .follow(by: name, AccountName(other))
         case .bookmark:
-            guard let post = value(.post).id else { return nil }
+            guard let post = value(.post).tupleID else { return nil }
             self = .bookmark(by: name, post: post)
         case .mute:
             guard let other = value(.user).text else { return nil }
@@ -85,10 +85,10 @@ package enum Fact: Equatable, Sendable {
             guard let topic = value(.topic).text else { return nil }
             self = .followedTopic(by: name, topic)
         case .cleared:
-            guard let id = value(.notification).id else { return nil }
+            guard let id = value(.notification).notificationID else { return nil }
             self = .cleared(by: name, upTo: id)
         case .dismissed:
-            guard let id = value(.notification).id else { return nil }
+            guard let id = value(.notification).notificationID else { return nil }
             self = .dismissed(by: name, id)
         }
     }
@@ -113,8 +113,8 @@ package enum Fact: Equatable, Sendable {
         case .mute(let name, let other): FactKind.mute.fields(by: name, [.user: .name(other)])
         case .block(let name, let other): FactKind.block.fields(by: name, [.user: .name(other)])
         case .followedTopic(let name, let topic): FactKind.topic.fields(by: name, [.topic: .string(topic)])
-        case .cleared(let name, let id): FactKind.cleared.fields(by: name, [.notification: .id(id)])
-        case .dismissed(let name, let id): FactKind.dismissed.fields(by: name, [.notification: .id(id)])
+        case .cleared(let name, let id): FactKind.cleared.fields(by: name, [.notification: .id(id.tuple)])
+        case .dismissed(let name, let id): FactKind.dismissed.fields(by: name, [.notification: .id(id.tuple)])
         case .record(let record): record.fields
         }
     }

@@ -60,7 +60,7 @@ package final class LeftOutRecords: Sendable {
         }
         guard let number else { return }
         let whose = entry.owner.isEmpty ? "" : " of \(entry.owner)"
-        let tuple = id.map { " (tuple \($0.rawValue))" } ?? ""
+        let tuple = id.map { " (tuple \($0))" } ?? ""
         write(
             "left a record \"\(entry.kind)\"\(whose)\(tuple) out of \(place.rawValue): it is beyond a limit, or unusable"
         )

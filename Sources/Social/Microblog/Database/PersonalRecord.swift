@@ -106,7 +106,7 @@ package struct PersonalRecord: Hashable, Sendable {
         self.init(kind, by: row.owner, Array(row.values))
     }
 
-    static func closedBoost(of post: UInt64, by name: AccountName) -> PersonalRecord {
+    static func closedBoost(of post: TupleID, by name: AccountName) -> PersonalRecord {
         PersonalRecord(.closedBoost, by: name, [.post: .id(post), .isSet: .bool(true)])
     }
 

@@ -6,10 +6,13 @@ extension Value {
     var int: Int? { if case .int(let number) = self { Int(number) } else { nil } }
     var entries: [MapEntry]? { if case .map(let entries) = self { entries } else { nil } }
 
-    /// A tuple's id, as a field.
+    var tupleID: TupleID? { id.map { TupleID($0) } }
+    var notificationID: NotificationID? { id.map(NotificationID.init(rawValue:)) }
+    /// A number that is not negative.
     var id: UInt64? { if case .int(let number) = self { UInt64(exactly: number) } else { nil } }
 
     static func id(_ id: UInt64) -> Value { .int(Int64(clamping: id)) }
+    static func id(_ id: TupleID) -> Value { .id(id.rawValue) }
 
     /// A map without the nil entries. Its keys are sorted, as they must be.
     static func map(_ entries: KeyValuePairs<String, Value?>) -> Value {

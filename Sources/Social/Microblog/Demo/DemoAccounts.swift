@@ -20,7 +20,7 @@ package struct DemoAccounts: BlogService {
             return nil
         }
         if let known = index.user(by: digest) { return Self.ordinary(known) }
-        let newAccount = Account(id: TupleID(0), name: name, profile: profile)
+        let newAccount = Account(id: .zero, name: name, profile: profile)
         let newSession = SessionRecord(digest: digest, name: name, kind: .browser, application: "Demo")
         let anyAccount = Account.template(named: name)
         let anySession = SessionRecord.template(digest: digest)

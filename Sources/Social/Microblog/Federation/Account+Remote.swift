@@ -76,7 +76,7 @@ extension Account {
         profile.note = text(person.note)
         profile.fields = person.properties.map { .init(name: $0.name, value: text($0.value)) }
         profile.isBot = person.isBot
-        let subject = id.rawValue
+        let subject = id
         func path(_ url: String?) -> String? {
             guard let url, let secret, url.hasPrefix("https://") else { return nil }
             return ProxiedPicture(url, of: subject).path(secret: secret)

@@ -148,7 +148,7 @@ extension FederationService {
             }
             for (index, reference) in posts.enumerated() where reference.id.hasPrefix("https://") {
                 if let known = post(uri: reference.id) {
-                    found[index].id = String(known.id)
+                    found[index].id = known.id.description
                 } else if let address = RemoteAddress(reference.id, at: site), ContinuousClock.now < end {
                     if running < Self.searchesAtOnce { running += 1 } else { take(await group.next()) }
                     group.addTask { (index, await finder.find(address)) }
@@ -246,7 +246,7 @@ extension FederationMaintenance {
 
 extension BlogIndex.State {
     fileprivate func successorRecord(of name: AccountName) -> PersonalRecord? {
-        numbers[name].flatMap { people[Int($0)].records[.successor] }?.max { $0.key < $1.key }?.value
+        numbers[name].flatMap { people[$0].records[.successor] }?.max { $0.key < $1.key }?.value
     }
 
     /// Adds the steps by which a local user follows a new account instead of the old one.
@@ -277,7 +277,7 @@ extension BlogIndex.State {
             transaction.add(options.record(of: new, by: follower, notifiesSince: nil).written)
         }
         for list in personal.members.filter({ $0.value[old] != nil }).keys.sorted() {
-            let members = [old, new].map { PersonalRecord.member($0, of: TupleID(list), by: follower) }
+            let members = [old, new].map { PersonalRecord.member($0, of: list, by: follower) }
             transaction.add(.takeIfAny(space: BlogSpaces.own, .init(members[0].template)))
             transaction.add(members[1].written)
         }

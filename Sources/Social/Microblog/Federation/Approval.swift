@@ -7,9 +7,9 @@ struct Approval: Sendable {
     struct Key: Hashable, Sendable {
         var interaction: Interaction
         /// The quote or reply.
-        var post: UInt64
+        var post: TupleID
         /// The quoted or parent post, and its author. Programs could otherwise reuse an approval for another post.
-        var target: UInt64
+        var target: TupleID
         var author: AccountName
     }
 
@@ -23,9 +23,9 @@ struct Approval: Sendable {
     }
 
     init?(_ record: PersonalRecord) {
-        guard record.kind == .approval, record.isWellFormed, let post = record[.post].id,
+        guard record.kind == .approval, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let about) = record[.target], let interaction = about.first?.text.flatMap(Interaction.init),
-            let target = about.last?.id, let id = record[.proof].text,
+            let target = about.last?.tupleID, let id = record[.proof].text,
             record.by.isRemote || interaction == .quote && id.isEmpty
         else { return nil }
         self.init(id, Key(interaction: interaction, post: post, target: target, author: record.by))
@@ -60,7 +60,7 @@ enum GrantedApproval {
         onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .ifInLatestState)
 
-    static func template(_ token: String, about post: UInt64, by author: AccountName) -> Template {
+    static func template(_ token: String, about post: TupleID, by author: AccountName) -> Template {
         layout.template([.author: .name(author), .post: .id(post), .token: .string(token)])
     }
 
@@ -68,7 +68,7 @@ enum GrantedApproval {
 
     /// The steps that give or withdraw an approval.
     static func steps(
-        _ isGiven: Bool, _ interaction: Interaction, _ uri: String, about post: UInt64, by author: AccountName
+        _ isGiven: Bool, _ interaction: Interaction, _ uri: String, about post: TupleID, by author: AccountName
     ) -> [Transaction.Step] {
         let fields = layout.fields {
             switch $0 {

@@ -20,9 +20,9 @@ extension BlogDatabase {
     private static let factsAtOnce = tuplesAtOnce / 2
 
     /// All facts about a post, such as its likes, its parent and its bookmarks.
-    func facts(about post: UInt64) async throws -> [StoredFact] {
+    func facts(about post: TupleID) async throws -> [StoredFact] {
         var facts: [StoredFact] = []
-        for (template, space) in OwnedLayout.templates(about: TupleID(post)) {
+        for (template, space) in OwnedLayout.templates(about: post) {
             try await forEach(template, in: space) { facts.append(StoredFact($0, in: space)) }
         }
         return facts
@@ -37,7 +37,7 @@ extension BlogDatabase {
 
     /// Adds the steps that delete a post with its facts. They fail if another fact has arrived. Facts that do not fit into
     /// one transaction are deleted at once.
-    func addSteps(toDeleteRemotePostIn tuple: UInt64, with facts: [StoredFact], _ transaction: inout BlogTransaction)
+    func addSteps(toDeleteRemotePostIn tuple: TupleID, with facts: [StoredFact], _ transaction: inout BlogTransaction)
         async throws
     {
         guard let (post, fields) = try await remotePost(in: tuple) else { return }

@@ -12,7 +12,7 @@ import TupleSpace
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the tables are bounded.
 struct FederationIndex {
     struct Known: Sendable {
-        var tuple: UInt64
+        var tuple: TupleID
         /// The person as pages and apps show them. `remote` is never nil.
         var account: Account
     }
@@ -20,13 +20,13 @@ struct FederationIndex {
     /// A remote actor's follow of a local user.
     struct Follow: Sendable {
         /// The id of the tuple, which tells since when.
-        var tuple: UInt64
+        var tuple: TupleID
         /// The id of the `Follow`.
         var id: String
     }
 
     /// The setting, and the id of its tuple. The id tells whether a removed tuple was the present setting.
-    private(set) var setting: (id: UInt64, setting: FederationSetting)?
+    private(set) var setting: (id: TupleID, setting: FederationSetting)?
     /// The cluster's key as it is stored.
     private(set) var sealedKey = Latest<[UInt8]>()
     private(set) var people: [AccountName: Known] = [:]
@@ -36,7 +36,7 @@ struct FederationIndex {
     private var spellings: [String: AccountName] = [:]
     private var namesByID: [String: AccountName] = [:]
     private var namesByKey: [String: AccountName] = [:]
-    private var namesByAccount: [UInt64: AccountName] = [:]
+    private var namesByAccount: [TupleID: AccountName] = [:]
     /// All remote actors, and the followers of each local user.
     private(set) var inboxes = InboxTable()
     private(set) var followerInboxes: [AccountName: InboxTable] = [:]
@@ -59,9 +59,9 @@ struct FederationIndex {
     /// By host.
     private(set) var relays: [String: Relay] = [:]
     /// The handles of remote users that local posts mention.
-    let mentions = StoredValues<[AccountName]>()
+    let mentions = StoredValues<TupleID, [AccountName]>()
     /// By post, the remote actors who boosted it for their followers only.
-    private(set) var closedBoosts: [UInt64: Set<AccountName>] = [:]
+    private(set) var closedBoosts: [TupleID: Set<AccountName>] = [:]
 
     /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
     /// there were policies.
@@ -96,19 +96,19 @@ struct FederationIndex {
 
     /// The account that got the handle last.
     private func known(handle: AccountName) -> Known? {
-        func rank(_ known: Known) -> (UInt64, UInt64) { (known.account.remote?.renamed ?? 0, known.tuple) }
+        func rank(_ known: Known) -> (UInt64, TupleID) { (known.account.remote?.renamed ?? 0, known.tuple) }
         return handles[handle.text.lowercased()]?.lazy.compactMap { people[$0] }.max { rank($0) < rank($1) }
     }
 
     /// The account with exactly this key.
     func account(of name: AccountName) -> Account? { setting == nil ? nil : shown(people[name]?.account) }
 
-    func account(id: UInt64) -> Account? { setting == nil ? nil : namesByAccount[id].flatMap(account(of:)) }
+    func account(id: TupleID) -> Account? { setting == nil ? nil : namesByAccount[id].flatMap(account(of:)) }
 
     func person(id: String) -> RemotePerson? { namesByID[id].flatMap { people[$0]?.account.remote } }
     func person(keyID: String) -> RemotePerson? { namesByKey[keyID].flatMap { people[$0]?.account.remote } }
 
-    func post(uri: String) -> UInt64? { posts.post(uri: uri) }
+    func post(uri: String) -> TupleID? { posts.post(uri: uri) }
 
     /// Whether a follow in either direction links a remote actor to a local user.
     func isLinked(_ name: AccountName) -> Bool { followed[name] != nil || wanted.contains(name) }
@@ -149,10 +149,10 @@ struct FederationIndex {
     // MARK: - Changing
 
     /// - Returns: whether this is a tuple about federation in the settings.
-    mutating func change(setting fields: [Value], _ id: UInt64, isPresent: Bool) -> Bool {
+    mutating func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) -> Bool {
         if let new = FederationSetting(fields) {
             if isPresent {
-                if setting?.id ?? 0 <= id { setting = (id, new) }
+                if setting?.id ?? .zero <= id { setting = (id, new) }
             } else if setting?.id == id {
                 setting = nil
             }
@@ -168,7 +168,7 @@ struct FederationIndex {
 
     /// - Parameter secret: signs the addresses of pictures.
     mutating func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
-        let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
+        let (id, fields) = (stored.id, stored.tuple.fields)
         if space == FederationSpaces.rules {
             if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
             if let (review, name) = AccountReview.read(fields),
@@ -198,11 +198,11 @@ struct FederationIndex {
     }
 
     mutating func change(closedBoost record: PersonalRecord, isPresent: Bool) {
-        guard record.by.isRemote, let post = record[.post].id else { return }
+        guard record.by.isRemote, let post = record[.post].tupleID else { return }
         closedBoosts.set(record.by, in: post, isPresent: isPresent)
     }
 
-    private mutating func change(_ follow: RemoteFollow, _ id: UInt64, isPresent: Bool) {
+    private mutating func change(_ follow: RemoteFollow, _ id: TupleID, isPresent: Bool) {
         let (name, other) = (AccountName(follow.follower), AccountName(follow.followed))
         // `FollowRequests` has the follows in which the followed person is remote.
         guard !other.isRemote else { return }
@@ -251,7 +251,7 @@ struct FederationIndex {
         links[host] = count > 0 ? count : nil
     }
 
-    private mutating func add(_ person: RemotePerson, _ id: UInt64, _ secret: [UInt8]?) {
+    private mutating func add(_ person: RemotePerson, _ id: TupleID, _ secret: [UInt8]?) {
         let name = AccountName(person.name)
         // A server of an earlier release changes the key when the handle changes.
         if let former = namesByID[person.id], former != name, let known = people[former] { forget(former, known) }
@@ -260,7 +260,7 @@ struct FederationIndex {
         let account = Account(person, here: site, secret)
         people[name] = Known(tuple: id, account: account)
         spellings[name.text.lowercased()] = name
-        (namesByID[person.id], namesByAccount[account.id.rawValue]) = (name, name)
+        (namesByID[person.id], namesByAccount[account.id]) = (name, name)
         if !person.keyID.isEmpty { namesByKey[person.keyID] = name }
         list(person, isPresent: true)
     }
@@ -274,7 +274,7 @@ struct FederationIndex {
         if isLinked(name) { countLink(at: person.host, isPresent ? 1 : -1) }
     }
 
-    private mutating func remove(_ person: RemotePerson, _ id: UInt64) {
+    private mutating func remove(_ person: RemotePerson, _ id: TupleID) {
         let name = AccountName(person.name)
         guard let known = people[name], known.tuple == id else { return }
         forget(name, known)
@@ -283,7 +283,7 @@ struct FederationIndex {
     private mutating func forget(_ name: AccountName, _ known: Known) {
         people[name] = nil
         spellings[name.text.lowercased()] = nil
-        namesByAccount[known.account.id.rawValue] = nil
+        namesByAccount[known.account.id] = nil
         guard let person = known.account.remote else { return }
         if namesByID[person.id] == name { namesByID[person.id] = nil }
         if namesByKey[person.keyID] == name { namesByKey[person.keyID] = nil }
@@ -292,10 +292,10 @@ struct FederationIndex {
 
     // MARK: - Posts
 
-    mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
+    mutating func add(_ post: TupleID, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
 
     /// Notes a full name such as `@bea@b.example` in a local post.
-    mutating func note(_ name: AccountName, in post: UInt64) {
+    mutating func note(_ name: AccountName, in post: TupleID) {
         let names = mentions[post] ?? []
         if names.count < Self.mentionsPerPost, !names.contains(name) { mentions[post] = names + [name] }
     }
@@ -303,7 +303,7 @@ struct FederationIndex {
     /// A post reaches at most this many of the remote actors whom it mentions.
     private static let mentionsPerPost = 20
 
-    mutating func remove(post: UInt64) {
+    mutating func remove(post: TupleID) {
         mentions[post] = nil
         if posts[post] != nil { timeline.remove(post) }
         posts.remove(post)

@@ -58,7 +58,7 @@ extension FederationService {
         if let known = known(at: address) {
             switch known {
             case .person(let name): Task { await refresh(name, for: user) }
-            case .post(let id) where !index.read({ $0.canRead(id.rawValue, user.reader) }):
+            case .post(let id) where !index.read({ $0.canRead(id, user.reader) }):
                 throw Self.nothing(at: address)
             default: break
             }
@@ -118,7 +118,7 @@ extension FederationService {
             return account.flatMap { $0.handle.text.lowercased() == name.lowercased() ? .person($0.name) : nil }
         case .url(let url):
             let (post, person) = index.read { ($0.federation.posts.post(at: url), $0.federation.person(id: url)) }
-            if let post { return .post(TupleID(post)) }
+            if let post { return .post(post) }
             if let person { return .person(AccountName(person.name)) }
             // This looks at all people, so do it without holding the index's lock.
             return index.read(\.federation.people).values.first { $0.account.remotePage == url }
@@ -137,8 +137,8 @@ extension FederationService {
 
     /// Fetches the missing posts of the thread around a remote post.
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
-        let posts = index.read { state -> [UInt64] in
-            let id = state.boosts[post.rawValue]?.post ?? post.rawValue
+        let posts = index.read { state -> [TupleID] in
+            let id = state.boosts[post]?.post ?? post
             guard state.canRead(id, user.reader), state.isPresent(id) else { return [] }
             // Further posts may be missing above the first one that is stored.
             let first = state.ancestors(of: id, upTo: BlogIndex.State.threadLimit).first ?? id
@@ -146,7 +146,7 @@ extension FederationService {
         }
         guard !posts.isEmpty else { return }
         await ask(about: posts.map { "thread \($0)" }) { finder in
-            for post in posts { await finder.completeThread(around: TupleID(post)) }
+            for post in posts { await finder.completeThread(around: post) }
         }
     }
 

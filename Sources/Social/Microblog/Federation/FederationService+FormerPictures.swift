@@ -6,7 +6,7 @@ import TupleSpace
 /// picture. The index has no URLs of pictures, so a server lists them when it gets such an address. Most servers never do.
 extension FederationService {
     /// The posts or accounts, by the hashes of their pictures' URLs. The caller checks each entry, so an outdated one reveals nothing.
-    typealias PictureSubjects = [Int: UInt64]
+    typealias PictureSubjects = [Int: TupleID]
 
     /// The list reads the oldest remote posts with pictures, so it is made at most once in this time.
     private static let subjectsLifetime = Duration.seconds(3_600)
@@ -32,10 +32,10 @@ extension FederationService {
     /// If several posts show a picture, the oldest counts, because only old posts had such addresses.
     private func pictureSubjects() async throws -> PictureSubjects {
         var subjects = PictureSubjects()
-        func add(_ url: String?, of subject: UInt64) {
+        func add(_ url: String?, of subject: TupleID) {
             if let url, subjects[url.hashValue] == nil { subjects[url.hashValue] = subject }
         }
-        var last: UInt64 = 0
+        var last: TupleID = .zero
         // That release kept no more posts than this.
         for _ in 0..<FederationLimits.posts / Self.postsPerRead {
             let (end, tuples) = index.read { state in
@@ -46,12 +46,12 @@ extension FederationService {
             guard let end else { break }
             last = end
             for (post, _) in try await database.limitedPosts(in: tuples) {
-                for image in post.limited?.details.images ?? [] { add(image.remote?.url, of: post.id.rawValue) }
+                for image in post.limited?.details.images ?? [] { add(image.remote?.url, of: post.id) }
             }
         }
         for known in index.read({ $0.federation.people }).values {
-            add(known.account.remote?.avatar, of: known.account.id.rawValue)
-            add(known.account.remote?.header, of: known.account.id.rawValue)
+            add(known.account.remote?.avatar, of: known.account.id)
+            add(known.account.remote?.header, of: known.account.id)
         }
         return subjects
     }

@@ -19,7 +19,7 @@ extension FederationService: KnownState {
 
     package func post(uri: String) -> KnownPost? {
         index.read { state in
-            let id: UInt64
+            let id: TupleID
             if case .post(let own)? = state.federation.site?.target(of: uri) {
                 id = own
             } else if let known = state.federation.post(uri: uri) {
@@ -54,11 +54,11 @@ extension FederationService: KnownState {
         return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
     }
 
-    package func follow(of other: String, by name: String) -> UInt64? {
+    package func follow(of other: String, by name: String) -> TupleID? {
         index.read { $0.askedFollow(of: AccountName(other), by: AccountName(name)) }
     }
 
-    package func mayRead(_ post: UInt64, _ name: String) -> Bool {
+    package func mayRead(_ post: TupleID, _ name: String) -> Bool {
         index.read { $0.remoteUserMayRead(post, AccountName(name)) }
     }
 

@@ -92,7 +92,7 @@ extension FederationService {
         {
             guard let post = Post(stored, in: BlogSpaces.limited) else { continue }
             try await database.take(
-                database.facts(about: post.id.rawValue).filter { $0.owner != name })
+                database.facts(about: post.id).filter { $0.owner != name })
         }
         let posts = [LimitedPost.layout.shape, LimitedPost.deletedLayout.shape].flatMap { $0.removals(of: name) }
         let follows = [FactKind.follow.shape, RemoteFollow.layout.shape].flatMap { $0.removals(of: name) }

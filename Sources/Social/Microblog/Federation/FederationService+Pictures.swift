@@ -18,7 +18,7 @@ extension FederationService {
             // Moderators see a reported post until the report is resolved, even if the post is deleted.
             let copies = try await server.readAll(
                 ReportedPost.layout.template(), from: BlogSpaces.reports,
-                page: Page(only: TupleID(picture.subject)), consistency: .local)
+                page: Page(only: picture.subject), consistency: .local)
             return copies.tuples.isEmpty ? nil : .direct
         }
         guard let post = try await database.remotePost(in: tuple)?.post,

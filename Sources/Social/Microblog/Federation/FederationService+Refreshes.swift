@@ -9,13 +9,13 @@ extension FederationService {
     private static let pause = Timeout.milliseconds(30_000)
 
     /// Notes that other instances need these posts again.
-    func refreshSoon(_ posts: [UInt64]) {
+    func refreshSoon(_ posts: [TupleID]) {
         guard !posts.isEmpty, setting?.state == .on else { return }
         memory.stalePosts.withLock { $0.formUnion(posts) }
     }
 
     /// Notes that polls have ended. After a start, these include polls that ended earlier, because the site may have been down then.
-    func sendTotalsSoon(of polls: [UInt64: WallTime]) {
+    func sendTotalsSoon(of polls: [TupleID: WallTime]) {
         memory.endedPolls.withLock { $0.merge(polls) { $1 } }
     }
 
@@ -43,7 +43,7 @@ extension FederationService {
     }
 
     /// The mark keeps other servers from sending the same.
-    private func refresh(_ post: UInt64, marking digest: [UInt8], for lease: Timeout) async throws {
+    private func refresh(_ post: TupleID, marking digest: [UInt8], for lease: Timeout) async throws {
         let steps = index.read { $0.steps(toRefresh: post) }
         guard !steps.isEmpty else { return }
         let mark: [Transaction.Step] = [

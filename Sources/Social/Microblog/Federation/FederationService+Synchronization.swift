@@ -39,7 +39,7 @@ extension InboxService {
                 // Nobody here has asked for this follow. The step fails if somebody has just done so.
                 let follow = Fact.follow(by: name, followed)
                 var undo = OutboxEntry(
-                    .undoFollow, by: name.text, isByServer: true, object: clock.firstID(at: clock.now).rawValue)
+                    .undoFollow, by: name.text, isByServer: true, object: clock.firstID(at: clock.now))
                 undo.to = [followed.text]
                 transaction.add(contentsOf: [.absent(space: follow.space, .init(follow.template)), undo.step()])
             }

@@ -26,7 +26,7 @@ package struct FederationService: BlogService {
         }
         let isCopy = setting.isCopy(in: endpoint.cluster)
         if setting.state == .off {
-            let end = clock.time(of: TupleID(id)) + .milliseconds(FederationLimits.outboxMilliseconds)
+            let end = clock.time(of: id) + .milliseconds(FederationLimits.outboxMilliseconds)
             return isCopy || clock.now >= end ? .off : .ending(site)
         }
         guard let address = endpoint.address else { return .paused(.noAddress) }
@@ -87,9 +87,9 @@ final class FederationMemory: Sendable {
     /// See `FederationAdmin.quotaHolders`.
     let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
     /// The posts that this server has yet to send again.
-    let stalePosts = Mutex<Set<UInt64>>([])
+    let stalePosts = Mutex<Set<TupleID>>([])
     /// The ends of polls whose final totals may not have been sent, by post.
-    let endedPolls = Mutex<[UInt64: WallTime]>([:])
+    let endedPolls = Mutex<[TupleID: WallTime]>([:])
     /// The searches of local users.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.

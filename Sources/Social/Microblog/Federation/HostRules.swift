@@ -29,7 +29,7 @@ struct HostRules: Sendable {
     var isEmpty: Bool { all.isEmpty }
 
     init(_ rules: [HostRule] = []) {
-        for rule in rules { change(rule, 0, isPresent: true, upTo: .max) }
+        for rule in rules { change(rule, .zero, isPresent: true, upTo: .max) }
     }
 
     // MARK: - Reading
@@ -81,16 +81,16 @@ struct HostRules: Sendable {
 
     // MARK: - Changing
 
-    mutating func change(_ rule: HostRule, _ id: UInt64, isPresent: Bool, upTo limit: Int) {
+    mutating func change(_ rule: HostRule, _ id: TupleID, isPresent: Bool, upTo limit: Int) {
         let host = rule.host.lowercased()
         version.changes += 1
         // The former tuple may go after the new one has come.
-        if let former = all[host], isPresent || former.id.rawValue == id {
+        if let former = all[host], isPresent || former.id == id {
             count(former.rule, -1)
             all[host] = nil
         }
         guard isPresent, all.count < limit else { return }
-        all[host] = StoredRule(id: TupleID(id), rule: rule)
+        all[host] = StoredRule(id: id, rule: rule)
         count(rule, 1)
     }
 
@@ -144,7 +144,7 @@ extension FederationIndex {
 extension BlogIndex.State {
     /// Whether lists leave out a post or boost, because a rule limits the author. People who follow the author see it, and so do those who wanted
     /// notifications about them.
-    func isLimited(_ id: UInt64, for reader: BlogIndex.Person?) -> Bool {
+    func isLimited(_ id: TupleID, for reader: BlogIndex.Person?) -> Bool {
         guard hasLimits, let author = author(ofPost: boosts[id]?.post ?? id),
             isLimited(author), author != reader?.name
         else { return false }

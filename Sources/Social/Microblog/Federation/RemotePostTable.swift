@@ -1,4 +1,5 @@
 import Federation
+import TupleSpace
 
 /// The remote posts, and the addresses by which their instances know them.
 ///
@@ -22,7 +23,7 @@ struct RemotePostTable {
         struct Key: FlatKey {
             /// The hash of the parent post's address.
             var id: UInt64
-            var answer: UInt64
+            @FlatID var answer: TupleID
 
             static func < (one: Self, other: Self) -> Bool {
                 one.id != other.id ? one.id < other.id : one.answer < other.answer
@@ -32,10 +33,10 @@ struct RemotePostTable {
         var key: Key
     }
 
-    private let rows = StoredIDTable<Row>()
-    private let posts = StoredIDTable<UInt64>()
+    private let rows = StoredIDTable<TupleID, Row>()
+    private let posts = StoredIDTable<UInt64, FlatID>()
     /// The same by the addresses of pages. These prove nothing, so a page never hides the post with the same address.
-    private let pages = StoredIDTable<UInt64>()
+    private let pages = StoredIDTable<UInt64, FlatID>()
     private let answers = StoredTable<Answer>()
     private let hashes = StoredHash()
     private let totalMemory = StoredTotal(0)
@@ -50,24 +51,24 @@ struct RemotePostTable {
     var isEmpty: Bool { rows.isEmpty }
     var count: Int { rows.count }
 
-    subscript(post: UInt64) -> Row? { rows[post] }
+    subscript(post: TupleID) -> Row? { rows[post] }
 
-    func post(uri: String) -> UInt64? { posts[digest(uri)] }
+    func post(uri: String) -> TupleID? { posts[digest(uri)]?.wrappedValue }
 
     /// - Parameter address: that of the post itself, or of its page.
-    func post(at address: String) -> UInt64? {
+    func post(at address: String) -> TupleID? {
         let hash = digest(address)
-        return posts[hash] ?? pages[hash]
+        return (posts[hash] ?? pages[hash])?.wrappedValue
     }
 
     /// Whether the post replies to another remote post, which need not be stored.
-    func isAnswer(_ post: UInt64) -> Bool { rows[post].map { $0.answered != 0 } ?? false }
+    func isAnswer(_ post: TupleID) -> Bool { rows[post].map { $0.answered != 0 } ?? false }
 
     /// The replies to the post with this address, the oldest first.
-    func answers(to uri: String) -> [UInt64] {
+    func answers(to uri: String) -> [TupleID] {
         let hash = digest(uri)
-        var found: [UInt64] = []
-        answers.forEach(from: .init(id: hash, answer: 0), to: .init(id: hash, answer: .max)) { row in
+        var found: [TupleID] = []
+        answers.forEach(from: .init(id: hash, answer: .zero), to: .init(id: hash, answer: .max)) { row in
             found.append(row.key.answer)
             return true
         }
@@ -75,13 +76,13 @@ struct RemotePostTable {
     }
 
     /// The ids of the oldest posts above an id.
-    func oldest(_ limit: Int, above id: UInt64) -> [UInt64] { rows.oldest(limit, above: id) }
+    func oldest(_ limit: Int, above id: TupleID) -> [TupleID] { rows.oldest(limit, above: id) }
 
     /// The ids of the newest posts below an id, the newest first.
-    func newest(_ limit: Int, below id: UInt64) -> [UInt64] { rows.newest(limit, above: nil, below: id).map(\.id) }
+    func newest(_ limit: Int, below id: TupleID) -> [TupleID] { rows.newest(limit, above: nil, below: id).map(\.id) }
 
     /// - Parameter bytes: the size of the post's encoded tuple.
-    func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
+    func add(_ post: TupleID, _ origin: RemoteOrigin, bytes: Int) {
         remove(post)
         // A post may name any page, but only a page on its own host is trusted.
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
@@ -90,16 +91,16 @@ struct RemotePostTable {
             memory: UInt32(clamping: bytes + Self.overhead), isRelayed: origin.isRelayed)
         rows[post] = row
         totalMemory.value += Int(row.memory)
-        posts[row.uri] = post
-        if row.page != 0 { pages[row.page] = post }
+        posts[row.uri] = FlatID(wrappedValue: post)
+        if row.page != 0 { pages[row.page] = FlatID(wrappedValue: post) }
         if row.answered != 0 { answers.set(Answer(key: .init(id: row.answered, answer: post))) }
     }
 
-    func remove(_ post: UInt64) {
+    func remove(_ post: TupleID) {
         guard let row = rows.removeValue(forKey: post) else { return }
         totalMemory.value -= Int(row.memory)
-        if posts[row.uri] == post { posts[row.uri] = nil }
-        if pages[row.page] == post { pages[row.page] = nil }
+        if posts[row.uri]?.wrappedValue == post { posts[row.uri] = nil }
+        if pages[row.page]?.wrappedValue == post { pages[row.page] = nil }
         answers.remove(.init(id: row.answered, answer: post))
     }
 

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The public remote posts, and their hashtags. Only signed-in users get them, so they are apart from the local topics.
 struct RemoteTimeline {
     private let ids = StoredLists()
@@ -5,12 +7,12 @@ struct RemoteTimeline {
 
     var posts: StoredList { ids.list() }
 
-    mutating func insert(_ post: UInt64, under words: some Sequence<String>) {
+    mutating func insert(_ post: TupleID, under words: some Sequence<String>) {
         ids.set(post, isPresent: true)
         for word in words { hashtags.insert(post, underWord: word) }
     }
 
-    mutating func remove(_ post: UInt64) {
+    mutating func remove(_ post: TupleID) {
         ids.set(post, isPresent: false)
         hashtags.remove(wordsOf: post)
     }
@@ -23,7 +25,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a local or remote post shows under a hashtag.
-    func isUnder(_ key: String, _ id: UInt64) -> Bool {
+    func isUnder(_ key: String, _ id: TupleID) -> Bool {
         hasTopic(id, key) ? shows(id, under: key) : remotePosts(under: key)?.contains(id) ?? false
     }
 

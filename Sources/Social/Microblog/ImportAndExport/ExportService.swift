@@ -61,7 +61,7 @@ package final class ExportService: BlogService {
                     else {
                         return true
                     }
-                    posts.append(.init(id: String(post), user: author))
+                    posts.append(.init(id: post.description, user: author))
                     return true
                 }
                 return posts
@@ -83,10 +83,10 @@ package final class ExportService: BlogService {
             export.votes = state.votes(by: user.name)
             export.scheduled = state.scheduled(by: user.name).reversed().map { later in
                 var post = AccountExport.Post(later)
-                if let answered = later.draft.answers?.rawValue {
+                if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
                     let id = state.boosts[answered]?.post ?? answered
-                    if canRead(id) { post.answers = state.author(ofPost: id).map { .init(id: String(id), user: $0) } }
+                    if canRead(id) { post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) } }
                 }
                 return post
             }
@@ -106,7 +106,7 @@ package final class ExportService: BlogService {
         var export = PersonalExport()
         let personal = index.read { $0.personal[name] }
         export.lists = relationships.lists(of: name).map { list in
-            let people = (personal?.members[list.id.rawValue] ?? [:]).keys.sorted()
+            let people = (personal?.members[list.id] ?? [:]).keys.sorted()
             return .init(title: list.title, replies: list.replies, isExclusive: list.isExclusive, people: people)
         }
         export.filters = timelines.filters(of: name).map(PersonalExport.Filter.init)
@@ -114,7 +114,7 @@ package final class ExportService: BlogService {
             .init(user: $0, text: relationships.note(of: name, on: $0))
         }
         export.pins = (personal?.pins ?? [:]).sorted { $0.value < $1.value }.map {
-            .init(id: String($0.key), user: name)
+            .init(id: $0.key.description, user: name)
         }
         export.featuredTopics = accounts.featuredTopics(of: name, for: .member(name)).map(\.name)
         export.endorsed = (personal?.endorsed ?? [:]).keys.sorted()
@@ -152,7 +152,7 @@ package final class ExportService: BlogService {
         let content = state.status(post, for: .member(post.user)).original.post
         var exported = AccountExport.Post(post, content, at: clock.time(of: post.id))
         for (place, picture) in exported.pictures.enumerated() {
-            exported.pictures[place].focus = picture.id.flatMap { state.media.records[$0.rawValue]?.files?.focus }
+            exported.pictures[place].focus = picture.id.flatMap { state.media.records[$0]?.files?.focus }
         }
         // Another instance may show the topic to everybody.
         if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
@@ -201,14 +201,14 @@ extension BlogIndex.State {
                 let poll = details(of: vote.post)?.poll
             else { return nil }
             let own = results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }
-            return own.isEmpty ? nil : .init(post: .init(id: String(vote.post), user: author), options: own)
+            return own.isEmpty ? nil : .init(post: .init(id: vote.post.description, user: author), options: own)
         }
     }
 }
 
 extension Fact {
     /// The post that the user likes, has boosted or has bookmarked.
-    fileprivate var markedPost: UInt64? {
+    fileprivate var markedPost: TupleID? {
         switch self {
         case .boost(_, let post, _), .favourite(_, let post, _), .bookmark(_, let post): post
         default: nil

@@ -42,8 +42,8 @@ extension ImportService {
 
     /// A post of this site, which may belong to another person.
     private func localPost(_ post: AccountExport.Reference) -> TupleID? {
-        if case .post(let id)? = federation.ownAddress?.target(of: post.id) { return TupleID(id) }
-        return UInt64(post.id).flatMap { id in index.read { $0.author(ofPost: id) } == post.user ? TupleID(id) : nil }
+        if case .post(let id)? = federation.ownAddress?.target(of: post.id) { return id }
+        return TupleID(post.id).flatMap { id in index.read { $0.author(ofPost: id) } == post.user ? id : nil }
     }
 
     /// Puts the new address of a quoted post in place of the old one, which has the same last segment as its old id.

@@ -69,7 +69,7 @@ package final class ImportService: BlogService {
             export.mapNames { $0.isRemote ? $0 : AccountName("\($0.plain)@\(site)") }
         }
         let here =
-            known.posts.compactMap { post in UInt64(post.id).map { (id: TupleID($0), message: post.message) } }
+            known.posts.compactMap { post in TupleID(post.id).map { (id: $0, message: post.message) } }
             + formerMessages(of: user.name)
         var plan = ImportPlan(
             export.posts, here: here, clock, hasPictures: archive != nil, postLength: site.current.postLength)
@@ -145,7 +145,7 @@ package final class ImportService: BlogService {
 
     /// The texts of the user's posts before they were edited.
     private func formerMessages(of name: AccountName) -> [(id: TupleID, message: String)] {
-        index.read { $0.numbers[name].map($0.facts.edits) ?? [] }.map { (TupleID($0.post), $0.message) }
+        index.read { $0.numbers[name].map($0.facts.edits) ?? [] }.map { ($0.post, $0.message) }
     }
 
     /// - Parameter then: called for one result after the other.
@@ -270,14 +270,14 @@ package final class ImportService: BlogService {
         marks += Set(export.topics).subtracting(known.topics).sorted().map { .topic($0) }
         let bookmarks = Set(known.bookmarks.map(\.id))
         for post in export.bookmarks where !bookmarks.contains(post.id) {
-            let id = UInt64(post.id)
+            let id = TupleID(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
             let author = id.flatMap { id in index.read { $0.canRead(.member(name))(id) ? $0.author(ofPost: id) : nil } }
             guard let id, let author, ["", author].contains(post.user) else {
                 leftOut.add("Bookmarks of posts that are not here", id == nil ? post.id : nil)
                 continue
             }
-            marks.append(.bookmark(TupleID(id)))
+            marks.append(.bookmark(id))
         }
         return marks
     }

@@ -9,8 +9,8 @@ import TupleSpace
 package struct OldLinks: BlogService {
     let database: BlogDatabase
 
-    private static func links(of name: AccountName?, from old: UInt64? = nil) -> Template {
-        OldLink.layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string(String($0)) }])
+    private static func links(of name: AccountName?, from old: TupleID? = nil) -> Template {
+        OldLink.layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string($0.description) }])
     }
 
     private static func trust(in name: AccountName) -> [Value] {
@@ -31,15 +31,15 @@ package struct OldLinks: BlogService {
         }
         let found = export.posts.compactMap { post -> (old: Value, new: Value)? in
             guard let new = ids[post.id], let old = Self.oldID(of: post, from: export.site, by: user.name, hosts),
-                old != new.rawValue
+                old != new
             else { return nil }
-            return (.string(String(old)), .id(new.rawValue))
+            return (.string(old.description), .id(new))
         }
         guard !found.isEmpty else { return }
         var (steps, known): ([Transaction.Step], Set<Value>) = ([], [])
         for stored in try await database.readAll(Self.links(of: user.name), from: BlogSpaces.settings) {
             guard let link = OldLink.layout.row(stored) else { continue }
-            if index.read({ $0.isPresent(link[.post].id ?? 0) }) {
+            if index.read({ $0.isPresent(link[.post].tupleID ?? .zero) }) {
                 known.formUnion([link[.oldID], link[.post]])
             } else {
                 steps.append(.takeIfAny(space: BlogSpaces.settings, .init(exactly: link.fields)))
@@ -57,40 +57,40 @@ package struct OldLinks: BlogService {
     /// The number in a post's old address; nil if that address was on another domain, or had another name.
     private static func oldID(
         of post: AccountExport.Post, from site: String?, by name: AccountName, _ hosts: Set<String>
-    ) -> UInt64? {
+    ) -> TupleID? {
         guard let host = HTMLText.host(of: post.id) else {
             // Only Starling's own files have topics. They name their site only if it federated.
-            return post.topic != nil && site.map(hosts.contains) ?? true ? UInt64(post.id) : nil
+            return post.topic != nil && site.map(hosts.contains) ?? true ? TupleID(post.id) : nil
         }
         let path = Array(post.id.split(separator: "/").dropFirst(2))
         guard hosts.contains(host.lowercased()), path.count >= 2 else { return nil }
         if path[0] == "users", AccountName(path[1]).key != name.key { return nil }
-        return path.last.flatMap { UInt64($0) }
+        return path.last.flatMap { TupleID($0) }
     }
 
     /// The post to which an old address leads. The caller must check that the reader may see it.
     /// - Parameter name: the name in the address, if it has one.
     package func post(formerly old: TupleID, by name: AccountName?) async throws -> TupleID? {
         // The addresses of present posts cost no request to the store.
-        if let author = index.read({ $0.author(ofPost: old.rawValue) }),
+        if let author = index.read({ $0.author(ofPost: old) }),
             name.map({ $0.isRemote || $0.key == author.key }) ?? true
         {
             return nil
         }
-        var posts: Set<UInt64> = []
-        for stored in try await database.readAll(Self.links(of: name, from: old.rawValue), from: BlogSpaces.settings) {
-            guard let link = OldLink.layout.row(stored), let owner = link[.key].name, let post = link[.post].id,
+        var posts: Set<TupleID> = []
+        for stored in try await database.readAll(Self.links(of: name, from: old), from: BlogSpaces.settings) {
+            guard let link = OldLink.layout.row(stored), let owner = link[.key].name, let post = link[.post].tupleID,
                 index.read({ $0.author(ofPost: post) })?.key == owner.key
             else { continue }
             let trust = Template(exactly: Self.trust(in: owner))
             if name == nil, try await database.readAll(trust, from: BlogSpaces.settings).isEmpty { continue }
             posts.insert(post)
         }
-        return posts.count == 1 ? posts.first.map { TupleID($0) } : nil
+        return posts.count == 1 ? posts.first : nil
     }
 
     package func isImported(_ post: TupleID) -> Bool {
-        index.read { $0.limited[post.rawValue]?.isBackfilled == true && $0.federation.posts[post.rawValue] == nil }
+        index.read { $0.limited[post]?.isBackfilled == true && $0.federation.posts[post] == nil }
     }
 
     /// Decides whether old addresses without a name lead to an account's imported posts.

@@ -7,7 +7,7 @@ struct AccountTable: Sendable {
     /// By account key. The clean-up after deleted accounts reads them. For all other code, these names do not exist.
     private(set) var deleted: [String: Account] = [:]
     /// The keys in `byKey` and `deleted`, by tuple id.
-    private(set) var keysByID: [UInt64: String] = [:]
+    private(set) var keysByID: [TupleID: String] = [:]
     /// By the digest of the session's token.
     private(set) var sessions: [TokenDigest: SessionRecord] = [:]
 
@@ -21,7 +21,7 @@ struct AccountTable: Sendable {
     /// - Returns: the account, if it was written or changed.
     mutating func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
         guard isPresent else {
-            guard let key = keysByID.removeValue(forKey: stored.id.rawValue) else { return nil }
+            guard let key = keysByID.removeValue(forKey: stored.id) else { return nil }
             if let account = byKey.removeValue(forKey: key) { suspended.remove(account.name) }
             deleted[key] = nil
             return nil
@@ -29,7 +29,7 @@ struct AccountTable: Sendable {
         guard let account = Account(stored) else { return nil }
         let key = account.name.key
         let isDeleted = account.standing == .deleted
-        keysByID[account.id.rawValue] = key
+        keysByID[account.id] = key
         byKey[key] = isDeleted ? nil : account
         deleted[key] = isDeleted ? account : nil
         if account.standing == .suspended { suspended.insert(account.name) } else { suspended.remove(account.name) }

@@ -4,14 +4,14 @@ import TupleSpace
 struct Agenda: Sendable {
     /// The keys of `items` in order, as milliseconds.
     private var times = IDList()
-    private var items: [WallTime: Set<UInt64>] = [:]
+    private var items: [WallTime: Set<TupleID>] = [:]
 
-    mutating func add(_ item: UInt64, at time: WallTime) {
+    mutating func add(_ item: TupleID, at time: WallTime) {
         if items[time] == nil { times.insert(time.milliseconds) }
         items[time, default: []].insert(item)
     }
 
-    mutating func remove(_ item: UInt64, at time: WallTime) {
+    mutating func remove(_ item: TupleID, at time: WallTime) {
         items[time]?.remove(item)
         guard items[time]?.isEmpty ?? false else { return }
         items[time] = nil
@@ -19,8 +19,8 @@ struct Agenda: Sendable {
     }
 
     /// The items that are due by now, earliest first.
-    func due(at now: WallTime, limit: Int = 1_000) -> [(item: UInt64, time: WallTime)] {
-        var due: [(item: UInt64, time: WallTime)] = []
+    func due(at now: WallTime, limit: Int = 1_000) -> [(item: TupleID, time: WallTime)] {
+        var due: [(item: TupleID, time: WallTime)] = []
         times.forEach(below: now.milliseconds + 1, newestFirst: false) { milliseconds in
             let time = WallTime(milliseconds: milliseconds)
             for item in items[time] ?? [] { due.append((item, time)) }

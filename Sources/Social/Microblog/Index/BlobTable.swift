@@ -10,7 +10,7 @@ struct BlobTable {
 
     private let rows = StoredTable<Row>()
     /// By folder.
-    private let summaries = StoredIDTable<BlobSummary>()
+    private let summaries = StoredIDTable<UInt64, BlobSummary>()
     /// Changes that the blob store has not heard of yet; nil while it need not hear of any, as when an index is loaded.
     private var changes: [BlobReferences]?
 

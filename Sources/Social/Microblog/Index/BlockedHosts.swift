@@ -3,12 +3,12 @@ import TupleSpace
 /// The instances whose people a user does not want to see.
 struct BlockedHosts: Sendable {
     /// By host in lower case, the ids of the records.
-    private var records: [String: IDList] = [:]
+    private var records: [String: SortedIDs] = [:]
 
     var isEmpty: Bool { records.isEmpty }
 
     /// The latest first.
-    var hosts: [String] { records.sorted { $0.value.newest ?? 0 > $1.value.newest ?? 0 }.map(\.key) }
+    var hosts: [String] { records.sorted { $0.value.newest ?? .zero > $1.value.newest ?? .zero }.map(\.key) }
 
     /// Whether the person has their account at one of these instances.
     func contain(_ name: AccountName, _ federation: FederationIndex) -> Bool {
@@ -18,10 +18,10 @@ struct BlockedHosts: Sendable {
             || federation.handle(of: name).host.map { records[$0.lowercased()] != nil } == true
     }
 
-    mutating func change(_ host: String, _ id: UInt64, isPresent: Bool) {
+    mutating func change(_ host: String, _ id: TupleID, isPresent: Bool) {
         let host = host.lowercased()
         guard !isPresent || records.count < BlogLimits.blockedHosts || records[host] != nil else { return }
-        var ids = records.removeValue(forKey: host) ?? IDList()
+        var ids = records.removeValue(forKey: host) ?? SortedIDs()
         if isPresent { ids.insert(id) } else { ids.remove(id) }
         if !ids.isEmpty { records[host] = ids }
     }

@@ -3,12 +3,12 @@ import TupleSpace
 /// Notes the posts that have changed for the tasks in the background, so that they need not look at the others.
 extension BlogIndex.State {
     /// Notes that something has changed for which a remote post may be kept.
-    func noteChange(of post: UInt64) {
+    func noteChange(of post: TupleID) {
         if ledger.isKept, !isReopening, federation.posts[post] != nil { ledger.changed.set(post, isPresent: true) }
     }
 
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
-    mutating func noteArrivalOrRemoval(of post: UInt64) {
+    mutating func noteArrivalOrRemoval(of post: TupleID) {
         searchBacklog.note(post)
         if federation.posts[post] == nil {
             if posts[post] == nil { localPosts.remove(post, at: clock.now) } else { localPosts.add(post) }
@@ -28,7 +28,7 @@ extension BlogIndex.State {
     }
 
     /// Notes the post that a fact is about. The switch has no `default`, so a new fact must say whether it has one.
-    func noteChange(by fact: Fact, _ id: UInt64, isPresent: Bool) {
+    func noteChange(by fact: Fact, _ id: TupleID, isPresent: Bool) {
         switch fact {
         case .boost(_, let post, _), .favourite(_, let post, _), .withdrawnQuote(_, let post, _),
             .bookmark(_, let post):
@@ -43,9 +43,9 @@ extension BlogIndex.State {
             noteChange(of: post)
             // A transaction may write the fact while it moves the post to another space.
             let counts = isPresent && !name.isRemote && author(ofPost: post) ?? name == name
-            localPosts.edits[id] = counts ? post : nil
+            localPosts.edits[id] = counts ? FlatID(wrappedValue: post) : nil
         case .record(let record):
-            if record.kind == .pin, let post = record[.post].id { noteChange(of: post) }
+            if record.kind == .pin, let post = record[.post].tupleID { noteChange(of: post) }
         // `FollowRequests` notes the posts of an author who gains the first follower, or loses the last.
         case .follow, .mute, .block, .followedTopic, .cleared, .dismissed: break
         }

@@ -20,7 +20,7 @@ extension BlogIndex.State {
 
     /// - Returns: the change that open pages and streams may show, if there is one.
     mutating func apply(_ event: Event) -> BlogChange? {
-        let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
+        let (id, fields) = (event.tuple.id, event.tuple.tuple.fields)
         let isPresent = event.kind.makesVisible
         switch event.space {
         case BlogSpaces.posts, BlogSpaces.limited:
@@ -52,7 +52,7 @@ extension BlogIndex.State {
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
         if accounts.suspended.count != suspended { knownConversations.forgetAll() }
         if account.standing == .deleted, let person = numbers[account.name] {
-            people[Int(person)].notifications.removeAll { _ in true }
+            people[person].notifications.removeAll { _ in true }
         }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
@@ -60,7 +60,7 @@ extension BlogIndex.State {
     }
 
     private mutating func change(fact event: Event, isPresent: Bool) -> BlogChange? {
-        let id = event.tuple.id.rawValue
+        let id = event.tuple.id
         var gone: BlogChange?
         let old = facts[id]
         requests.forget(oldTuple: id)
@@ -92,7 +92,7 @@ extension BlogIndex.State {
             media.set(copy, isPresent: isPresent)
             return nil
         }
-        let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
+        let (id, fields) = (stored.id, stored.tuple.fields)
         if Decision.layout.matches(fields) || Applicant.layout.matches(fields) {
             change(moderation: stored, isPresent: isPresent)
         }
@@ -104,12 +104,12 @@ extension BlogIndex.State {
             // The reporter's account was deleted, so nothing may name them any more. The report does not count as new.
             if former != nil { retractFromModerators(ofReport: id) }
             notifyModerators(ofReport: id, by: reporter)
-            if former != nil { notified?.removeAll { $0.notification.id == id } }
+            if former != nil { notified?.removeAll { $0.notification.id.tuple == id } }
         }
         return .reported
     }
 
-    private mutating func change(setting fields: [Value], _ id: UInt64, isPresent: Bool) {
+    private mutating func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) {
         if federation.change(setting: fields, id, isPresent: isPresent) {
             noteFederation()
         } else if let access = SiteAccess(fields) {
@@ -125,7 +125,7 @@ extension BlogIndex.State {
 
     /// Applies a tuple about remote users or instances.
     private mutating func change(remote event: Event, isPresent: Bool) {
-        let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
+        let (id, fields) = (event.tuple.id, event.tuple.tuple.fields)
         let hidden = federation.suspensions.hidden.count
         federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
         if federation.suspensions.hidden.count != hidden { knownConversations.forgetAll() }

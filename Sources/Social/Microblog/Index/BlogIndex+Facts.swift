@@ -4,9 +4,9 @@ import TupleSpace
 /// posts confirm them. A fact may be written before its post, or outlast it.
 extension BlogIndex.State {
     /// Applies a fact that was written or removed.
-    mutating func change(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
+    mutating func change(_ fact: Fact, _ id: TupleID, isPresent: Bool) {
         let person = number(of: fact.by)
-        if isPresent { keep(fact, id, by: Int32(person)) }
+        if isPresent { keep(fact, id, by: person) }
         if !isReopening { noteChange(by: fact, id, isPresent: isPresent) }
         switch fact {
         case .boost(let name, let post, let author):
@@ -20,29 +20,29 @@ extension BlogIndex.State {
             if let limited = limited[post], limited.visibility == .direct {
                 knownConversations.forget(limited.audience.union([name]))
             }
-            let change = marks.set(.parent, id, by: Int32(person), on: post, isPresent: isPresent)
+            let change = marks.set(.parent, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now, self.author(ofPost: post) == name else { break }
             if let parent = change.former.flatMap(facts.parent) { disconnect(answer: post, from: parent) }
             if let parent = change.now.flatMap(facts.parent) { connect(answer: post, by: name, to: parent) }
         case .details(let name, let post, _):
-            let change = marks.set(.details, id, by: Int32(person), on: post, isPresent: isPresent)
+            let change = marks.set(.details, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now else { break }
             if let old = change.former.flatMap(facts.details) { show(old, in: post, by: name, isPresent: false) }
             if let new = change.now.flatMap(facts.details) { show(new, in: post, by: name, isPresent: true) }
         case .edit(let name, let post, _, _):
-            marks.set(.edit, id, by: Int32(person), on: post, isPresent: isPresent)
+            marks.set(.edit, id, by: person, on: post, isPresent: isPresent)
             change(edit: id, of: post, by: name, isPresent: isPresent)
         case .quote(let name, let post, _):
-            let change = marks.set(.quoted, id, by: Int32(person), on: post, isPresent: isPresent)
+            let change = marks.set(.quoted, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now, self.author(ofPost: post) == name else { break }
             if let quoted = change.former.flatMap(facts.quoted) { disconnect(quote: post, from: quoted) }
             if let quoted = change.now.flatMap(facts.quoted) { connect(quote: post, by: name, to: quoted) }
         case .quotePolicy(_, let post, _):
-            marks.set(.quotePolicy, id, by: Int32(person), on: post, isPresent: isPresent)
+            marks.set(.quotePolicy, id, by: person, on: post, isPresent: isPresent)
         case .withdrawnQuote(_, let post, _):
-            marks.set(.withdrawal, id, by: Int32(person), on: post, isPresent: isPresent)
+            marks.set(.withdrawal, id, by: person, on: post, isPresent: isPresent)
         case .bookmark(_, let post):
-            bookmarks.set(post, by: Int32(person), isPresent: isPresent)
+            bookmarks.set(post, by: person, isPresent: isPresent)
             people[person].bookmarks.set(id, isPresent: isPresent)
         case .mute(let name, let other):
             people[person].muted[other] = repeated.change(
@@ -67,31 +67,31 @@ extension BlogIndex.State {
             }
         case .record(let record): change(record, id, isPresent: isPresent)
         }
-        if !isPresent { facts.remove(fact, id, by: Int32(person)) }
+        if !isPresent { facts.remove(fact, id, by: person) }
     }
 
-    private mutating func keep(_ fact: Fact, _ id: UInt64, by person: Int32) {
+    private mutating func keep(_ fact: Fact, _ id: TupleID, by person: PersonID) {
         let numbers = numbers
         facts.add(fact, id, by: person) { numbers[$0] }
     }
 
     /// - Parameter author: the post's author as the tuple claims.
     private mutating func mark(
-        _ post: UInt64, _ kind: MarkTable.Kind, _ id: UInt64, by name: AccountName, of author: AccountName,
+        _ post: TupleID, _ kind: MarkTable.Kind, _ id: TupleID, by name: AccountName, of author: AccountName,
         isPresent: Bool
     ) {
-        let change = marks.set(kind, id, by: Int32(number(of: name)), on: post, isPresent: isPresent)
+        let change = marks.set(kind, id, by: number(of: name), on: post, isPresent: isPresent)
         guard change.former != change.now else { return }
         // Equal tuples share one notification, and only the first one is news.
         let known = self.author(ofPost: post)
         if let former = change.former { retract(known ?? author, former) }
         guard let known, let now = change.now else { return }
-        notify(known, .init(id: now, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
-        if change.former != nil { notified?.removeAll { $0.notification.id == now } }
+        notify(known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+        if change.former != nil { notified?.removeAll { $0.notification.id.tuple == now } }
     }
 
     /// Notes the poll and the images that a user claims for a post, or no longer does.
-    private mutating func show(_ details: PostDetails, in post: UInt64, by name: AccountName, isPresent: Bool) {
+    private mutating func show(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
         if isPresent || self.details(of: post)?.poll?.end != details.poll?.end {
             polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
@@ -101,11 +101,11 @@ extension BlogIndex.State {
             if let now = limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
                 continue
             }
-            picture(image.id.rawValue, in: post, by: name, isPresent: isPresent)
+            picture(image.id, in: post, by: name, isPresent: isPresent)
         }
     }
 
-    private mutating func change(edit id: UInt64, of post: UInt64, by name: AccountName, isPresent: Bool) {
+    private mutating func change(edit id: TupleID, of post: TupleID, by name: AccountName, isPresent: Bool) {
         guard author(ofPost: post) == name else { return }
         if isPresent {
             notify(mentions(of: post), namedBy: [id], of: post)
@@ -119,7 +119,7 @@ extension BlogIndex.State {
     // MARK: - Posts that come and go
 
     /// Applies the facts that arrived before their post.
-    mutating func connect(_ post: UInt64, of author: AccountName) {
+    mutating func connect(_ post: TupleID, of author: AccountName) {
         guard marks.contains(post) || quotes[post] != nil else { return }
         if let parent = parent(of: post) { connect(answer: post, by: author, to: parent) }
         if let quoted = quoted(by: post) { connect(quote: post, by: author, to: quoted) }
@@ -128,11 +128,11 @@ extension BlogIndex.State {
     }
 
     /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
-    mutating func notifyOfReactions(to post: UInt64) {
+    mutating func notifyOfReactions(to post: TupleID) {
         guard let author = author(ofPost: post) else { return }
         for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
             for (person, id) in marks.all(kind, on: post) {
-                notify(author, .init(id: id, kind: notification, from: people[Int(person)].name, post: post))
+                notify(author, .init(id: NotificationID(id), kind: notification, from: people[person].name, post: post))
             }
         }
         for quote in newestQuotes(of: post).reversed() { connect(quote: quote.id, by: quote.author, to: post) }
@@ -141,23 +141,23 @@ extension BlogIndex.State {
     private typealias Notice = NotificationKind
 
     /// Withdraws a removed post from the replies to its parent, and from the quotes of the post that it quotes.
-    mutating func disconnect(_ post: UInt64, of author: AccountName) {
+    mutating func disconnect(_ post: TupleID, of author: AccountName) {
         if let parent = parent(of: post) { disconnect(answer: post, from: parent) }
         if let quoted = quoted(by: post) { disconnect(quote: post, from: quoted) }
     }
 
     private mutating func connect(
-        answer post: UInt64, by name: AccountName, to parent: (post: UInt64, author: AccountName)
+        answer post: TupleID, by name: AccountName, to parent: (post: TupleID, author: AccountName)
     ) {
         marks.set(answer: post, to: parent.post, isPresent: true)
         noteChange(of: parent.post)
         replies.set(post, isPresent: true)
         if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
-        notify(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
+        notify(author(ofPost: parent.post) ?? parent.author, .init(id: NotificationID(post), kind: .mention, from: name, post: post))
     }
 
-    private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {
+    private mutating func disconnect(answer post: TupleID, from parent: (post: TupleID, author: AccountName)) {
         marks.set(answer: post, to: parent.post, isPresent: false)
         noteChange(of: parent.post)
         replies.set(post, isPresent: false)
@@ -165,9 +165,9 @@ extension BlogIndex.State {
     }
 }
 
-extension Dictionary where Value == UInt64 {
+extension Dictionary where Value == TupleID {
     /// Keeps the entry if a later tuple states the same.
-    mutating func set(_ key: Key, _ id: UInt64, isPresent: Bool) {
+    mutating func set(_ key: Key, _ id: TupleID, isPresent: Bool) {
         if isPresent { self[key] = id } else if self[key] == id { self[key] = nil }
     }
 }

@@ -156,7 +156,7 @@ extension BlogIndex {
     /// Loads the most important chunks about old tuples that change. A reader does that without the lock, and a writer cannot.
     private func readAhead(for events: [Event]) {
         _ = read(each: events.filter { $0.kind != .write }) { state, event in
-            let id = event.tuple.id.rawValue
+            let id = event.tuple.id
             let post = state.facts.post(marked: id) ?? id
             return state.claims(of: post) != nil || state.limited.tuple(of: post) != nil
         }

@@ -13,10 +13,10 @@ extension BlogIndex.State {
     }
 
     /// Whether a reply with this topic has it from its parent. If the parent is gone, that is assumed.
-    func inherits(_ key: String, from parent: UInt64) -> Bool { topicKey(of: parent) ?? key == key }
+    func inherits(_ key: String, from parent: TupleID) -> Bool { topicKey(of: parent) ?? key == key }
 
     /// Whether a local post is listed under a topic for no other reason than that its parent is.
-    func onlyInherits(_ key: String, _ id: UInt64) -> Bool {
+    func onlyInherits(_ key: String, _ id: TupleID) -> Bool {
         guard let parent = parent(of: id), federation.posts[id] == nil, topicKey(of: id) == key,
             inherits(key, from: parent.post)
         else { return false }
@@ -25,19 +25,19 @@ extension BlogIndex.State {
     }
 
     /// Whether a post has a hashtag, whoever may read it.
-    func hasHashtag(_ id: UInt64, _ key: String) -> Bool {
+    func hasHashtag(_ id: TupleID, _ key: String) -> Bool {
         hasTopic(id, key) && !onlyInherits(key, id) || federation.timeline.hashtags.contains(id, under: key)
             || hashtagsOutsideTimelines.contains(id, under: key)
     }
 
-    /// The numbers of a listed post's hashtags for `topic(numbered:)`.
-    func hashtagNumbers(of id: UInt64, at header: PostTable.Place) -> [Int32] {
-        let numbers = topicNumbers(of: id, at: header)
-        guard let own = numbers.first, onlyInherits(topic(numbered: own).key, id) else { return numbers }
-        return Array(numbers.dropFirst())
+    /// The listed of a listed post's hashtags for `topic(numbered:)`.
+    func listedHashtags(of id: TupleID, at header: PostTable.Place) -> [ListedTopic] {
+        let listed = listedTopics(of: id, at: header)
+        guard let own = listed.first, onlyInherits(topic(own).key, id) else { return listed }
+        return Array(listed.dropFirst())
     }
 
-    private func topicKey(of id: UInt64) -> String? {
+    private func topicKey(of id: TupleID) -> String? {
         limited[id]?.topic ?? posts[id].map { topics.key(of: $0.topic) }
     }
 
@@ -45,14 +45,14 @@ extension BlogIndex.State {
     private static let countedUses = 5_000
 
     func history(of key: String, for reader: Reader?, now: WallTime) -> [(uses: Int, people: Int)] {
-        var days = Array(repeating: (uses: 0, people: Set<Int32>()), count: 7)
+        var days = Array(repeating: (uses: 0, people: Set<PersonID>()), count: 7)
         let (today, readerContext) = (now.dayNumber, readerContext(of: reader))
-        let start = clock.firstID(at: WallTime(dayNumber: today) - .days(6)).rawValue
+        let start = clock.firstID(at: WallTime(dayNumber: today) - .days(6))
         let remote = reader == nil ? nil : remotePosts(under: key)
         for list in localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
             var rest = Self.countedUses
             list.forEach(above: start, newestFirst: true) { id in
-                let age = Int(today - min(today, clock.time(of: TupleID(id)).dayNumber))
+                let age = Int(today - min(today, clock.time(of: id).dayNumber))
                 if age < days.count, canRead(id, readerContext), !onlyInherits(key, id), let post = posts[id] {
                     days[age].uses += 1
                     days[age].people.insert(post.author)

@@ -6,23 +6,23 @@ extension BlogIndex {
     /// Users may write any number of such tuples in their own name. Those beyond the limits are ignored.
     struct Personal: Sendable {
         /// Each pinned post with the id of its tuple. The dictionaries below do the same for threads, topics and users.
-        private(set) var pins: [UInt64: UInt64] = [:]
+        private(set) var pins: [TupleID: TupleID] = [:]
         /// By the first post of the thread.
-        private(set) var mutedThreads: [UInt64: UInt64] = [:]
-        private(set) var featuredTopics: [String: UInt64] = [:]
-        private(set) var endorsed: [AccountName: UInt64] = [:]
-        private(set) var notes: [AccountName: UInt64] = [:]
+        private(set) var mutedThreads: [TupleID: TupleID] = [:]
+        private(set) var featuredTopics: [String: TupleID] = [:]
+        private(set) var endorsed: [AccountName: TupleID] = [:]
+        private(set) var notes: [AccountName: TupleID] = [:]
         /// By list id.
-        private(set) var lists: [UInt64: UserList] = [:]
+        private(set) var lists: [TupleID: UserList] = [:]
         /// The members of each list, by list id.
-        private(set) var members: [UInt64: [AccountName: UInt64]] = [:]
-        private(set) var collections: [UInt64: PeopleCollection] = [:]
+        private(set) var members: [TupleID: [AccountName: TupleID]] = [:]
+        private(set) var collections: [TupleID: PeopleCollection] = [:]
         /// The people in each collection, by its id.
-        private(set) var collected: [UInt64: [AccountName: UInt64]] = [:]
-        private(set) var filters: [UInt64: PostFilter] = [:]
-        private(set) var followOptions: [AccountName: (id: UInt64, followOptions: FollowOptions)] = [:]
+        private(set) var collected: [TupleID: [AccountName: TupleID]] = [:]
+        private(set) var filters: [TupleID: PostFilter] = [:]
+        private(set) var followOptions: [AccountName: (id: TupleID, followOptions: FollowOptions)] = [:]
         /// With the ids of the two records.
-        private(set) var preferences: (id: UInt64, furtherID: UInt64, preferences: Preferences)?
+        private(set) var preferences: (id: TupleID, furtherID: TupleID, preferences: Preferences)?
 
         fileprivate var isBlank: Bool {
             pins.isEmpty && mutedThreads.isEmpty && featuredTopics.isEmpty && endorsed.isEmpty && notes.isEmpty
@@ -47,71 +47,71 @@ extension BlogIndex.State {
     }
 
     /// The keys in the order of their tuples, newest first.
-    func newestFirst<Key>(_ tuples: [Key: UInt64]?) -> [Key] {
+    func newestFirst<Key>(_ tuples: [Key: TupleID]?) -> [Key] {
         (tuples ?? [:]).sorted { $0.value > $1.value }.map(\.key)
     }
 }
 
 extension BlogIndex.Personal {
-    mutating func change(pin record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.isWellFormed, let post = record[.post].id else { return }
+    mutating func change(pin record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard record.isWellFormed, let post = record[.post].tupleID else { return }
         pins.set(post, id, isPresent, upTo: BlogLimits.pins)
     }
 
-    mutating func change(mutedThread record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.isWellFormed, let post = record[.post].id else { return }
+    mutating func change(mutedThread record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard record.isWellFormed, let post = record[.post].tupleID else { return }
         mutedThreads.set(post, id, isPresent, upTo: BlogLimits.mutedThreads)
     }
 
-    mutating func change(featuredTopic record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(featuredTopic record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let topic = record[.hashtag].text else { return }
         featuredTopics.set(TopicTable.key(topic), id, isPresent, upTo: BlogLimits.featuredTopics)
     }
 
-    mutating func change(endorsement record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(endorsement record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let name = record[.user].name else { return }
         endorsed.set(name, id, isPresent, upTo: BlogLimits.endorsements)
     }
 
-    mutating func change(note record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(note record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let name = record[.user].name else { return }
         notes.set(name, id, isPresent, upTo: BlogLimits.notes)
     }
 
-    mutating func change(list record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(list record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard isPresent else { return lists[id] = nil }
-        if lists.count < BlogLimits.lists { lists[id] = UserList(record, id: TupleID(id)) }
+        if lists.count < BlogLimits.lists { lists[id] = UserList(record, id: id) }
     }
 
-    mutating func change(listMember record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.isWellFormed, let list = record[.list].id, let name = record[.user].name,
+    mutating func change(listMember record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard record.isWellFormed, let list = record[.list].tupleID, let name = record[.user].name,
             !isPresent || members.count < BlogLimits.lists || members[list] != nil
         else { return }
         members[list, default: [:]].set(name, id, isPresent, upTo: BlogLimits.listMembers)
         if members[list]?.isEmpty ?? false { members[list] = nil }
     }
 
-    mutating func change(collection record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(collection record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard isPresent else { return collections[id] = nil }
         if collections.count < BlogLimits.collections || collections[id] != nil {
-            collections[id] = PeopleCollection(record, id: TupleID(id))
+            collections[id] = PeopleCollection(record, id: id)
         }
     }
 
-    mutating func change(collected record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
-        guard record.isWellFormed, let collection = record[.collection].id, let name = record[.user].name,
+    mutating func change(collected record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard record.isWellFormed, let collection = record[.collection].tupleID, let name = record[.user].name,
             !isPresent || collected.count < BlogLimits.collections || collected[collection] != nil
         else { return }
         collected[collection, default: [:]].set(name, id, isPresent, upTo: BlogLimits.collectedPeople)
         if collected[collection]?.isEmpty ?? false { collected[collection] = nil }
     }
 
-    mutating func change(filter record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(filter record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard isPresent else { return filters[id] = nil }
-        if filters.count < BlogLimits.filters { filters[id] = PostFilter(record, id: TupleID(id)) }
+        if filters.count < BlogLimits.filters { filters[id] = PostFilter(record, id: id) }
     }
 
-    mutating func change(followOptions record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(followOptions record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let name = record[.user].name else { return }
         if isPresent, let new = FollowOptions(record),
             followOptions.count < BlogLimits.followOptions || followOptions[name] != nil
@@ -122,26 +122,26 @@ extension BlogIndex.Personal {
         }
     }
 
-    mutating func change(preferences record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(preferences record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let entries = record[.map].entries else { return }
-        var known = preferences ?? (0, 0, Preferences())
+        var known = preferences ?? (.zero, .zero, Preferences())
         let isFurther = record.kind == .furtherPreferences
         guard isPresent || (isFurther ? known.furtherID : known.id) == id else { return }
         known.preferences.read(isPresent ? entries : [], of: record.kind)
-        if isFurther { known.furtherID = isPresent ? id : 0 } else { known.id = isPresent ? id : 0 }
-        preferences = known.id == 0 && known.furtherID == 0 ? nil : known
+        if isFurther { known.furtherID = isPresent ? id : .zero } else { known.id = isPresent ? id : .zero }
+        preferences = known.id == .zero && known.furtherID == .zero ? nil : known
     }
 
     /// The members of all exclusive lists, which keep their members' posts off the home timeline.
     fileprivate var listedAlone: Set<AccountName> {
         lists.values.filter(\.isExclusive).reduce(into: []) { names, list in
-            names.formUnion((members[list.id.rawValue] ?? [:]).keys)
+            names.formUnion((members[list.id] ?? [:]).keys)
         }
     }
 }
 
-extension Dictionary where Value == UInt64 {
-    fileprivate mutating func set(_ key: Key, _ id: UInt64, _ isPresent: Bool, upTo limit: Int) {
+extension Dictionary where Value == TupleID {
+    fileprivate mutating func set(_ key: Key, _ id: TupleID, _ isPresent: Bool, upTo limit: Int) {
         guard !isPresent || count < limit || self[key] != nil else { return }
         set(key, id, isPresent: isPresent)
     }
@@ -152,7 +152,7 @@ extension Dictionary where Value == UInt64 {
 extension BlogIndex.State {
     /// Returns a test whether the user wants a post or boost from the user who wrote or boosted it; nil if the user wants all.
     /// - Parameter atHome: whether exclusive lists count. They do not for the timeline of a list.
-    func passesFollowOptions(of name: AccountName, atHome: Bool) -> ((UInt64) -> Bool)? {
+    func passesFollowOptions(of name: AccountName, atHome: Bool) -> ((TupleID) -> Bool)? {
         guard let personal = personal[name] else { return nil }
         let (followOptions, listedAlone) = (personal.followOptions, atHome ? personal.listedAlone : [])
         guard !followOptions.isEmpty || !listedAlone.isEmpty else { return nil }
@@ -168,7 +168,7 @@ extension BlogIndex.State {
     }
 
     /// The posts and boosts by the members of a user's list; nil if the user has no such list.
-    func posts(onList list: UInt64, of name: AccountName, _ page: StatusPage) -> PageIDs? {
+    func posts(onList list: TupleID, of name: AccountName, _ page: StatusPage) -> PageIDs? {
         guard let isListed = isListed(on: list, of: name), let person = person(name) else { return nil }
         let members = (personal[name]?.members[list] ?? [:]).keys.filter { isOnList($0, of: person) }
         let lists = members.compactMap { self.person($0) }.flatMap { [$0.posts, $0.boosts] }
@@ -176,7 +176,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a new post or boost belongs on the user's list.
-    func isOnList(_ id: UInt64, by publisher: AccountName, list: UInt64, of name: AccountName) -> Bool {
+    func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
         guard let person = person(name), personal[name]?.members[list]?[publisher] != nil,
             isOnList(publisher, of: person)
         else { return false }
@@ -195,12 +195,12 @@ extension BlogIndex.State {
 
     /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline,
     /// but for replies.
-    private func isListed(on list: UInt64, of name: AccountName) -> ((UInt64) -> Bool)? {
+    private func isListed(on list: TupleID, of name: AccountName) -> ((TupleID) -> Bool)? {
         guard let personal = personal[name], let list = personal.lists[list], let person = person(name) else {
             return nil
         }
         let (canRead, passesFollowOptions) = (canRead(.member(name)), passesFollowOptions(of: name, atHome: false))
-        let members = personal.members[list.id.rawValue] ?? [:]
+        let members = personal.members[list.id] ?? [:]
         return { id in
             guard canRead(id), isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true else { return false }
             guard let parent = addressee(of: id), ![name, author(ofPost: id)].contains(parent.author) else {
@@ -233,7 +233,7 @@ extension BlogIndex.State {
     }
 
     /// The first post of a thread, as far as it is known. It may be deleted.
-    func beginning(ofThreadWith post: UInt64) -> UInt64 {
+    func beginning(ofThreadWith post: TupleID) -> TupleID {
         var header = post
         for _ in 0..<Self.threadLimit {
             // False claims could make a cycle of replies. The check that each parent is older prevents that.

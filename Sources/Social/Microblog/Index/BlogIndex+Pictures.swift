@@ -6,13 +6,13 @@ import TupleSpace
 /// gives only to readers of a post that shows the image. The image's id alone is no secret: it contains the time of the upload, and is easy to guess.
 extension BlogIndex.State {
     /// Notes that a user claims to show an image in a post, or no longer does.
-    mutating func picture(_ image: UInt64, in post: UInt64, by name: AccountName, isPresent: Bool) {
+    mutating func picture(_ image: TupleID, in post: TupleID, by name: AccountName, isPresent: Bool) {
         picturedPosts.set(image, in: post, by: name, isPresent: isPresent)
     }
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
-    func isShown(picture image: UInt64, of owner: AccountName, to reader: Reader?) -> Bool {
+    func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         let readerContext = readerContext(of: reader)
         // Readers of further posts get a signature.
@@ -22,29 +22,29 @@ extension BlogIndex.State {
     }
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
-    func isPublic(picture image: UInt64, of owner: AccountName) -> Bool {
+    func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
         members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
     }
 
     /// The readers whose signatures for an image are valid now.
-    func signedReaders(ofPicture image: UInt64, of owner: AccountName) -> [PictureReaders] {
+    func signedReaders(ofPicture image: TupleID, of owner: AccountName) -> [PictureReaders] {
         isPosted(picture: image, of: owner) || isOnProfile(picture: image, of: owner) ? [.owner, .readers] : [.owner]
     }
 
-    func isOnProfile(picture image: UInt64, of owner: AccountName) -> Bool {
+    func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
         guard let account = accounts[owner.key], account.name == owner else { return false }
-        return [account.shownProfile.avatar, account.shownProfile.header].contains(TupleID(image))
+        return [account.shownProfile.avatar, account.shownProfile.header].contains(image)
     }
 
     /// Whether any post by the owner shows the image, whoever may read that post.
-    func isPosted(picture image: UInt64, of owner: AccountName) -> Bool {
+    func isPosted(picture image: TupleID, of owner: AccountName) -> Bool {
         picturedPosts.hasPost(showing: image, by: owner) { author(ofPost: $0) == owner }
     }
 
     /// Some of the user's posts that show pictures.
-    func picturedPosts(by name: AccountName, limit: Int) -> Set<UInt64> {
-        var posts: Set<UInt64> = []
-        picturedPosts.forEach(showing: 0...UInt64.max, by: name) { post in
+    func picturedPosts(by name: AccountName, limit: Int) -> Set<TupleID> {
+        var posts: Set<TupleID> = []
+        picturedPosts.forEach(showing: TupleID.zero...TupleID.max, by: name) { post in
             if author(ofPost: post) == name { posts.insert(post) }
             return posts.count < limit
         }
@@ -55,11 +55,11 @@ extension BlogIndex.State {
     func loosePictures(of owner: AccountName) -> [TupleID] {
         var pictures: [TupleID] = []
         media.pictures(of: owner).forEach(newestFirst: false) { picture in
-            pictures.append(TupleID(picture))
+            pictures.append(picture)
             return true
         }
         return pictures.filter { picture in
-            !isPosted(picture: picture.rawValue, of: owner) && !isShown(picture: picture.rawValue, of: owner, to: nil)
+            !isPosted(picture: picture, of: owner) && !isShown(picture: picture, of: owner, to: nil)
                 && !isScheduled(picture: picture, by: owner)
         }
     }
@@ -68,7 +68,7 @@ extension BlogIndex.State {
     func shown(
         _ image: AttachedPicture, _ record: PictureRecord? = nil, of owner: AccountName, for reader: AccountName?
     ) -> ShownPicture {
-        let id = image.id.rawValue
+        let id = image.id
         let isForAll = isPublic(picture: id, of: owner)
         return shown(
             image, record ?? media.records[id], of: owner,
@@ -78,7 +78,7 @@ extension BlogIndex.State {
     /// An image of a reported post with its address, for a moderator. It works as long as the report is open, even if the post is deleted.
     func shown(_ image: AttachedPicture, inReportedPostOf owner: AccountName) -> ShownPicture {
         // A picture that was not kept can be seen until its post is deleted.
-        guard let record = media.reported[image.id.rawValue]?.values.first else {
+        guard let record = media.reported[image.id]?.values.first else {
             return shown(image, of: owner, for: nil)
         }
         return shown(image, record, of: owner, signedFor: .moderators)
@@ -88,7 +88,7 @@ extension BlogIndex.State {
     private func shown(
         _ image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName, signedFor readers: PictureReaders?
     ) -> ShownPicture {
-        let id = image.id.rawValue
+        let id = image.id
         var signature = ""
         if let secret = settings.currentSecret, let readers {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
@@ -120,7 +120,7 @@ extension BlogIndex.State {
     }
 
     /// The image of a reported post, if the signature was made for moderators.
-    func reportedPicture(_ image: UInt64, key: String) -> PictureRecord? {
+    func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
         guard let record = media.reported[image]?.values.first, let secret = settings.currentSecret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
@@ -128,7 +128,7 @@ extension BlogIndex.State {
 
     /// The signature for the address of an image. It covers the owner's name: a post by somebody else may claim to show the image.
     static func key(
-        ofPicture image: UInt64, of owner: AccountName, for readers: PictureReaders, _ secret: [UInt8]
+        ofPicture image: TupleID, of owner: AccountName, for readers: PictureReaders, _ secret: [UInt8]
     ) -> String {
         let text = "\(readers.rawValue):\(image):\(owner)"
         let code = SHA256.authenticationCode(of: Array(text.utf8), key: secret)

@@ -26,13 +26,13 @@ package struct PollResults: Equatable, Sendable {
 
 extension BlogIndex.State {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
-    private func isCounted(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
+    private func isCounted(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAllMembers(post))
         return { isGiven($0) && (isForAll || canRead(post, .member($0.by))) }
     }
 
     /// The same test, without the check that the voter may read the post now.
-    private func isGiven(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
+    private func isGiven(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
         let (author, question) = (author(ofPost: post), poll.question)
         return { vote in
             vote.question == question && clock.time(of: vote.id) < poll.end && vote.by != author
@@ -40,7 +40,7 @@ extension BlogIndex.State {
         }
     }
 
-    func results(of poll: Poll, in post: UInt64, for reader: AccountName?) -> PollResults {
+    func results(of poll: Poll, in post: TupleID, for reader: AccountName?) -> PollResults {
         let (author, isCounted) = (author(ofPost: post), isCounted(in: poll, of: post))
         let count = {
             var results = PollResults(poll)
@@ -57,7 +57,7 @@ extension BlogIndex.State {
     }
 
     /// Adds the totals of a remote poll. They include the local votes from before they arrived, unless these were still on their way.
-    func addTotals(of origin: RemoteOrigin, in post: UInt64, to results: inout PollResults) {
+    func addTotals(of origin: RemoteOrigin, in post: TupleID, to results: inout PollResults) {
         guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }
         var totals = origin.totals
         let isCounted = isCounted(in: results.poll, of: post)
@@ -71,7 +71,7 @@ extension BlogIndex.State {
 
     /// The user's posts with polls in which others voted.
     func polls(by name: AccountName) -> [TupleID] {
-        polls.votes.keys.filter { author(ofPost: $0) == name }.map(TupleID.init)
+        polls.votes.keys.filter { author(ofPost: $0) == name }
     }
 
     // MARK: - The end of polls
@@ -91,10 +91,9 @@ extension BlogIndex.State {
         }
     }
 
-    private mutating func notifyOfEnd(_ end: WallTime, ofPollIn post: UInt64) {
+    private mutating func notifyOfEnd(_ end: WallTime, ofPollIn post: TupleID) {
         guard let author = author(ofPost: post), let poll = details(of: post)?.poll, poll.end == end else { return }
-        // The notification needs an id of its own. The ids of tuples from the same millisecond are lower.
-        let id = clock.firstID(at: end).rawValue | 0x8000 | (post >> 16 ^ post) & 0x7fff
+        let id = NotificationID(pollEnd: clock.firstID(at: end), post: post)
         let notification = BlogNotification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.
         let voters = (polls.votes[post] ?? [:]).values.filter(isGiven(in: poll, of: post)).map(\.by)

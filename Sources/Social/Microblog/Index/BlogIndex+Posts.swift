@@ -6,9 +6,9 @@ extension BlogIndex.State {
     /// - Parameter post: nil if the tuple is not a post. An update may have turned a post's tuple into something else.
     mutating func change(_ post: Post?, _ event: Event, isPresent: Bool) -> BlogChange? {
         let id = post?.id ?? event.tuple.id
-        let key = id.rawValue
+        let key = id
         // A post that gets a warning moves from `posts` to `limited`. Its new tuple may be written before the old one is taken.
-        let hasOtherTuple = limited.tuple(of: key).map { $0 != event.tuple.id.rawValue } ?? false
+        let hasOtherTuple = limited.tuple(of: key).map { $0 != event.tuple.id } ?? false
         guard !hasOtherTuple || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)
         let new = isPresent ? post : nil
@@ -26,7 +26,7 @@ extension BlogIndex.State {
         if stays {
             // The author of the parent post stays notified, even if the new text does not name them.
             if let parent = parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {
-                notify(parent.author, .init(id: key, kind: .mention, from: new.user, post: key))
+                notify(parent.author, .init(id: NotificationID(key), kind: .mention, from: new.user, post: key))
             }
         } else {
             connect(key, of: new.user)
@@ -47,19 +47,19 @@ extension BlogIndex.State {
     }
 
     mutating func add(_ post: Post) {
-        let id = post.id.rawValue
+        let id = post.id
         let person = number(of: post.user)
-        list(post: id, by: Int32(person), isPresent: true)
+        list(post: id, by: person, isPresent: true)
         if let limited = post.limited { add(limited, post) }
         if post.visibility.isClosed || !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic)) {
-            countClosedPosts(1, of: Int32(person))
+            countClosedPosts(1, of: person)
         }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
         let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
         if isPublic { publicPosts.set(id, isPresent: true) }
-        let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
-        posts[id] = PostTable.Place(author: Int32(person), topic: topic)
+        let topic = isPublic ? topics.insert(id, under: post.topic) : .notPublic
+        posts[id] = PostTable.Place(author: person, topic: topic)
         noteArrivalOrRemoval(of: id)
         let references = references(in: post.message, post.limited?.details)
         if let link = previewedLink(among: references.links) { previews.set(link, of: id) }
@@ -71,13 +71,13 @@ extension BlogIndex.State {
         for name in references.handles where !post.isBackfilled && !isRemote { federation.note(name, in: id) }
         for key in references.users where !post.isBackfilled {
             guard let account = accounts[key], account.name != post.user else { continue }
-            notify(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
-            mention(Int32(number(of: account.name)), in: id, isPresent: true)
+            notify(account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
+            mention(number(of: account.name), in: id, isPresent: true)
         }
         if !post.isBackfilled { notifyWatchers(of: post.user, posted: id) }
     }
 
-    private mutating func mention(_ person: Int32, in post: UInt64, isPresent: Bool) {
+    private mutating func mention(_ person: PersonID, in post: TupleID, isPresent: Bool) {
         guard (marks.id(of: .mention, by: person, on: post) != nil) != isPresent else { return }
         marks.set(.mention, post, by: person, on: post, isPresent: isPresent)
         facts.names.use(person, isPresent: isPresent)
@@ -90,30 +90,30 @@ extension BlogIndex.State {
     private static let wordsPerPost = 50
 
     private mutating func add(_ new: LimitedPost, _ post: Post) {
-        let id = post.id.rawValue
+        let id = post.id
         if let remote = new.remote { federation.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
         if new.isShared { sharedPosts[id] = new.addressees }
         let details = new.remote == nil ? new.details : new.details.outline
         limited[id] = .init(
-            tuple: new.tuple.rawValue, visibility: new.visibility, audience: Set(new.audience),
+            tuple: new.tuple, visibility: new.visibility, audience: Set(new.audience),
             topic: TopicTable.key(post.topic), details: details, isBackfilled: new.isBackfilled)
         // Remote pictures are not stored here.
         for image in new.details.images where new.remote == nil {
-            picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
+            picture(image.id, in: id, by: post.user, isPresent: true)
         }
         polls.schedule(
             end: new.isBackfilled && new.remote == nil ? nil : new.details.poll?.end, of: id, isPresent: true)
         if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
 
-    private mutating func remove(post id: UInt64) {
+    private mutating func remove(post id: TupleID) {
         guard let header = posts.remove(id) else { return }
         noteArrivalOrRemoval(of: id)
         previews.remove(post: id)
         let isRemote = federation.posts[id] != nil
         federation.remove(post: id)
         sharedPosts[id] = nil
-        let author = people[Int(header.author)].name
+        let author = people[header.author].name
         list(post: id, by: header.author, isPresent: false)
         let old = limited.removeValue(forKey: id)
         let isClosed = old?.visibility.isClosed ?? false
@@ -122,7 +122,7 @@ extension BlogIndex.State {
         }
         if let old {
             for image in old.details.images where !isRemote {
-                picture(image.id.rawValue, in: id, by: author, isPresent: false)
+                picture(image.id, in: id, by: author, isPresent: false)
             }
             polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
             if old.details.isMembersOnly { members.remove(id) }
@@ -131,20 +131,20 @@ extension BlogIndex.State {
                 list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
             }
         }
-        if header.topic != PostTable.noTopic {
+        if header.topic != .notPublic {
             publicPosts.set(id, isPresent: false)
             topics.remove(id, header.topic)
         }
         for (person, _) in marks.all(.mention, on: id) {
             mention(person, in: id, isPresent: false)
-            retract(people[Int(person)].name, mentionIn: id, by: author)
+            retract(people[person].name, mentionIn: id, by: author)
         }
         retractFromWatchers(of: author, posted: id)
     }
 
     /// The post's author; nil if there is no such post.
-    func author(ofPost id: UInt64) -> AccountName? { posts[id].map { people[Int($0.author)].name } }
+    func author(ofPost id: TupleID) -> AccountName? { posts[id].map { people[$0.author].name } }
 
     /// This reads a single property, because copying a whole `Person` is expensive.
-    func hasPosts(by name: AccountName) -> Bool { numbers[name].map { !people[Int($0)].posts.isEmpty } ?? false }
+    func hasPosts(by name: AccountName) -> Bool { numbers[name].map { !people[$0].posts.isEmpty } ?? false }
 }

@@ -2,7 +2,7 @@ import TupleSpace
 
 extension BlogIndex.State {
     /// Passes a record that was written or removed to its table. The switch has no `default`, so a new kind must name one.
-    mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(_ record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         let person = number(of: record.by)
         people[person].records[record.kind, default: [:]][id] = isPresent ? record : nil
         switch record.kind {
@@ -19,7 +19,7 @@ extension BlogIndex.State {
             changePersonal(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
             guard let name = record[.user].name else { return }
             if isPresent {
-                notify(name, .init(id: id, kind: .addedToCollection, from: record.by))
+                notify(name, .init(id: NotificationID(id), kind: .addedToCollection, from: record.by))
             } else {
                 retract(name, id)
             }
@@ -40,7 +40,7 @@ extension BlogIndex.State {
         case .closedBoost: federation.change(closedBoost: record, isPresent: isPresent)
         case .approval: if let approval = Approval(record) { federation.change(approval, isPresent: isPresent) }
         case .vote: if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
-        case .scheduled: if let post = ScheduledPost(record, id: TupleID(id)) { schedule(post, isPresent: isPresent) }
+        case .scheduled: if let post = ScheduledPost(record, id: id) { schedule(post, isPresent: isPresent) }
         case .autoDeletion: change(autoDeletion: record, id, isPresent: isPresent)
         case .announcementRead, .announcementReaction: announcements.change(record, id, isPresent: isPresent)
         case .approvesFollowers: change(approvesFollowers: record, id, isPresent: isPresent)

@@ -2,7 +2,8 @@
 extension BlogIndex.State {
     /// Fills the parts in memory that follow from the stored containers. It runs before any tuple is applied.
     mutating func reopen() {
-        for (number, name) in zip(Int32(0)..., facts.names.reopen()) {
+        for (index, name) in facts.names.reopen().enumerated() {
+            let number = PersonID(index: index)
             people.append(personTables.person(name ?? "", numbered: number, isNew: name == nil))
             if let name { numbers[name] = number }
         }

@@ -1,5 +1,6 @@
 import Sodium
 import Federation
+import TupleSpace
 
 /// Decides who may reply to a post.
 extension BlogIndex.State {
@@ -16,7 +17,7 @@ extension BlogIndex.State {
     }
 
     /// The people whom a post mentions or replies to may always reply.
-    func permission(toReplyTo post: UInt64, for name: AccountName) -> Permission {
+    func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
         guard let rule = details(of: post)?.replyRule, let author = author(ofPost: post) else { return .given }
         let remote = (federation.mentions[post] ?? []).compactMap { federation.account(handle: $0)?.name }
         let isNamed =
@@ -27,7 +28,7 @@ extension BlogIndex.State {
 
     /// Whether a stored reply may appear below its parent. Programs can write any reply, so the rule is checked again. A private message is always
     /// allowed, and the followers of a remote author are known only if they are local.
-    func permission(ofReply reply: UInt64, to post: UInt64) -> Permission {
+    func permission(ofReply reply: TupleID, to post: TupleID) -> Permission {
         guard let rule = details(of: post)?.replyRule, let name = author(ofPost: reply),
             let author = author(ofPost: post),
             limited.visibility(of: reply) != .direct
@@ -39,12 +40,12 @@ extension BlogIndex.State {
     }
 
     /// See `Approval.id`; nil if the author has not responded.
-    func approval(of interaction: Interaction, _ post: UInt64, by author: AccountName) -> String? {
+    func approval(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> String? {
         key(of: interaction, post, by: author).flatMap { federation.approvals[$0] }
     }
 
     /// Nil unless the post quotes or replies to this author.
-    func key(of interaction: Interaction, _ post: UInt64, by author: AccountName) -> Approval.Key? {
+    func key(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> Approval.Key? {
         guard let target = interaction == .quote ? quoted(by: post) : parent(of: post)?.post,
             self.author(ofPost: target) == author
         else { return nil }
@@ -52,7 +53,7 @@ extension BlogIndex.State {
     }
 
     /// See `PostDetails.replySeal`.
-    func seal(ofReplyTo post: UInt64, by name: AccountName) -> UInt64? { seal("reply \(post) \(name)") }
+    func seal(ofReplyTo post: TupleID, by name: AccountName) -> UInt64? { seal("reply \(post) \(name)") }
 
     /// A number that only servers can compute.
     func seal(_ text: String) -> UInt64? {

@@ -4,11 +4,11 @@ extension BlogIndex {
     /// A page of the replies to a post.
     struct AnswerPage: Sendable {
         /// The replies and all posts shown below them, in the order in which they were written.
-        var ids: [UInt64] = []
+        var ids: [TupleID] = []
         /// Posts on this page with further replies. The posts' own pages show those.
-        var cut: Set<UInt64> = []
+        var cut: Set<TupleID> = []
         /// The next page has the replies before this one; nil if there is no next page.
-        var earlier: UInt64?
+        var earlier: TupleID?
     }
 }
 
@@ -19,11 +19,11 @@ extension BlogIndex.State {
     /// The posts above a post in its thread, oldest first, and all posts below it. The author's own continuation comes first. After it, each
     /// reply is followed by the replies to it.
     func context(
-        of post: UInt64, upTo limit: Int = threadLimit
-    ) -> (ancestors: [UInt64], descendants: [UInt64]) {
+        of post: TupleID, upTo limit: Int = threadLimit
+    ) -> (ancestors: [TupleID], descendants: [TupleID]) {
         var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { parent(of: $0)?.post }
         var waiting = (replies[post] ?? []).map { (id: $0, continues: !isReplyToOther($0)) }
-        var (own, others) = ([UInt64](), [UInt64]())
+        var (own, others) = ([TupleID](), [TupleID]())
         while let (id, continues) = waiting.popLast() {
             if continues { own.append(id) } else { others.append(id) }
             waiting += (replies.removeValue(forKey: id) ?? []).map {
@@ -38,7 +38,7 @@ extension BlogIndex.State {
 
     /// The post that a reply answers, and its author. Somebody who continues their own reply still answers the same person, so this passes
     /// through the author's own replies. In a thread of one's own, it is a post of the author. Nil if the post is no reply.
-    func addressee(of reply: UInt64) -> (post: UInt64, author: AccountName)? {
+    func addressee(of reply: TupleID) -> (post: TupleID, author: AccountName)? {
         guard let nearest = parent(of: reply) else { return nil }
         let author = author(ofPost: reply)
         var found = nearest
@@ -51,13 +51,13 @@ extension BlogIndex.State {
     }
 
     /// Whether a post is half a conversation: a reply to somebody else, or to a remote post that is not stored.
-    func isReplyToOther(_ id: UInt64) -> Bool {
+    func isReplyToOther(_ id: TupleID) -> Bool {
         addressee(of: id).map { $0.author != author(ofPost: id) } ?? lacksParent(id)
     }
 
     /// The posts above a post in its thread, oldest first. If there are more than `limit`, these are the nearest ones.
-    func ancestors(of post: UInt64, upTo limit: Int) -> [UInt64] {
-        var ancestors: [UInt64] = []
+    func ancestors(of post: TupleID, upTo limit: Int) -> [TupleID] {
+        var ancestors: [TupleID] = []
         var place = post
         // False claims could make a cycle of replies. The check that each parent is older prevents that.
         while let parent = parent(of: place)?.post, parent < place, ancestors.count < limit {
@@ -68,11 +68,11 @@ extension BlogIndex.State {
     }
 
     /// Whether a post replies to a remote post that has not been stored since.
-    func lacksParent(_ post: UInt64) -> Bool { federation.posts.isAnswer(post) && parent(of: post) == nil }
+    func lacksParent(_ post: TupleID) -> Bool { federation.posts.isAnswer(post) && parent(of: post) == nil }
 
     /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
-    func answersWithoutParent(to uri: String) -> [(id: UInt64, author: AccountName)] {
+    func answersWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
         federation.posts.answers(to: uri).compactMap { answer in
             if let parent = parent(of: answer), posts[parent.post] != nil { return nil }
             return author(ofPost: answer).map { (answer, $0) }
@@ -80,8 +80,8 @@ extension BlogIndex.State {
     }
 
     /// The posts below a post, each one after its parent.
-    private func descendants(of post: UInt64, upTo limit: Int) -> [UInt64] {
-        var descendants: [UInt64] = []
+    private func descendants(of post: TupleID, upTo limit: Int) -> [TupleID] {
+        var descendants: [TupleID] = []
         var waiting = [post]
         while let next = waiting.popLast(), descendants.count < limit {
             // If there are too many replies, the newest are shown, so that people see the reply that they just wrote.
@@ -96,7 +96,7 @@ extension BlogIndex.State {
         return descendants
     }
 
-    private func isAnswer(_ reply: UInt64, to post: UInt64) -> Bool {
+    private func isAnswer(_ reply: TupleID, to post: TupleID) -> Bool {
         reply > post && parent(of: reply)?.post == post && !isUnwelcome(reply, below: post)
     }
 
@@ -110,7 +110,7 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
-    func answers(to post: UInt64, before last: UInt64?, upTo limit: Int, for reader: Reader?)
+    func answers(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
         -> BlogIndex.AnswerPage
     {
         let (isListed, canRead) = (isListed(for: reader), canRead(reader))
@@ -123,7 +123,7 @@ extension BlogIndex.State {
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
                 // written.
-                page.earlier = last.map { canRead($0) ? $0 : answer + ($0 - answer + 1) / 2 }
+                page.earlier = last.map { canRead($0) ? $0 : answer.midpoint(to: $0) }
                 return false
             }
             last = answer
@@ -143,10 +143,10 @@ extension BlogIndex.State {
     /// - Parameter most: the number of replies that may still be examined for the whole page.
     /// - Returns: also those of the posts that have further replies.
     private func branch(
-        from root: UInt64, upTo room: Int, lookingAt maximum: inout Int, _ isListed: (UInt64) -> Bool
-    ) -> (ids: [UInt64], cut: [UInt64]) {
+        from root: TupleID, upTo room: Int, lookingAt maximum: inout Int, _ isListed: (TupleID) -> Bool
+    ) -> (ids: [TupleID], cut: [TupleID]) {
         var ids = [root]
-        var cut = [UInt64]()
+        var cut = [TupleID]()
         var place = 0
         while place < ids.count {
             let rest = room + 1 - ids.count
@@ -162,9 +162,9 @@ extension BlogIndex.State {
 
     /// The newest replies to a post that are listed. In place of any other reply come those below it.
     private func listedAnswers(
-        to post: UInt64, upTo limit: Int, lookingAt rest: inout Int, _ isListed: (UInt64) -> Bool
-    ) -> [UInt64] {
-        var (listed, waiting) = ([UInt64](), [post])
+        to post: TupleID, upTo limit: Int, lookingAt rest: inout Int, _ isListed: (TupleID) -> Bool
+    ) -> [TupleID] {
+        var (listed, waiting) = ([TupleID](), [post])
         while rest > 0, listed.count < limit, let next = waiting.popLast() {
             marks.forEachAnswer(to: next, newestFirst: true) { reply in
                 guard listed.count < limit, rest > 0 else { return false }
@@ -183,11 +183,11 @@ extension BlogIndex.State {
     private static let newAnswers = 100
 
     /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
-    func newAnswers(below post: UInt64, after last: UInt64, for reader: Reader?) -> [UInt64] {
+    func newAnswers(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
         let isListed = isListed(for: reader)
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
-        var found = [UInt64]()
+        var found = [TupleID]()
         var known = [post: true]
         var rest = StatusPage.lookedAt
         var steps = Self.longestWalk
@@ -203,9 +203,9 @@ extension BlogIndex.State {
     }
 
     /// The newest reply in any thread that the reader may know of.
-    func newestAnswer(for reader: Reader?) -> UInt64? {
+    func newestAnswer(for reader: Reader?) -> TupleID? {
         let canRead = canRead(reader)
-        var (newest, rest) = (UInt64?.none, StatusPage.lookedAt)
+        var (newest, rest) = (TupleID?.none, StatusPage.lookedAt)
         allReplies.forEach(newestFirst: true) { answer in
             if canRead(answer) { newest = answer }
             rest -= 1
@@ -217,7 +217,7 @@ extension BlogIndex.State {
     /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
     /// parent.
     func addNewAnswers(
-        to page: inout BlogIndex.AnswerPage, below post: UInt64, after last: UInt64, for reader: Reader?
+        to page: inout BlogIndex.AnswerPage, below post: TupleID, after last: TupleID, for reader: Reader?
     ) {
         let (new, isListed) = (newAnswers(below: post, after: last, for: reader), isListed(for: reader))
         let answered = new.compactMap { parent(of: $0)?.post }.filter { $0 > post && isListed($0) }
@@ -231,9 +231,9 @@ extension BlogIndex.State {
     ///     all of it.
     ///   - steps: the number of posts that may still be passed on the way, for all replies together.
     private func isBelow(
-        _ post: UInt64, _ answer: UInt64, _ known: inout [UInt64: Bool], _ steps: inout Int
+        _ post: TupleID, _ answer: TupleID, _ known: inout [TupleID: Bool], _ steps: inout Int
     ) -> Bool {
-        var (path, place) = ([UInt64](), answer)
+        var (path, place) = ([TupleID](), answer)
         while known[place] == nil, place > post, steps > 0, let parent = parent(of: place)?.post, parent < place,
             !isUnwelcome(place, below: parent)
         {

@@ -8,7 +8,7 @@ extension BlogIndex.State {
         guard let person = person(name) else { return page.merge([]) }
         let tests = HomeTests(
             readerContext: readerContext(of: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
-        func isShown(_ id: UInt64) -> Bool {
+        func isShown(_ id: TupleID) -> Bool {
             isMeant(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
         }
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
@@ -18,8 +18,8 @@ extension BlogIndex.State {
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { numbers[$0] })
         for followed in person.followed where !hidden.contains(followed) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
-            lists.append(people[Int(followed)].posts)
-            lists.append(people[Int(followed)].boosts)
+            lists.append(people[followed].posts)
+            lists.append(people[followed].boosts)
         }
         return page.merge(lists, where: isShown)
     }
@@ -28,7 +28,7 @@ extension BlogIndex.State {
     /// begin with every followed user.
     /// - Returns: nil if it does not fill the page.
     private func newestAtHome(
-        of person: BlogIndex.Person, _ page: StatusPage, where isShown: (UInt64) -> Bool
+        of person: BlogIndex.Person, _ page: StatusPage, where isShown: (TupleID) -> Bool
     ) -> PageIDs? {
         // The two ways take about the same time if there are as many posts to look at as followed users.
         let limit = min(person.followed.count, 400)
@@ -45,7 +45,7 @@ extension BlogIndex.State {
             let (id, publisher) =
                 isPost ? (written[post].id, written[post].value.author) : (boosted[boost].id, boosted[boost].value.by)
             if isPost { post += 1 } else { boost += 1 }
-            let name = people[Int(publisher)].name
+            let name = people[publisher].name
             guard name == person.name || person.following[name] != nil, isShown(id) else { continue }
             if found.ids.last != id { found.ids.append(id) }
             if found.ids.count == page.limit { return found }
@@ -54,7 +54,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a post or boost by a followed user, or a post in a followed topic, belongs on the person's home timeline.
-    func isWanted(_ id: UInt64, atHomeOf person: BlogIndex.Person) -> Bool {
+    func isWanted(_ id: TupleID, atHomeOf person: BlogIndex.Person) -> Bool {
         guard isWhole(id), isMeantForHome(id, of: person) else { return false }
         // The people named in a direct post are notified of it.
         if limited.visibility(of: id) == .direct, author(ofPost: id) != person.name { return false }
@@ -71,7 +71,7 @@ extension BlogIndex.State {
     }
 
     /// Whether somebody else's post mentions a user whom the reader mutes or blocks.
-    private func mentionsHidden(_ id: UInt64, by reader: BlogIndex.Person) -> Bool {
+    private func mentionsHidden(_ id: TupleID, by reader: BlogIndex.Person) -> Bool {
         guard !reader.blocked.isEmpty || !reader.muted.isEmpty, publisher(of: id) != reader.name else { return false }
         let post = boosts[id]?.post ?? id
         let remote = (federation.mentions[post] ?? []).map { federation.account(handle: $0)?.name ?? $0 }
@@ -84,10 +84,10 @@ extension BlogIndex.State {
     private struct HomeTests {
         var readerContext: ReaderContext
         /// Nil if the reader has no such options.
-        var passesOptions: ((UInt64) -> Bool)?
+        var passesOptions: ((TupleID) -> Bool)?
     }
 
-    private func isMeant(_ id: UInt64, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
+    private func isMeant(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
         canRead(id, tests.readerContext) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
     }
 
@@ -96,12 +96,12 @@ extension BlogIndex.State {
 
     /// Whether a boost shows a post that came to somebody's home timeline not long before: by itself, or by an earlier boost. Pages name all who boosted
     /// a post, but apps would show it once for each of them.
-    private func isRepeated(_ id: UInt64, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
+    private func isRepeated(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
         guard let boost = boosts[id], let reader = numbers[person.name] else { return false }
         let post = boost.post
-        func cameBefore(_ other: UInt64, by publisher: Int32) -> Bool {
-            other < id && clock.time(of: TupleID(id)) < clock.time(of: TupleID(other)) + Self.rememberedPost
-                && (publisher == reader || person.following[people[Int(publisher)].name] != nil)
+        func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
+            other < id && clock.time(of: id) < clock.time(of: other) + Self.rememberedPost
+                && (publisher == reader || person.following[people[publisher].name] != nil)
                 && isMeant(other, for: person, tests)
         }
         if let author = posts[post]?.author, cameBefore(post, by: author) { return true }
@@ -115,7 +115,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a new post belongs on the user's home timeline in an app. The cost does not depend on how many users they follow.
-    func isAtHome(_ id: UInt64, by author: AccountName, of name: AccountName) -> Bool {
+    func isAtHome(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
         guard let person = person(name) else { return false }
         guard person.following[author] != nil || isInFollowedTopic(id, of: person)
@@ -126,7 +126,7 @@ extension BlogIndex.State {
     }
 
     /// False if the only reason to show the post is a `#word` whose topic its author may not post to, or if an admin limits that author.
-    private func isMeantForHome(_ id: UInt64, of person: BlogIndex.Person) -> Bool {
+    private func isMeantForHome(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
         if !person.topics.isEmpty, boosts[id] == nil, isLimited(id, for: person) { return false }
         guard person.topics.keys.contains(where: { topicRights[$0]?.isRestricted ?? false }),
             let author = author(ofPost: id), author != person.name, person.following[author] == nil
@@ -134,7 +134,7 @@ extension BlogIndex.State {
         return isInFollowedTopic(id, of: person)
     }
 
-    private func isInFollowedTopic(_ id: UInt64, of person: BlogIndex.Person) -> Bool {
+    private func isInFollowedTopic(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
         person.topics.keys.contains { spellings(of: $0).contains { isUnder($0, id) } }
     }
 
@@ -156,7 +156,7 @@ extension BlogIndex.State {
         func keys(_ topic: String) -> Set<String> {
             Set([topic, PostRules.plain(topic: topic)].map(TopicTable.key).flatMap(spellings(of:)))
         }
-        func isUnder(_ id: UInt64, _ keys: Set<String>) -> Bool {
+        func isUnder(_ id: TupleID, _ keys: Set<String>) -> Bool {
             keys.contains { self.isUnder($0, id) && (conditions.includesInherited || !onlyInherits($0, id)) }
         }
         let places = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
@@ -176,7 +176,7 @@ extension BlogIndex.State {
         }
     }
 
-    private func hasImages(_ id: UInt64) -> Bool { !(details(of: id)?.images.isEmpty ?? true) }
+    private func hasImages(_ id: TupleID) -> Bool { !(details(of: id)?.images.isEmpty ?? true) }
 
     /// - Parameter topic: returns posts in this topic; nil: in all topics.
     func posts(
@@ -207,5 +207,5 @@ extension BlogIndex.State {
     }
 
     /// False for a boost of a deleted post.
-    private func isWhole(_ id: UInt64) -> Bool { boosts[id].map { posts[$0.post] != nil } ?? true }
+    private func isWhole(_ id: TupleID) -> Bool { boosts[id].map { posts[$0.post] != nil } ?? true }
 }

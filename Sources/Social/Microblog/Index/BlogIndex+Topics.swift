@@ -4,7 +4,7 @@ import TupleSpace
 /// also find posts there that only contain the topic as a `#word`.
 extension BlogIndex.State {
     /// - Parameter id: the id of the tuple that states the right.
-    mutating func changeRights(by id: UInt64, _ fields: [String], isPresent: Bool) {
+    mutating func changeRights(by id: TupleID, _ fields: [String], isPresent: Bool) {
         guard let (key, wasPrivate) = topicRights.change(fields, id, isPresent: isPresent) else { return }
         if isPrivate(topic: key) != wasPrivate, !isReopening { count(postsUnder: key, asClosed: !wasPrivate) }
         knownConversations.forgetAll()
@@ -39,7 +39,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a post shows in its own topic, or in one that it names as a `#word`. The author must be allowed to post there.
-    func shows(_ id: UInt64, under key: String) -> Bool {
+    func shows(_ id: TupleID, under key: String) -> Bool {
         guard let rights = topicRights[key], rights.isRestricted, let author = author(ofPost: id) else { return true }
         return rights.posters.contains(author) || self.author(author).role == .admin
     }
@@ -102,7 +102,7 @@ extension BlogIndex.State {
         let canRead = canRead(reader)
         for list in lists(of: topic, for: reader.name) {
             summary.posts += list.count
-            list.forEach(above: clock.firstID(at: midnight).rawValue, newestFirst: true) { id in
+            list.forEach(above: clock.firstID(at: midnight), newestFirst: true) { id in
                 guard canRead(id) else { return true }
                 summary.postsToday += 1
                 if let author = author(ofPost: id) { people.insert(author) }

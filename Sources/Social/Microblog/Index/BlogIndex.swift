@@ -17,7 +17,7 @@ package final class BlogIndex: Sendable {
     struct State {
         var clock = BlogClock()
         var people: [Person] = []
-        var numbers: [AccountName: Int32] = [:]
+        var numbers: [AccountName: PersonID] = [:]
         let personTables = PersonTables()
         var topics = TopicTable()
         /// The hashtags of posts that are not public. Only their authors' profiles list them.
@@ -41,13 +41,13 @@ package final class BlogIndex: Sendable {
         var accounts = AccountTable()
         var settings = SiteSettings()
         /// Reports that no moderator has resolved yet.
-        var openReports: [UInt64: (about: AccountName, reporter: AccountName)] = [:]
+        var openReports: [TupleID: (about: AccountName, reporter: AccountName)] = [:]
         var moderation = ModerationTable()
         let picturedPosts = PicturedPosts()
         /// By tuple id.
         var facts = FactTable()
         /// By the id of the boost.
-        var boosts: StoredIDTable<FactTable.Mark> { facts.boosts }
+        var boosts: StoredIDTable<TupleID, FactTable.Mark> { facts.boosts }
         /// By user name. Users without such records have no entry.
         var personal: [AccountName: Personal] = [:]
         var autoDeletions: [AccountName: ConfirmedRule] = [:]
@@ -61,7 +61,7 @@ package final class BlogIndex: Sendable {
         /// Follows, mutes and blocks that several tuples state.
         var repeated = RepeatedFacts()
         /// Posts for followers that also went to followers at other instances.
-        let sharedPosts = StoredValues<[AccountName]>()
+        let sharedPosts = StoredValues<TupleID, [AccountName]>()
         var polls = PollTable()
         let knownConversations = KnownConversations()
         /// Tuples of scheduled posts, by the time of the post.
@@ -94,23 +94,23 @@ package final class BlogIndex: Sendable {
         var favourites = StoredList.empty
         var bookmarks = StoredList.empty
         /// The followed names, each with the id of the tuple.
-        var following: [AccountName: UInt64] = [:]
+        var following: [AccountName: TupleID] = [:]
         /// The indexes in `people` of the followed users who have an entry there. The home timeline reads all of them.
-        var followed: [Int32] = []
-        var muted: [AccountName: UInt64] = [:]
-        var blocked: [AccountName: UInt64] = [:]
+        var followed: [PersonID] = []
+        var muted: [AccountName: TupleID] = [:]
+        var blocked: [AccountName: TupleID] = [:]
         var blockedHosts = BlockedHosts()
-        var topics: [String: UInt64] = [:]
+        var topics: [String: TupleID] = [:]
         var notifications = NotificationList()
-        var clearedUpTo: UInt64 = 0
-        var dismissed: Set<UInt64> = []
+        var clearedUpTo: NotificationID = .zero
+        var dismissed: Set<NotificationID> = []
         /// By tuple id.
-        var records: [PersonalRecord.Kind: [UInt64: PersonalRecord]] = [:]
+        var records: [PersonalRecord.Kind: [TupleID: PersonalRecord]] = [:]
         var attention = Attention()
     }
 
     struct Limited: Sendable {
-        var tuple: UInt64
+        var tuple: TupleID
         var visibility: Visibility
         var audience: Set<AccountName>
         /// The key of the post's topic.
@@ -121,15 +121,15 @@ package final class BlogIndex: Sendable {
 
     /// The metadata that a post's author states in tuples beside the post.
     struct PostMetadata: Sendable {
-        var parent: (post: UInt64, author: AccountName)?
+        var parent: (post: TupleID, author: AccountName)?
         var details: PostDetails?
         /// The last tuple with an earlier version of the post. Its id tells when the post was edited.
-        var edited: UInt64?
+        var edited: TupleID?
         /// The quoted post.
-        var quoted: UInt64?
+        var quoted: TupleID?
         var quotePolicy: QuotePolicy?
         /// The ids of the tuples with these two. They tell whether the author of a post forbade quotes before somebody quoted it.
-        var quoteTuples = (quoted: UInt64(0), policy: UInt64(0))
+        var quoteTuples = (quoted: TupleID.zero, policy: TupleID.zero)
     }
 
     /// `lock` guards the state. The results of `read` and `write` are `Sendable`, so no stored table can leave it.

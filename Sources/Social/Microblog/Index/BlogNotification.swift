@@ -1,23 +1,22 @@
 import TupleSpace
 
 package struct BlogNotification: Equatable, Sendable {
-    /// The id of the tuple that caused the notification.
-    package var id: UInt64
+    package var id: NotificationID
     package var kind: NotificationKind
     package var from: AccountName
-    package var post: UInt64?
+    package var post: TupleID?
     /// The end of the poll; nil for other kinds.
     var pollEnd: WallTime?
 
     /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
     /// index has both the edit and the new text. So the post's id counts.
-    package var sharedID: UInt64 { kind == .mention ? post ?? id : id }
+    package var sharedID: NotificationID { kind == .mention ? post.map { NotificationID($0) } ?? id : id }
 
     /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
     /// - Parameter kinds: the kinds to group.
     package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
         guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
-        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: TupleID(id).milliseconds).dayNumber)"
+        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: id.tuple.milliseconds).dayNumber)"
     }
 }
 

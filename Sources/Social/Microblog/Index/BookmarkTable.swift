@@ -1,8 +1,10 @@
+import TupleSpace
+
 /// The people who have bookmarked each post.
 struct BookmarkTable {
     private struct Row: FlatRow, FlatKey {
         var post: Halves
-        var person: Int32
+        var person: PersonID
 
         var key: Self { self }
 
@@ -16,16 +18,16 @@ struct BookmarkTable {
 
     private let rows = StoredTable<Row>()
 
-    mutating func set(_ post: UInt64, by person: Int32, isPresent: Bool) {
+    mutating func set(_ post: TupleID, by person: PersonID, isPresent: Bool) {
         let row = Row(post: Halves(post), person: person)
         if isPresent { rows.set(row) } else { rows.remove(row) }
     }
 
-    func contains(_ post: UInt64, by person: Int32) -> Bool { rows[Row(post: Halves(post), person: person)] != nil }
+    func contains(_ post: TupleID, by person: PersonID) -> Bool { rows[Row(post: Halves(post), person: person)] != nil }
 
-    func readers(of post: UInt64) -> [Int32] {
-        var people: [Int32] = []
-        rows.forEach(from: Row(post: Halves(post), person: 0), to: Row(post: Halves(post), person: .max)) { row in
+    func readers(of post: TupleID) -> [PersonID] {
+        var people: [PersonID] = []
+        rows.forEach(from: Row(post: Halves(post), person: .zero), to: Row(post: Halves(post), person: .max)) { row in
             people.append(row.person)
             return true
         }

@@ -6,11 +6,11 @@ struct DetailsTable {
     static let unshared: UInt64 = 0
 
     private let common = StoredSharedValues<PostDetails>()
-    private let own = StoredValues<PostDetails>()
+    private let own = StoredValues<TupleID, PostDetails>()
 
     /// - Parameter id: the id of the tuple or the post.
     /// - Returns: the number that the caller must keep with the id.
-    func add(_ details: PostDetails, _ id: UInt64) -> UInt64 {
+    func add(_ details: PostDetails, _ id: TupleID) -> UInt64 {
         if details.areCommon { return common.add(details) }
         own[id] = details
         return Self.unshared
@@ -19,9 +19,9 @@ struct DetailsTable {
     /// Adds shared details once more.
     func use(_ number: UInt64) { common.use(number) }
 
-    subscript(number: UInt64, id: UInt64) -> PostDetails? { number == Self.unshared ? own[id] : common[number] }
+    subscript(number: UInt64, id: TupleID) -> PostDetails? { number == Self.unshared ? own[id] : common[number] }
 
-    func remove(_ number: UInt64, _ id: UInt64) {
+    func remove(_ number: UInt64, _ id: TupleID) {
         if number == Self.unshared { own[id] = nil } else { common.remove(number) }
     }
 }
@@ -50,5 +50,5 @@ extension PostDetails: StorableValue {
 
 extension AttachedPicture {
     /// Stands for all pictures of a remote post.
-    fileprivate static let placeholder = AttachedPicture(id: TupleID(0), description: "", width: 0, height: 0)
+    fileprivate static let placeholder = AttachedPicture(id: .zero, description: "", width: 0, height: 0)
 }

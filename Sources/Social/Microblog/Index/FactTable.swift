@@ -8,56 +8,56 @@ import TupleSpace
 struct FactTable {
     /// A favourite, boost or bookmark.
     struct Mark: BitwiseCopyable, Sendable {
-        var post: UInt64
+        @FlatID var post: TupleID
         /// The number of the person who marked the post.
-        var by: Int32
+        var by: PersonID
         /// The number of the post's author, as the tuple claims, or `stranger`.
-        fileprivate var author: Int32
+        fileprivate var author: PersonID
     }
 
     private struct Reply: BitwiseCopyable, Sendable {
-        var post: UInt64
-        var parent: UInt64
-        var by: Int32
-        var author: Int32
+        @FlatID var post: TupleID
+        @FlatID var parent: TupleID
+        var by: PersonID
+        var author: PersonID
     }
 
     private struct Details: BitwiseCopyable, Sendable {
-        var post: UInt64
+        @FlatID var post: TupleID
         /// The number in `allDetails`.
         var details: UInt64
-        var by: Int32
+        var by: PersonID
     }
 
     private struct Follow: BitwiseCopyable, Sendable {
-        var by: Int32
-        var other: Int32
+        var by: PersonID
+        var other: PersonID
     }
 
     /// Stands for somebody without a number, whose name is in `strangers`.
-    private static let stranger: Int32 = -1
+    private static let stranger = PersonID(rawValue: -1)
 
-    let boosts = StoredIDTable<Mark>()
-    private let favourites = StoredIDTable<Mark>()
-    private let bookmarks = StoredIDTable<Mark>()
-    private let replies = StoredIDTable<Reply>()
-    private let details = StoredIDTable<Details>()
+    let boosts = StoredIDTable<TupleID, Mark>()
+    private let favourites = StoredIDTable<TupleID, Mark>()
+    private let bookmarks = StoredIDTable<TupleID, Mark>()
+    private let replies = StoredIDTable<TupleID, Reply>()
+    private let details = StoredIDTable<TupleID, Details>()
     private let allDetails = DetailsTable()
     /// The other facts about posts.
-    private let rare = StoredValues<Fact>()
+    private let rare = StoredValues<TupleID, Fact>()
     /// By the number of their author.
     private let edits = StoredLists()
     /// The names in tuples about people who have no number, by tuple id.
-    private let strangers = StoredValues<AccountName>()
+    private let strangers = StoredValues<TupleID, AccountName>()
     var names = PersonNames()
 
     private let follows = UnsavedTable<Follow>()
     /// Follows of people who have no number, and facts of other kinds.
-    private var others: [UInt64: Fact] = [:]
+    private var others: [TupleID: Fact] = [:]
 
     // MARK: - Reading
 
-    subscript(id: UInt64) -> Fact? {
+    subscript(id: TupleID) -> Fact? {
         if let fact = others[id] { return fact }
         if let row = follows[id] { return .follow(by: names[row.by], names[row.other]) }
         if let row = favourites[id] {
@@ -74,33 +74,33 @@ struct FactTable {
         return rare[id]
     }
 
-    private func name(_ number: Int32, _ id: UInt64) -> AccountName {
+    private func name(_ number: PersonID, _ id: TupleID) -> AccountName {
         number == Self.stranger ? strangers[id] ?? "" : names[number]
     }
 
     /// The parent of a reply, and its author as the reply claims.
-    func parent(in reply: UInt64) -> (post: UInt64, author: AccountName)? {
+    func parent(in reply: TupleID) -> (post: TupleID, author: AccountName)? {
         replies[reply].map { ($0.parent, name($0.author, reply)) }
     }
 
-    func quoted(in id: UInt64) -> UInt64? {
+    func quoted(in id: TupleID) -> TupleID? {
         if case .quote(_, _, let quoted)? = rare[id] { quoted } else { nil }
     }
 
-    func quotePolicy(in id: UInt64) -> QuotePolicy? {
+    func quotePolicy(in id: TupleID) -> QuotePolicy? {
         if case .quotePolicy(_, _, let policy)? = rare[id] { policy } else { nil }
     }
 
-    func details(in id: UInt64) -> PostDetails? { details[id].flatMap { allDetails[$0.details, id] } }
+    func details(in id: TupleID) -> PostDetails? { details[id].flatMap { allDetails[$0.details, id] } }
 
     /// The post that a favourite or bookmark marks.
-    func post(marked id: UInt64) -> UInt64? { (favourites[id] ?? bookmarks[id])?.post }
+    func post(marked id: TupleID) -> TupleID? { (favourites[id] ?? bookmarks[id])?.post }
 
     /// The earlier versions of all posts by a person.
-    func edits(by person: Int32) -> [(post: UInt64, message: String)] {
-        var found: [(post: UInt64, message: String)] = []
+    func edits(by person: PersonID) -> [(post: TupleID, message: String)] {
+        var found: [(post: TupleID, message: String)] = []
         var bytes = 0
-        edits[UInt64(person)]?.forEach(newestFirst: false) { id in
+        edits[person]?.forEach(newestFirst: false) { id in
             guard case .edit(_, let post, let message, let details)? = rare[id] else { return true }
             found.append((post, message))
             // Only the disk limits a person's edits.
@@ -116,8 +116,8 @@ struct FactTable {
     /// - Parameters:
     ///   - person: the number of the fact's user.
     ///   - number: returns the number of another person; nil if they have none.
-    mutating func add(_ fact: Fact, _ id: UInt64, by person: Int32, _ number: (AccountName) -> Int32?) {
-        func other(_ name: AccountName) -> Int32 {
+    mutating func add(_ fact: Fact, _ id: TupleID, by person: PersonID, _ number: (AccountName) -> PersonID?) {
+        func other(_ name: AccountName) -> PersonID {
             if let number = number(name) { return number }
             strangers[id] = name
             return Self.stranger
@@ -133,7 +133,7 @@ struct FactTable {
             use(person, isPresent: true)
         case .edit, .quote, .quotePolicy, .withdrawnQuote:
             rare[id] = fact
-            if case .edit = fact { edits.set(id, in: UInt64(person), isPresent: true) }
+            if case .edit = fact { edits.set(id, in: person, isPresent: true) }
             use(person, isPresent: true)
         case .follow(_, let name):
             if let other = number(name) { add(follow: id, by: person, of: other) } else { others[id] = fact }
@@ -142,7 +142,7 @@ struct FactTable {
     }
 
     /// Notes the people whom a stored row names.
-    private func use(_ person: Int32, _ author: Int32 = stranger, isPresent: Bool) {
+    private func use(_ person: PersonID, _ author: PersonID = stranger, isPresent: Bool) {
         names.use(person, isPresent: isPresent)
         if author != Self.stranger { names.use(author, isPresent: isPresent) }
     }
@@ -151,44 +151,44 @@ struct FactTable {
     /// - Parameters:
     ///   - person: the number of the person who marked the post.
     ///   - author: that of the post's author, as the tuple claims.
-    func add(_ kind: MarkTable.Kind, _ id: UInt64, on post: UInt64, by person: Int32, author: Int32) {
+    func add(_ kind: MarkTable.Kind, _ id: TupleID, on post: TupleID, by person: PersonID, author: PersonID) {
         let mark = Mark(post: post, by: person, author: author)
         if kind == .boost { boosts[id] = mark } else { favourites[id] = mark }
         use(person, author, isPresent: true)
     }
 
-    func add(bookmark id: UInt64, of post: UInt64, by person: Int32) {
+    func add(bookmark id: TupleID, of post: TupleID, by person: PersonID) {
         bookmarks[id] = Mark(post: post, by: person, author: Self.stranger)
         use(person, isPresent: true)
     }
 
     /// Adds the fact that a post replies to another one.
     /// - Parameter author: the number of the parent post's author, as the tuple claims.
-    func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
+    func add(reply id: TupleID, in post: TupleID, by person: PersonID, to parent: TupleID, author: PersonID) {
         replies[id] = Reply(post: post, parent: parent, by: person, author: author)
         use(person, author, isPresent: true)
     }
 
-    func add(follow id: UInt64, by person: Int32, of other: Int32) {
+    func add(follow id: TupleID, by person: PersonID, of other: PersonID) {
         follows[id] = Follow(by: person, other: other)
     }
 
     /// The number of the details in this tuple; nil unless other tuples may share them.
-    func number(ofDetailsIn id: UInt64) -> UInt64? {
+    func number(ofDetailsIn id: TupleID) -> UInt64? {
         details[id].flatMap { $0.details == DetailsTable.unshared ? nil : $0.details }
     }
 
     /// Adds details that are the same as others.
     /// - Parameter number: of these others.
-    func add(detailsLike number: UInt64, _ id: UInt64, of post: UInt64, by person: Int32) {
+    func add(detailsLike number: UInt64, _ id: TupleID, of post: TupleID, by person: PersonID) {
         allDetails.use(number)
         details[id] = Details(post: post, details: number, by: person)
         use(person, isPresent: true)
     }
 
     /// - Parameter person: the number of the fact's user.
-    mutating func remove(_ fact: Fact, _ id: UInt64, by person: Int32) {
-        func forget(author: Int32?) {
+    mutating func remove(_ fact: Fact, _ id: TupleID, by person: PersonID) {
+        func forget(author: PersonID?) {
             guard let author else { return }
             use(person, author, isPresent: false)
             if author == Self.stranger { strangers[id] = nil }
@@ -205,7 +205,7 @@ struct FactTable {
         case .edit, .quote, .quotePolicy, .withdrawnQuote:
             guard rare.contains(id) else { return }
             rare[id] = nil
-            edits.set(id, in: UInt64(person), isPresent: false)
+            edits.set(id, in: person, isPresent: false)
             use(person, isPresent: false)
         case .follow: (follows[id], others[id]) = (nil, nil)
         case .mute, .block, .followedTopic, .cleared, .dismissed, .record: others[id] = nil

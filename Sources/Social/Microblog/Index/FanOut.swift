@@ -1,18 +1,20 @@
+import TupleSpace
+
 /// Work that one record causes for many others, such as a notification for each booster of an edited post.
 ///
 /// A transaction can write and take a thousand such records. So the index gathers this work, and does each piece once, before it releases its
 /// lock. The result depends only on the tuples that exist by then.
 enum FanOut: Hashable, Sendable {
     /// A post has arrived after its likes, boosts or quotes.
-    case reactions(to: UInt64)
+    case reactions(to: TupleID)
     /// Another edit of a post is the latest one.
-    case edit(of: UInt64, isNews: Bool)
+    case edit(of: TupleID, isNews: Bool)
     /// A user has begun to want notifications of an author's posts.
     case watched(AccountName, by: AccountName)
     /// A user has begun or ceased to approve followers.
     case follows(of: AccountName)
     /// The sweep of remote posts must look at these again.
-    case retentionOfQuotes(of: UInt64)
+    case retentionOfQuotes(of: TupleID)
     case retentionOfPosts(by: AccountName)
 
     /// The most pieces that wait. Only the build of a whole index has so many.

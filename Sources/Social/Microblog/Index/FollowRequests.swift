@@ -19,23 +19,23 @@ struct FollowRequests: Sendable {
     }
 
     /// By the person who has to accept, the people who wait, each with the id of the follow.
-    fileprivate(set) var waiting: [AccountName: [AccountName: UInt64]] = [:]
+    fileprivate(set) var waiting: [AccountName: [AccountName: TupleID]] = [:]
     /// By the person who waits, the people who have to accept.
     fileprivate(set) var asked: [AccountName: Set<AccountName>] = [:]
     /// By person, the records that say that follows must wait. The oldest one counts.
-    private var approving: [AccountName: IDList] = [:]
+    private var approving: [AccountName: SortedIDs] = [:]
     /// The records that say that one follow must wait: see `PersonalRecord.Kind.heldFollower`.
-    fileprivate var held: [Pair: UInt64] = [:]
+    fileprivate var held: [Pair: TupleID] = [:]
     /// By limited local user, the id above which their follows must wait.
-    fileprivate var limited: [AccountName: UInt64] = [:]
+    fileprivate var limited: [AccountName: TupleID] = [:]
     /// The tuples by which the followed person agreed.
-    private var agreements: [Pair: IDList] = [:]
+    private var agreements: [Pair: SortedIDs] = [:]
     /// The records of people who no longer approve followers, by tuple id: see `PersonalRecord.Kind.acceptingFollowers`.
-    private(set) var accepting: [UInt64: PersonalRecord] = [:]
+    private(set) var accepting: [TupleID: PersonalRecord] = [:]
     /// By old account, the id of the new one, as the old account's owner says. See `BlogIndex.State.successor`.
-    fileprivate(set) var successors: [AccountName: (tuple: UInt64, id: String)] = [:]
+    fileprivate(set) var successors: [AccountName: (tuple: TupleID, id: String)] = [:]
     /// Follows in tuples that are older than the follows themselves. They do not count before a server has written them anew.
-    private(set) var inOldTuples: Set<UInt64> = []
+    private(set) var inOldTuples: Set<TupleID> = []
     /// Whether federation was ever turned on. Before that, a name such as `bot@machine` belongs to a local program.
     fileprivate var knowsOthers = false
 
@@ -46,7 +46,7 @@ struct FollowRequests: Sendable {
     var peopleWithRules: Set<AccountName> { Set(approving.keys).union(limited.keys).union(held.keys.map(\.followed)) }
 
     /// The id above which follows must wait for approval; nil if none must.
-    private func start(of pair: Pair) -> UInt64? {
+    private func start(of pair: Pair) -> TupleID? {
         var oldest = held[pair]
         if let since = limited[pair.follower] { oldest = min(since, oldest ?? since) }
         approving[pair.followed]?.forEach(newestFirst: false) { id in
@@ -57,17 +57,17 @@ struct FollowRequests: Sendable {
     }
 
     /// A follow counts if its id is below this one.
-    fileprivate func limit(_ pair: Pair) -> UInt64 {
-        if knowsOthers, pair.followed.isRemote { return agreements[pair]?.newest ?? 0 }
+    fileprivate func limit(_ pair: Pair) -> TupleID {
+        if knowsOthers, pair.followed.isRemote { return agreements[pair]?.newest ?? .zero }
         guard let start = start(of: pair) else { return .max }
-        return max(start, agreements[pair]?.newest ?? 0)
+        return max(start, agreements[pair]?.newest ?? .zero)
     }
 
     /// The id of the tuple since which a follow counts.
     /// - Parameter follow: the id of the follow.
-    fileprivate func beginning(_ pair: Pair, _ follow: UInt64) -> UInt64 {
+    fileprivate func beginning(_ pair: Pair, _ follow: TupleID) -> TupleID {
         guard let start = start(of: pair), follow > start else { return follow }
-        var agreement: UInt64?
+        var agreement: TupleID?
         agreements[pair]?.forEach(above: follow, newestFirst: false) { id in
             agreement = id
             return false
@@ -84,28 +84,28 @@ struct FollowRequests: Sendable {
     /// - Parameter old: what the tuple said until now; nil if it was not there.
     mutating func mustRenew(_ fact: Fact, insteadOf old: Fact?, _ event: Event) -> Bool {
         guard case .follow = fact, event.kind != .write, fact != old else { return false }
-        inOldTuples.insert(event.tuple.id.rawValue)
+        inOldTuples.insert(event.tuple.id)
         return true
     }
 
-    mutating func forget(oldTuple id: UInt64) { if !inOldTuples.isEmpty { inOldTuples.remove(id) } }
+    mutating func forget(oldTuple id: TupleID) { if !inOldTuples.isEmpty { inOldTuples.remove(id) } }
 
     // MARK: - Changing
 
-    mutating func change(accepting record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(accepting record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         accepting[id] = isPresent ? record : nil
     }
 
-    fileprivate mutating func approve(_ name: AccountName, _ id: UInt64, isPresent: Bool) {
+    fileprivate mutating func approve(_ name: AccountName, _ id: TupleID, isPresent: Bool) {
         Self.set(id, isPresent: isPresent, in: &approving, of: name)
     }
 
-    fileprivate mutating func agree(_ pair: Pair, _ id: UInt64, isPresent: Bool) {
+    fileprivate mutating func agree(_ pair: Pair, _ id: TupleID, isPresent: Bool) {
         Self.set(id, isPresent: isPresent, in: &agreements, of: pair)
     }
 
-    private static func set<Key>(_ id: UInt64, isPresent: Bool, in lists: inout [Key: IDList], of key: Key) {
-        var list = lists.removeValue(forKey: key) ?? IDList()
+    private static func set<Key>(_ id: TupleID, isPresent: Bool, in lists: inout [Key: SortedIDs], of key: Key) {
+        var list = lists.removeValue(forKey: key) ?? SortedIDs()
         if isPresent { list.insert(id) } else { list.remove(id) }
         if !list.isEmpty { lists[key] = list }
     }
@@ -113,7 +113,7 @@ struct FollowRequests: Sendable {
 
 extension BlogIndex.State {
     /// Applies a follow that was written or removed.
-    mutating func follow(_ other: AccountName, _ id: UInt64, by name: AccountName, isPresent: Bool) {
+    mutating func follow(_ other: AccountName, _ id: TupleID, by name: AccountName, isPresent: Bool) {
         let (pair, former) = (FollowRequests.Pair(name, other), follow(other, by: name))
         if former == nil {
             // Each page of the home timeline reads the posts of every followed user, so their number is limited.
@@ -126,13 +126,13 @@ extension BlogIndex.State {
     }
 
     /// The tuple of a follow, whether it counts or waits.
-    private func follow(_ other: AccountName, by name: AccountName) -> UInt64? {
+    private func follow(_ other: AccountName, by name: AccountName) -> TupleID? {
         followers[other]?[name] ?? requests.waiting[other]?[name]
     }
 
     /// Puts a follow among those that count, or among those that wait.
     /// - Parameter latest: the latest tuple that states the follow; nil if there is none.
-    private mutating func settle(_ pair: FollowRequests.Pair, _ latest: UInt64?, isNews: Bool = false) {
+    private mutating func settle(_ pair: FollowRequests.Pair, _ latest: TupleID?, isNews: Bool = false) {
         let limit = requests.limit(pair)
         var counting = latest.flatMap { $0 < limit ? $0 : nil }
         if latest != nil, counting == nil {
@@ -158,7 +158,7 @@ extension BlogIndex.State {
         }
     }
 
-    private mutating func setFollow(_ pair: FollowRequests.Pair, _ now: UInt64?, isNews: Bool) {
+    private mutating func setFollow(_ pair: FollowRequests.Pair, _ now: TupleID?, isNews: Bool) {
         let (name, other) = (pair.follower, pair.followed)
         let former = followers[other]?[name]
         guard former != now else { return }
@@ -171,11 +171,11 @@ extension BlogIndex.State {
         }
         if let former { retract(other, former, only: .follow) }
         if let now {
-            notify(other, .init(id: now, kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
+            notify(other, .init(id: NotificationID(now), kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
         }
     }
 
-    private mutating func setRequest(_ pair: FollowRequests.Pair, _ now: UInt64?, isNews: Bool) {
+    private mutating func setRequest(_ pair: FollowRequests.Pair, _ now: TupleID?, isNews: Bool) {
         let (name, other) = (pair.follower, pair.followed)
         let former = requests.waiting[other]?[name]
         guard former != now else { return }
@@ -185,7 +185,7 @@ extension BlogIndex.State {
         if requests.asked[name]?.isEmpty ?? false { requests.asked[name] = nil }
         if let former { retract(other, former, only: .followRequest) }
         guard let now else { return }
-        notify(other, .init(id: now, kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
+        notify(other, .init(id: NotificationID(now), kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
     }
 
     private mutating func notify(_ name: AccountName, _ notification: BlogNotification, isNews: Bool) {
@@ -195,32 +195,32 @@ extension BlogIndex.State {
 
     // MARK: - Approvals and moves
 
-    mutating func change(approvesFollowers record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(approvesFollowers record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, record[.isSet] == .bool(true) else { return }
         requests.approve(record.by, id, isPresent: isPresent)
         schedule(.follows(of: record.by))
     }
 
-    mutating func change(approvedFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(approvedFollower record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let follower = record[.user].name else { return }
         requests.agree(.init(follower, record.by), id, isPresent: isPresent)
         settle(.init(follower, record.by))
     }
 
-    mutating func change(heldFollower record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(heldFollower record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard let follower = record[.user].name else { return }
         requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
         settle(.init(follower, record.by))
     }
 
-    mutating func change(successor record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+    mutating func change(successor record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let account = record[.actor].text else { return }
         changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
     }
 
     /// Lets a limited user's new follows wait for approval.
     /// - Parameter id: nil when the limit has ended. Then the follows that wait only because of it count.
-    mutating func holdFollows(by name: AccountName, above id: UInt64?) {
+    mutating func holdFollows(by name: AccountName, above id: TupleID?) {
         guard requests.limited[name] != id else { return }
         requests.limited[name] = id
         for other in (requests.asked[name] ?? []).union((person(name)?.following ?? [:]).keys) {
@@ -229,7 +229,7 @@ extension BlogIndex.State {
     }
 
     /// Applies a tuple about remote users: they have accepted a follow, or have moved.
-    mutating func decide(byRemoteTuple fields: [Value], _ id: UInt64, isPresent: Bool) {
+    mutating func decide(byRemoteTuple fields: [Value], _ id: TupleID, isPresent: Bool) {
         if let follow = RemoteFollow(fields) {
             let pair = FollowRequests.Pair(AccountName(follow.follower), AccountName(follow.followed))
             guard pair.followed.isRemote else { return }
@@ -241,7 +241,7 @@ extension BlogIndex.State {
         }
     }
 
-    private mutating func changeSuccessor(of name: AccountName, to account: String?, _ id: UInt64) {
+    private mutating func changeSuccessor(of name: AccountName, to account: String?, _ id: TupleID) {
         if let account {
             requests.successors[name] = (id, account)
         } else if !requests.successors.isEmpty, requests.successors[name]?.tuple == id {
@@ -266,13 +266,13 @@ extension BlogIndex.State {
 
     /// The follow about which another instance was told; nil if there is none, or if a program has written more of
     /// them.
-    func askedFollow(of other: AccountName, by name: AccountName) -> UInt64? {
+    func askedFollow(of other: AccountName, by name: AccountName) -> TupleID? {
         guard repeated.newest(.init(.follow, by: name, other.text)) == nil else { return nil }
         return follow(other, by: name)
     }
 
     /// The id of the tuple since which a follow counts; nil if it does not. Followers get no posts from before that.
-    func beginning(ofFollowOf other: AccountName, by name: AccountName) -> UInt64? {
+    func beginning(ofFollowOf other: AccountName, by name: AccountName) -> TupleID? {
         followers[other]?[name].map { requests.beginning(.init(name, other), $0) }
     }
 
@@ -301,9 +301,9 @@ extension BlogIndex.State {
     }
 
     /// The remote accounts that may move to a local user, the oldest alias first.
-    func aliases(of name: AccountName) -> [(tuple: UInt64, name: AccountName, account: String)] {
+    func aliases(of name: AccountName) -> [(tuple: TupleID, name: AccountName, account: String)] {
         // Do not copy the person out of the array: the record is large.
-        guard let place = numbers[name].map(Int.init), let records = people[place].records[.alias] else { return [] }
+        guard let place = numbers[name], let records = people[place].records[.alias] else { return [] }
         return records.sorted { $0.key < $1.key }.compactMap { id, record in
             guard record.isWellFormed, let name = record[.handle].name, let account = record[.actor].text else {
                 return nil

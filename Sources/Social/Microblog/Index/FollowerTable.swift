@@ -1,8 +1,10 @@
+import TupleSpace
+
 /// The followers of each user. Follows that do not count yet are in `FollowRequests`.
 struct FollowerTable: Sendable {
-    private var followers: [AccountName: [AccountName: UInt64]] = [:]
+    private var followers: [AccountName: [AccountName: TupleID]] = [:]
     /// By author, the users who want a notification of each new post, each with the id after which they want it.
-    private(set) var watchers: [AccountName: [AccountName: UInt64]] = [:]
+    private(set) var watchers: [AccountName: [AccountName: TupleID]] = [:]
 
     /// The remote actors whom lists of followers leave out.
     private(set) var hidden: Set<AccountName> = []
@@ -11,13 +13,13 @@ struct FollowerTable: Sendable {
     private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
 
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
-    subscript(followed: AccountName) -> [AccountName: UInt64]? { followers[followed] }
+    subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
 
     /// The users who have followers.
     var followed: some Collection<AccountName> { followers.keys }
 
     /// - Parameter id: the id of the follow's tuple; nil removes the follower.
-    mutating func set(follower: AccountName, of followed: AccountName, to id: UInt64?) {
+    mutating func set(follower: AccountName, of followed: AccountName, to id: TupleID?) {
         if !hidden.isEmpty, (followers[followed]?[follower] == nil) != (id == nil) {
             let step = id == nil ? -1 : 1
             if hidden.contains(follower) { countHidden(of: followed, followers: step) }
@@ -27,8 +29,8 @@ struct FollowerTable: Sendable {
     }
 
     /// Adds the first followers of a user. None of these people may be hidden.
-    mutating func add(_ new: [(follower: AccountName, id: UInt64)], of followed: AccountName) {
-        var all = [AccountName: UInt64](minimumCapacity: new.count)
+    mutating func add(_ new: [(follower: AccountName, id: TupleID)], of followed: AccountName) {
+        var all = [AccountName: TupleID](minimumCapacity: new.count)
         for (follower, id) in new { all[follower] = id }
         followers[followed] = all
     }
@@ -48,12 +50,12 @@ struct FollowerTable: Sendable {
     }
 
     /// - Parameter id: the id after which the watcher wants notifications; nil removes the watcher.
-    mutating func set(watcher: AccountName, of author: AccountName, since id: UInt64?) {
+    mutating func set(watcher: AccountName, of author: AccountName, since id: TupleID?) {
         Self.set(watcher, of: author, to: id, in: &watchers)
     }
 
     private static func set(
-        _ name: AccountName, of other: AccountName, to id: UInt64?, in table: inout [AccountName: [AccountName: UInt64]]
+        _ name: AccountName, of other: AccountName, to id: TupleID?, in table: inout [AccountName: [AccountName: TupleID]]
     ) {
         table[other, default: [:]][name] = id
         if table[other]?.isEmpty ?? false { table[other] = nil }

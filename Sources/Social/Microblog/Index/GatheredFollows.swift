@@ -6,18 +6,18 @@ import TupleSpace
 /// So they are gathered, and each person gets all of theirs in one go.
 struct GatheredFollows {
     private struct Follow {
-        var id: UInt64
+        var id: TupleID
         /// The number of the other person.
-        var other: Int32
+        var other: PersonID
     }
 
     /// By the number of the follower, in ascending order of their ids.
     private var follows: [[Follow]] = []
 
     /// - Parameter other: the number of somebody who has an account.
-    mutating func add(_ id: UInt64, by person: Int32, of other: Int32) {
-        while follows.count <= person { follows.append([]) }
-        follows[Int(person)].append(Follow(id: id, other: other))
+    mutating func add(_ id: TupleID, by person: PersonID, of other: PersonID) {
+        while follows.count <= person.index { follows.append([]) }
+        follows[person.index].append(Follow(id: id, other: other))
     }
 
     /// Call this after all other tuples, because these say who approves followers.
@@ -26,15 +26,15 @@ struct GatheredFollows {
         let isPlain = state.people.map { !special.contains($0.name) }
         let isOpen = zip(isPlain, state.people).map { $0 && !$1.name.isRemote }
         var followers = [[Follow]](repeating: [], count: state.people.count)
-        var rest: [(person: Int, follow: Follow)] = []
-        for (person, own) in follows.enumerated() where !own.isEmpty {
+        var rest: [(person: PersonID, follow: Follow)] = []
+        for (person, own) in zip(state.people.ids, follows) where !own.isEmpty {
             let name = state.people[person].name
             let count = state.people[person].following.count + (state.requests.asked[name]?.count ?? 0) + own.count
-            let isSimple = isPlain[person] && count <= BlogLimits.follows
+            let isSimple = isPlain[person.index] && count <= BlogLimits.follows
             var following = state.people[person].following
             if isSimple { following.reserveCapacity(count) }
             for follow in own {
-                guard isSimple, isOpen[Int(follow.other)] else {
+                guard isSimple, isOpen[follow.other.index] else {
                     rest.append((person, follow))
                     continue
                 }
@@ -44,25 +44,25 @@ struct GatheredFollows {
                     rest.append((person, follow))
                 } else {
                     state.people[person].followed.append(follow.other)
-                    followers[Int(follow.other)].append(Follow(id: follow.id, other: Int32(person)))
+                    followers[follow.other.index].append(Follow(id: follow.id, other: person))
                 }
             }
             state.people[person].following = following
         }
-        for (person, all) in followers.enumerated() where !all.isEmpty { Self.add(all, of: Int32(person), to: &state) }
+        for (person, all) in zip(state.people.ids, followers) where !all.isEmpty { Self.add(all, of: person, to: &state) }
         for (person, follow) in rest {
             state.follow(state.facts.names[follow.other], follow.id, by: state.people[person].name, isPresent: true)
         }
         follows = []
     }
 
-    private static func add(_ followers: [Follow], of person: Int32, to state: inout BlogIndex.State) {
+    private static func add(_ followers: [Follow], of person: PersonID, to state: inout BlogIndex.State) {
         let name = state.facts.names[person]
         state.followers.add(followers.map { (state.facts.names[$0.other], $0.id) }, of: name)
-        let account = state.accounts[name.key]?.id.rawValue ?? .max
+        let account = state.accounts[name.key]?.id ?? .max
         let news = followers.filter { $0.other != person && $0.id > account }.sorted { $0.id < $1.id }
-        state.people[Int(person)].notifications.merge(
-            news.suffix(BlogLimits.followNotifications).map { .init(id: $0.id, kind: .follow, from: $0.other) })
-        state.shortenNotifications(of: Int(person))
+        state.people[person].notifications.merge(
+            news.suffix(BlogLimits.followNotifications).map { .init(id: NotificationID($0.id), kind: .follow, from: $0.other) })
+        state.shortenNotifications(of: person)
     }
 }

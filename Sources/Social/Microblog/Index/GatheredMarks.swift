@@ -6,12 +6,12 @@ import TupleSpace
 /// each person gets all of theirs at once.
 struct GatheredMarks {
     struct Mark {
-        var id: UInt64
-        var post: UInt64
+        var id: TupleID
+        var post: TupleID
         /// The number of the person who marked the post.
-        var by: Int32
+        var by: PersonID
         /// The number of the person to notify; nil if there is none.
-        var notified: Int32?
+        var notified: PersonID?
         var isBoost: Bool
     }
 
@@ -23,22 +23,22 @@ struct GatheredMarks {
     private var sorted: ContiguousArray<Mark> = []
 
     /// The marks that an equal, later one has replaced, each with the notified person.
-    private var replaced: [UInt64: Int32] = [:]
+    private var replaced: [TupleID: PersonID] = [:]
 
     var isFull: Bool { marks.count >= Self.limit }
 
     mutating func add(_ mark: Mark) { marks.append(mark) }
 
-    mutating func withdraw(_ id: UInt64, from reader: Int32) { replaced[id] = reader }
+    mutating func withdraw(_ id: TupleID, from reader: PersonID) { replaced[id] = reader }
 
     /// Moves all marks to the lists of those who made them, and to the notifications of the posts' authors.
     mutating func move(to state: inout BlogIndex.State) {
         sort(among: state.people.count) { $0.by }
         for mark in sorted {
             if mark.isBoost {
-                state.people[Int(mark.by)].boosts.set(mark.id, isPresent: true)
+                state.people[mark.by].boosts.set(mark.id, isPresent: true)
             } else {
-                state.people[Int(mark.by)].favourites.set(mark.id, isPresent: true)
+                state.people[mark.by].favourites.set(mark.id, isPresent: true)
             }
         }
         sort(among: state.people.count) { $0.notified }
@@ -49,24 +49,24 @@ struct GatheredMarks {
             state.notify(
                 notified,
                 .init(
-                    id: mark.id, kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
+                    id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
             )
         }
-        for (id, reader) in replaced { state.retract(state.people[Int(reader)].name, id) }
+        for (id, reader) in replaced { state.retract(state.people[reader].name, id) }
         replaced = [:]
         marks.removeAll(keepingCapacity: true)
     }
 
     /// Fills `sorted` by a counting sort, which keeps the order of each person's marks. Marks without a person come first.
     /// - Parameter person: not a key path, which Swift would look up for each mark.
-    private mutating func sort(among people: Int, by person: (Mark) -> Int32?) {
+    private mutating func sort(among people: Int, by person: (Mark) -> PersonID?) {
         var starts = ContiguousArray<Int>(repeating: 0, count: people + 2)
-        for mark in marks { starts[Int(person(mark) ?? -1) + 2] += 1 }
+        for mark in marks { starts[(person(mark)?.index ?? -1) + 2] += 1 }
         for index in 1..<starts.count { starts[index] += starts[index - 1] }
         if sorted.count != marks.count { sorted = marks }
         sorted.withUnsafeMutableBufferPointer { [marks] sorted in
             for mark in marks {
-                let index = Int(person(mark) ?? -1) + 1
+                let index = (person(mark)?.index ?? -1) + 1
                 sorted[starts[index]] = mark
                 starts[index] += 1
             }

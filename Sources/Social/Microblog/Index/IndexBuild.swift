@@ -132,7 +132,7 @@ final class IndexBuild: @unchecked Sendable {
     private func saveAll() {
         guard let store = state.store else { return }
         // A file with a head must stay at its position, so it gets all changes in one save.
-        for person in state.people.indices {
+        for person in state.people.ids {
             state.saveNotifications(of: person)
             if !hasHead, store.backlog != .small { save(store, isWhole: false) }
         }

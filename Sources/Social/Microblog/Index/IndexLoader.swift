@@ -21,7 +21,7 @@ struct IndexLoader {
     private var detailNumbers: [UInt64] = []
     private var details = TextNumbers()
     /// By person, the id of the account, which is older than what its owner is notified of; `max` for people without an account.
-    private var accounts: ContiguousArray<UInt64?> = []
+    private var accounts: ContiguousArray<TupleID?> = []
 
     init(_ state: BlogIndex.State) {
         self.state = state
@@ -33,9 +33,9 @@ struct IndexLoader {
     mutating func add(_ id: TupleID, _ fields: EncodedFields, in space: String) {
         let isAdded =
             switch space {
-            case BlogSpaces.posts: addPost(id.rawValue, fields)
-            case BlogSpaces.relations: addFact(id.rawValue, fields)
-            case BlogSpaces.own: addBookmark(id.rawValue, fields)
+            case BlogSpaces.posts: addPost(id, fields)
+            case BlogSpaces.relations: addFact(id, fields)
+            case BlogSpaces.own: addBookmark(id, fields)
             default: false
             }
         guard !isAdded, let tuple = fields.decoded else { return }
@@ -46,7 +46,7 @@ struct IndexLoader {
         }
         if [BlogSpaces.relations, BlogSpaces.own].contains(space) {
             // An event would first look for an earlier fact with this id, in all stored tables.
-            if let fact = state.usableFact(in: stored, of: space) { state.change(fact, id.rawValue, isPresent: true) }
+            if let fact = state.usableFact(in: stored, of: space) { state.change(fact, id, isPresent: true) }
             return
         }
         let start = Position(index: 0, ordinal: 0)
@@ -63,53 +63,53 @@ struct IndexLoader {
     // MARK: - People
 
     /// The number of a person, who gets one if they have none.
-    private mutating func person(_ name: UnsafeRawBufferPointer) -> Int32 {
-        if let known = people[name] { return known }
-        let number = Int32(state.number(of: AccountName(String(decoding: name, as: UTF8.self))))
-        people.add(name, number)
+    private mutating func person(_ name: UnsafeRawBufferPointer) -> PersonID {
+        if let known = people[name] { return PersonID(rawValue: known) }
+        let number = state.number(of: AccountName(String(decoding: name, as: UTF8.self)))
+        people.add(name, number.rawValue)
         return number
     }
 
-    private mutating func knownPerson(_ name: UnsafeRawBufferPointer) -> Int32? {
-        if let known = people[name] { return known }
+    private mutating func knownPerson(_ name: UnsafeRawBufferPointer) -> PersonID? {
+        if let known = people[name] { return PersonID(rawValue: known) }
         guard let number = state.numbers[AccountName(String(decoding: name, as: UTF8.self))] else { return nil }
-        people.add(name, number)
+        people.add(name, number.rawValue)
         return number
     }
 
     /// The number of a person who has an account; nil for all others.
-    private mutating func accountOwner(_ text: UnsafeRawBufferPointer) -> Int32? {
+    private mutating func accountOwner(_ text: UnsafeRawBufferPointer) -> PersonID? {
         if let known = knownPerson(text) { return account(of: known) == .max ? nil : known }
         let name = AccountName(String(decoding: text, as: UTF8.self))
         return state.accounts[name.key]?.name == name ? person(text) : nil
     }
 
-    private mutating func account(of person: Int32) -> UInt64 {
-        while accounts.count <= person { accounts.append(nil) }
-        if let known = accounts[Int(person)] { return known }
-        let name = state.people[Int(person)].name
-        let account = state.accounts[name.key].flatMap { $0.name == name ? $0.id.rawValue : nil } ?? .max
-        accounts[Int(person)] = account
+    private mutating func account(of person: PersonID) -> TupleID {
+        while accounts.count <= person.index { accounts.append(nil) }
+        if let known = accounts[person.index] { return known }
+        let name = state.people[person].name
+        let account = state.accounts[name.key].flatMap { $0.name == name ? $0.id : nil } ?? .max
+        accounts[person.index] = account
         return account
     }
 
     // MARK: - Posts
 
     /// - Returns: false for a tuple that is no post, and for a post with more than text, which may name people, topics and pages.
-    private mutating func addPost(_ id: UInt64, _ fields: EncodedFields) -> Bool {
+    private mutating func addPost(_ id: TupleID, _ fields: EncodedFields) -> Bool {
         var rest = fields
         guard fields.count == 3, let author = rest.nextString(), let topic = rest.nextString(),
             let message = rest.nextString(), !MessagePart.mayHaveMore(message)
         else { return false }
-        let number: Int32
+        let number: TopicID
         if let known = topics[topic] {
-            number = known
+            number = TopicID(rawValue: known)
             state.topics.insert(id, at: number)
         } else {
             let name = String(decoding: topic, as: UTF8.self)
             number = state.topics.insert(id, under: name)
             if topicCount < Self.remembered, state.topics.isUsual(name, of: number) {
-                topics.add(topic, number)
+                topics.add(topic, number.rawValue)
                 topicCount += 1
             }
         }
@@ -120,11 +120,11 @@ struct IndexLoader {
     // MARK: - Facts
 
     /// - Returns: false for a rare kind of fact, and for one about people whom the index does not know yet.
-    private mutating func addFact(_ id: UInt64, _ fields: EncodedFields) -> Bool {
+    private mutating func addFact(_ id: TupleID, _ fields: EncodedFields) -> Bool {
         var rest = fields
         guard let kind = rest.nextString(), let name = rest.nextString() else { return false }
         if fields.count == 3 { return kind.spells("follow") && addFollow(id, by: name, rest) }
-        guard let post = rest.nextInt().flatMap({ UInt64(exactly: $0) }) else { return false }
+        guard let post = rest.nextID() else { return false }
         switch fields.count {
         case 4 where kind.spells("favourite"): return addMark(.favourite, id, by: name, on: post, rest)
         case 4 where kind.spells("boost"): return addMark(.boost, id, by: name, on: post, rest)
@@ -135,7 +135,7 @@ struct IndexLoader {
     }
 
     /// - Returns: false unless the followed user has an account here.
-    private mutating func addFollow(_ id: UInt64, by name: UnsafeRawBufferPointer, _ rest: EncodedFields) -> Bool {
+    private mutating func addFollow(_ id: TupleID, by name: UnsafeRawBufferPointer, _ rest: EncodedFields) -> Bool {
         var rest = rest
         guard let followed = rest.nextString(), let other = accountOwner(followed) else { return false }
         let person = person(name)
@@ -145,7 +145,7 @@ struct IndexLoader {
     }
 
     private mutating func addMark(
-        _ kind: MarkTable.Kind, _ id: UInt64, by name: UnsafeRawBufferPointer, on post: UInt64, _ rest: EncodedFields
+        _ kind: MarkTable.Kind, _ id: TupleID, by name: UnsafeRawBufferPointer, on post: TupleID, _ rest: EncodedFields
     ) -> Bool {
         var rest = rest
         guard let claimed = rest.nextString(), claimed.count <= RecordLimits.Size.tiny.rawValue / 2 else {
@@ -172,29 +172,29 @@ struct IndexLoader {
     }
 
     /// - Returns: false for other private facts.
-    private mutating func addBookmark(_ id: UInt64, _ fields: EncodedFields) -> Bool {
+    private mutating func addBookmark(_ id: TupleID, _ fields: EncodedFields) -> Bool {
         var rest = fields
         guard fields.count == 3, rest.nextString()?.spells("bookmark") == true, let name = rest.nextString(),
-            let post = rest.nextInt().flatMap({ UInt64(exactly: $0) })
+            let post = rest.nextID()
         else { return false }
         let person = person(name)
         state.facts.add(bookmark: id, of: post, by: person)
-        state.people[Int(person)].bookmarks.set(id, isPresent: true)
+        state.people[person].bookmarks.set(id, isPresent: true)
         state.bookmarks.set(post, by: person, isPresent: true)
         return true
     }
 
     /// Whether a person is notified of what another one did.
-    private mutating func isNotified(_ reader: Int32, of id: UInt64, by person: Int32) -> Bool {
+    private mutating func isNotified(_ reader: PersonID, of id: TupleID, by person: PersonID) -> Bool {
         reader != person && account(of: reader) < id
     }
 
     /// - Returns: false unless this is the first tuple in which the author of a public post says what it replies to.
     private mutating func addReply(
-        _ id: UInt64, by name: UnsafeRawBufferPointer, in post: UInt64, _ rest: EncodedFields
+        _ id: TupleID, by name: UnsafeRawBufferPointer, in post: TupleID, _ rest: EncodedFields
     ) -> Bool {
         var rest = rest
-        guard let parent = rest.nextInt().flatMap({ UInt64(exactly: $0) }),
+        guard let parent = rest.nextID(),
             let author = rest.nextString().flatMap({ knownPerson($0) }), let person = knownPerson(name),
             state.posts[post]?.author == person, state.limited.visibility(of: post) == nil,
             state.marks.value(of: .parent, by: person, on: post) == nil
@@ -205,13 +205,13 @@ struct IndexLoader {
         state.replies.set(post, isPresent: true)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {
-            state.notify(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))
+            state.notify(reader, .init(id: NotificationID(post), kind: .mention, from: person, post: post, pollEnd: nil))
         }
         return true
     }
 
     private mutating func addDetails(
-        _ id: UInt64, by name: UnsafeRawBufferPointer, of post: UInt64, _ rest: EncodedFields
+        _ id: TupleID, by name: UnsafeRawBufferPointer, of post: TupleID, _ rest: EncodedFields
     ) -> Bool {
         var rest = rest
         let encoded = rest.next()
@@ -227,7 +227,7 @@ struct IndexLoader {
         var reader = ByteReader(encoded)
         // The caller passes other tuples to the general decoder.
         guard let entries = try? Value(from: &reader).entries else { return false }
-        let (new, author) = (PostDetails(entries), state.people[Int(person(name))].name)
+        let (new, author) = (PostDetails(entries), state.people[person(name)].name)
         state.change(.details(by: author, post: post, new), id, isPresent: true)
         if detailNumbers.count < Self.remembered, details[encoded] == nil,
             let number = state.facts.number(ofDetailsIn: id)
@@ -243,12 +243,16 @@ extension BlogIndex.State {
     /// Adds a public post that has only text, and is on the list of its topic already.
     ///
     /// While the index is being built, no topic is private yet, and nobody waits for posts: the tuples that say so come later.
-    fileprivate mutating func add(plainPost id: UInt64, by person: Int32, at topic: Int32) {
+    fileprivate mutating func add(plainPost id: TupleID, by person: PersonID, at topic: TopicID) {
         list(post: id, by: person, isPresent: true)
         publicPosts.set(id, isPresent: true)
         localPosts.add(id)
         posts[id] = PostTable.Place(author: person, topic: topic)
     }
+}
+
+extension EncodedFields {
+    fileprivate mutating func nextID() -> TupleID? { nextInt().flatMap { UInt64(exactly: $0) }.map { TupleID($0) } }
 }
 
 extension UnsafeRawBufferPointer {

@@ -1,11 +1,12 @@
 import Synchronization
+import TupleSpace
 
 /// The unread state of a user's conversations.
 struct UnreadConversations: Sendable {
     /// The number of conversations with unread posts.
     var unread = 0
     /// Recent direct posts that the user has read in their conversation.
-    var read: Set<UInt64> = []
+    var read: Set<TupleID> = []
 
     fileprivate var estimatedBytes: Int { 200 + 12 * read.capacity }
 }

@@ -1,4 +1,5 @@
 import Synchronization
+import TupleSpace
 
 /// A cache of poll results. Thousands may have voted, and each view of the post shows the results.
 ///
@@ -14,10 +15,10 @@ final class KnownVotes: Sendable {
 
     private static let limit = 1_000
 
-    private let entries = Mutex<[UInt64: Entry]>([:])
+    private let entries = Mutex<[TupleID: Entry]>([:])
 
     /// - Parameter count: counts all votes, which is slow.
-    func results(of poll: Poll, in post: UInt64, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
+    func results(of poll: Poll, in post: TupleID, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
         if let known = entries.withLock({ $0[post] }), known.pollHash == poll.hashValue, known.author == author {
             var results = PollResults(poll)
             (results.votes, results.voters) = (known.votes, known.voters)
@@ -33,5 +34,5 @@ final class KnownVotes: Sendable {
     }
 
     /// Drops the results of a poll because a vote was added or removed.
-    func forget(_ post: UInt64) { entries.withLock { $0[post] = nil } }
+    func forget(_ post: TupleID) { entries.withLock { $0[post] = nil } }
 }

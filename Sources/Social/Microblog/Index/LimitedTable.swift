@@ -3,7 +3,7 @@ import TupleSpace
 /// The index's data about posts whose tuples are in `BlogSpaces.limited`.
 struct LimitedTable {
     private struct Row: BitwiseCopyable, Sendable {
-        var tuple: UInt64
+        @FlatID var tuple: TupleID
         var topic: UInt64
         var details: UInt64
         /// The place in `visibilities`.
@@ -13,11 +13,11 @@ struct LimitedTable {
         var hasAudience: Bool
     }
 
-    private let rows = StoredIDTable<Row>()
+    private let rows = StoredIDTable<TupleID, Row>()
     private let topics = StoredSharedValues<String>()
     private let details = DetailsTable()
     /// Posts without an audience have no entry.
-    let audiences = StoredValues<Set<AccountName>>()
+    let audiences = StoredValues<TupleID, Set<AccountName>>()
     private let named = StoredSharedValues<AccountName>()
 
     var isEmpty: Bool { rows.isEmpty }
@@ -25,7 +25,7 @@ struct LimitedTable {
     /// The users whom any audience names.
     var addressees: [AccountName] { named.all }
 
-    subscript(id: UInt64) -> BlogIndex.Limited? {
+    subscript(id: TupleID) -> BlogIndex.Limited? {
         get {
             guard let row = rows[id] else { return nil }
             return .init(
@@ -55,23 +55,23 @@ struct LimitedTable {
     private static func visibility(_ row: Row) -> Visibility { visibilities[Int(row.visibility)] }
 
     /// The same as `self[id]?.visibility`, but faster.
-    func visibility(of id: UInt64) -> Visibility? { rows[id].map(Self.visibility) }
+    func visibility(of id: TupleID) -> Visibility? { rows[id].map(Self.visibility) }
 
     /// The same as `self[id]?.tuple`, but faster.
-    func tuple(of id: UInt64) -> UInt64? { rows[id]?.tuple }
+    func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
 
-    func isMembersOnly(_ id: UInt64) -> Bool { rows[id]?.isMembersOnly ?? false }
+    func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
 
-    mutating func removeValue(forKey id: UInt64) -> BlogIndex.Limited? {
+    mutating func removeValue(forKey id: TupleID) -> BlogIndex.Limited? {
         defer { self[id] = nil }
         return self[id]
     }
 
     /// The posts in a topic that everybody who may read the topic may read.
     /// - Parameter key: the key of the topic.
-    func open(inTopic key: String) -> [UInt64] {
+    func open(inTopic key: String) -> [TupleID] {
         // Equal keys may differ in their bytes, and then have different numbers.
-        var (found, isWanted) = ([UInt64](), [UInt64: Bool]())
+        var (found, isWanted) = ([TupleID](), [UInt64: Bool]())
         guard topics.all.contains(key) else { return [] }
         rows.forEach { id, row in
             if isWanted[row.topic] == nil { isWanted[row.topic] = topics[row.topic] == key }

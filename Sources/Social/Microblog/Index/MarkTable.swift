@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The facts in `BlogSpaces.relations` about each post, found by the post. All of it is in one table, because most
 /// posts have little.
 ///
@@ -27,10 +29,10 @@ struct MarkTable {
     private struct Row: FlatRow {
         struct Key: FlatKey {
             /// The post.
-            var id: UInt64
+            @FlatID var id: TupleID
             var tag: UInt32
             /// 0 if there is at most one row for the post and the tag.
-            var tuple: UInt64
+            @FlatID var tuple: TupleID
 
             static func < (one: Self, other: Self) -> Bool {
                 if one.id != other.id { return one.id < other.id }
@@ -43,34 +45,35 @@ struct MarkTable {
         var tag: UInt32
         private var tuple: Halves
 
-        init(_ post: UInt64, _ tag: UInt32, _ id: UInt64) {
+        init(_ post: TupleID, _ tag: UInt32, _ id: TupleID) {
             self.post = Halves(post)
             self.tag = tag
             tuple = Halves(id)
         }
 
         /// The id of the tuple; for replies, that of the reply.
-        var id: UInt64 { tuple.value }
-        var key: Key { Key(id: post.value, tag: tag, tuple: MarkTable.hasMany(tag) ? id : 0) }
+        var id: TupleID { tuple.id }
+        var key: Key { Key(id: post.id, tag: tag, tuple: MarkTable.hasMany(tag) ? id : .zero) }
     }
 
     private static let personBits: UInt32 = 28
+    private static var lastPerson: PersonID { PersonID(rawValue: 1 << personBits - 1) }
     private static let isMark: UInt32 = 1 << 31
 
     /// Claims come first, sorted by person, so that the claims of the author are side by side.
-    private static func tag(_ claim: Claim, by person: Int32) -> UInt32 { UInt32(person) << 3 | claim.rawValue }
-    private static func tag(_ kind: Kind, by person: Int32) -> UInt32 {
-        isMark | kind.rawValue << personBits | UInt32(person)
+    private static func tag(_ claim: Claim, by person: PersonID) -> UInt32 { UInt32(person.rawValue) << 3 | claim.rawValue }
+    private static func tag(_ kind: Kind, by person: PersonID) -> UInt32 {
+        isMark | kind.rawValue << personBits | UInt32(person.rawValue)
     }
 
     private static func hasMany(_ tag: UInt32) -> Bool {
-        tag & isMark == 0 ? tag & 7 == Claim.edit.rawValue : tag == Self.tag(.answer, by: 0)
+        tag & isMark == 0 ? tag & 7 == Claim.edit.rawValue : tag == Self.tag(.answer, by: .zero)
     }
 
     /// An earlier tuple of a row.
     private struct Earlier: FlatRow, FlatKey {
         var row: Row.Key
-        var id: UInt64
+        @FlatID var id: TupleID
 
         var key: Self { self }
 
@@ -86,7 +89,7 @@ struct MarkTable {
     var isEmpty: Bool { rows.isEmpty }
 
     /// Whether anything is known about a post.
-    func contains(_ post: UInt64) -> Bool {
+    func contains(_ post: TupleID) -> Bool {
         var isPresent = false
         forEach(from: 0, to: .max, of: post) { _ in
             isPresent = true
@@ -96,17 +99,17 @@ struct MarkTable {
     }
 
     private func forEach(
-        from first: UInt32, to last: UInt32, of post: UInt64, below: UInt64? = nil, newestFirst: Bool = false,
+        from first: UInt32, to last: UInt32, of post: TupleID, below: TupleID? = nil, newestFirst: Bool = false,
         _ visit: (Row) -> Bool
     ) {
-        guard below != 0 else { return }
+        guard below != .zero else { return }
         rows.forEach(
-            from: .init(id: post, tag: first, tuple: 0),
-            to: .init(id: post, tag: last, tuple: below.map { $0 - 1 } ?? .max), descending: newestFirst, visit)
+            from: .init(id: post, tag: first, tuple: .zero),
+            to: .init(id: post, tag: last, tuple: below?.previous ?? .max), descending: newestFirst, visit)
     }
 
     /// The tuple that counted before a change, and the one that counts now.
-    typealias Change = (former: UInt64?, now: UInt64?)
+    typealias Change = (former: TupleID?, now: TupleID?)
 
     /// Adds a tuple, or removes it.
     @discardableResult
@@ -132,9 +135,9 @@ struct MarkTable {
         return (known, next)
     }
 
-    private func newestEarlier(_ key: Row.Key) -> UInt64? {
-        var newest: UInt64?
-        earlier.forEach(from: Earlier(row: key, id: 0), to: Earlier(row: key, id: .max), descending: true) { row in
+    private func newestEarlier(_ key: Row.Key) -> TupleID? {
+        var newest: TupleID?
+        earlier.forEach(from: Earlier(row: key, id: .zero), to: Earlier(row: key, id: .max), descending: true) { row in
             newest = row.id
             return false
         }
@@ -144,28 +147,28 @@ struct MarkTable {
     // MARK: - Marks
 
     /// The id of the tuple with a person's mark.
-    func id(of kind: Kind, by person: Int32, on post: UInt64) -> UInt64? {
-        rows[.init(id: post, tag: Self.tag(kind, by: person), tuple: 0)]?.id
+    func id(of kind: Kind, by person: PersonID, on post: TupleID) -> TupleID? {
+        rows[.init(id: post, tag: Self.tag(kind, by: person), tuple: .zero)]?.id
     }
 
     /// Adds a mark, or removes it. The mark stays if another tuple states the same.
     @discardableResult
-    mutating func set(_ kind: Kind, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) -> Change {
+    mutating func set(_ kind: Kind, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
         change(Row(post, Self.tag(kind, by: person), id), isPresent: isPresent)
     }
 
-    func count(_ kind: Kind, on post: UInt64) -> Int {
-        let end = Self.tag(kind, by: 1 << Int32(Self.personBits) - 1)
+    func count(_ kind: Kind, on post: TupleID) -> Int {
+        let end = Self.tag(kind, by: Self.lastPerson)
         return rows.count(
-            from: .init(id: post, tag: Self.tag(kind, by: 0), tuple: 0), to: .init(id: post, tag: end, tuple: .max))
+            from: .init(id: post, tag: Self.tag(kind, by: .zero), tuple: .zero), to: .init(id: post, tag: end, tuple: .max))
     }
 
     /// The people who marked a post, each with the id of the tuple.
-    func all(_ kind: Kind, on post: UInt64) -> [(person: Int32, id: UInt64)] {
-        var marks: [(Int32, UInt64)] = []
-        let end = Self.tag(kind, by: 1 << Int32(Self.personBits) - 1)
-        forEach(from: Self.tag(kind, by: 0), to: end, of: post) { row in
-            marks.append((Int32(row.tag & (1 << Self.personBits - 1)), row.id))
+    func all(_ kind: Kind, on post: TupleID) -> [(person: PersonID, id: TupleID)] {
+        var marks: [(PersonID, TupleID)] = []
+        let end = Self.tag(kind, by: Self.lastPerson)
+        forEach(from: Self.tag(kind, by: .zero), to: end, of: post) { row in
+            marks.append((PersonID(index: Int(row.tag & (1 << Self.personBits - 1))), row.id))
             return true
         }
         return marks
@@ -173,14 +176,14 @@ struct MarkTable {
 
     // MARK: - Replies
 
-    mutating func set(answer: UInt64, to post: UInt64, isPresent: Bool) {
-        set(.answer, answer, by: 0, on: post, isPresent: isPresent)
+    mutating func set(answer: TupleID, to post: TupleID, isPresent: Bool) {
+        set(.answer, answer, by: .zero, on: post, isPresent: isPresent)
     }
 
     /// Calls `visit` with the replies to a post, as their authors claim, until it returns false.
     /// - Parameter below: only replies with lower ids.
-    func forEachAnswer(to post: UInt64, below: UInt64? = nil, newestFirst: Bool, _ visit: (UInt64) -> Bool) {
-        let tag = Self.tag(.answer, by: 0)
+    func forEachAnswer(to post: TupleID, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
+        let tag = Self.tag(.answer, by: .zero)
         forEach(from: tag, to: tag, of: post, below: below, newestFirst: newestFirst) { visit($0.id) }
     }
 
@@ -188,12 +191,12 @@ struct MarkTable {
 
     /// The tuple with a person's claim about a post.
     /// - Parameter claim: any but `edit`, because there may be several edits.
-    func value(of claim: Claim, by person: Int32, on post: UInt64) -> UInt64? {
-        rows[.init(id: post, tag: Self.tag(claim, by: person), tuple: 0)]?.id
+    func value(of claim: Claim, by person: PersonID, on post: TupleID) -> TupleID? {
+        rows[.init(id: post, tag: Self.tag(claim, by: person), tuple: .zero)]?.id
     }
 
     /// Calls `visit` with the tuples of a person's claims about a post. There may be thousands of edits, so it gets only the newest.
-    func forEachClaim(by person: Int32, on post: UInt64, _ visit: (Claim, UInt64) -> Void) {
+    func forEachClaim(by person: PersonID, on post: TupleID, _ visit: (Claim, TupleID) -> Void) {
         var isEdited = false
         forEach(from: Self.tag(.parent, by: person), to: Self.tag(.edit, by: person), of: post) { row in
             guard let claim = Claim(rawValue: row.tag & 7), claim != .edit else {
@@ -211,14 +214,14 @@ struct MarkTable {
     }
 
     /// Calls `visit` with a person's edits of a post, until it returns false.
-    func forEachEdit(by person: Int32, on post: UInt64, newestFirst: Bool, _ visit: (UInt64) -> Bool) {
+    func forEachEdit(by person: PersonID, on post: TupleID, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
         let tag = Self.tag(.edit, by: person)
         forEach(from: tag, to: tag, of: post, newestFirst: newestFirst) { visit($0.id) }
     }
 
     /// Adds a tuple with a claim, or removes it.
     @discardableResult
-    mutating func set(_ claim: Claim, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) -> Change {
+    mutating func set(_ claim: Claim, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
         change(Row(post, Self.tag(claim, by: person), id), isPresent: isPresent)
     }
 }

@@ -9,14 +9,14 @@ struct NotificationList: RandomAccessCollection, Sendable {
 
     /// `BlogNotification` with a number instead of the name.
     struct Item: Sendable {
-        var id: UInt64
+        var id: NotificationID
         var kind: Kind
         /// The index in `BlogIndex.State.people` of the person who caused the notification.
-        var from: Int32
-        var post: UInt64?
+        var from: PersonID
+        var post: TupleID?
         var pollEnd: WallTime?
 
-        func isMention(in post: UInt64) -> Bool { kind == .mention && self.post == post }
+        func isMention(in post: TupleID) -> Bool { kind == .mention && self.post == post }
     }
 
     struct Row: BitwiseCopyable, Sendable {
@@ -26,7 +26,8 @@ struct NotificationList: RandomAccessCollection, Sendable {
         /// The index in `kinds`, and the person in the lower `personBits`.
         var tag: UInt32
 
-        var from: Int32 { Int32(tag & (1 << NotificationList.personBits - 1)) }
+        var from: PersonID { PersonID(index: Int(tag & (1 << NotificationList.personBits - 1))) }
+        var notification: NotificationID { NotificationID(id.id) }
     }
 
     private static let kinds = Kind.allCases
@@ -36,35 +37,35 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// The length after the last shortening.
     private var kept = 0
     /// The ends of polls, by the id of the notification.
-    private var pollEnds: [UInt64: WallTime] = [:]
+    private var pollEnds: [NotificationID: WallTime] = [:]
 
     /// The index file lacks the changes from this id on; nil if it has all. It is `max` if only old notifications were dropped.
-    var unsavedFrom: UInt64?
+    var unsavedFrom: NotificationID?
 
     var startIndex: Int { 0 }
     var endIndex: Int { rows.count }
 
     subscript(position: Int) -> Item {
         let row = rows[position]
-        let id = row.id.value
-        let post = row.post.value
+        let id = row.notification
+        let post = row.post.id
         let kind = Self.kinds[Int(row.tag >> Self.personBits)]
         return Item(
-            id: id, kind: kind, from: row.from, post: post == 0 ? nil : post,
+            id: id, kind: kind, from: row.from, post: post == .zero ? nil : post,
             pollEnd: kind == .poll ? pollEnds[id] : nil)
     }
 
     func row(at position: Int) -> Row { rows[position] }
 
     /// The index of the first notification with this id or a higher one.
-    func position(of id: UInt64) -> Int {
+    func position(of id: NotificationID) -> Int {
         // Most notifications are newer than nearly all others, so the search begins at the end.
         var (high, step) = (rows.count, 1)
-        while high - step >= 0, rows[high - step].id.value >= id { (high, step) = (high - step, step * 4) }
+        while high - step >= 0, rows[high - step].notification >= id { (high, step) = (high - step, step * 4) }
         var low = Swift.max(0, high - step + 1)
         while low < high {
             let middle = (low + high) / 2
-            if rows[middle].id.value < id { low = middle + 1 } else { high = middle }
+            if rows[middle].notification < id { low = middle + 1 } else { high = middle }
         }
         return low
     }
@@ -73,19 +74,19 @@ struct NotificationList: RandomAccessCollection, Sendable {
     var isOverfull: Bool { count > Swift.max(kept, BlogLimits.notifications) * 17 / 16 }
 
     /// The index of the notification that a post names the user. It has the id of the post, or of a later edit.
-    func position(ofMentionIn post: UInt64) -> Int? {
-        let first = position(of: post)
+    func position(ofMentionIn post: TupleID) -> Int? {
+        let first = position(of: NotificationID(post))
         if first < count, self[first].isMention(in: post) { return first }
-        return (first..<count).last { rows[$0].post.value == post && self[$0].kind == .mention }
+        return (first..<count).last { rows[$0].post.id == post && self[$0].kind == .mention }
     }
 
-    func hasMention(_ id: UInt64) -> Bool {
+    func hasMention(_ id: NotificationID) -> Bool {
         let position = position(of: id)
         return position < count && self[position].id == id && self[position].kind == .mention
     }
 
     /// Whether no other notification from the same tuple comes before this one.
-    func isFirst(_ id: UInt64, _ kind: Kind) -> Bool {
+    func isFirst(_ id: NotificationID, _ kind: Kind) -> Bool {
         let position = position(of: id)
         return position < count && self[position].id == id && self[position].kind == kind
     }
@@ -120,7 +121,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
 
     private static func row(_ item: Item) -> Row {
         let kind = UInt32(kinds.firstIndex(of: item.kind) ?? 0)
-        return Row(id: Halves(item.id), post: Halves(item.post ?? 0), tag: kind << personBits | UInt32(item.from))
+        return Row(id: Halves(item.id.tuple), post: Halves(item.post ?? .zero), tag: kind << personBits | UInt32(item.from.rawValue))
     }
 
     private mutating func noteChange(of item: Item) {
@@ -129,14 +130,14 @@ struct NotificationList: RandomAccessCollection, Sendable {
 
     /// Adds a notification from the index file. None in the list may have a higher id.
     mutating func append(_ row: Row) {
-        let isTie = rows.last?.id.value == row.id.value
+        let isTie = rows.last?.notification == row.notification
         rows.append(row)
         guard isTie, let item = last else { return }
         rows.removeLast()
         _ = insert(item)
     }
 
-    mutating func setPollEnd(_ end: WallTime, of id: UInt64) { pollEnds[id] = end }
+    mutating func setPollEnd(_ end: WallTime, of id: NotificationID) { pollEnds[id] = end }
 
     /// Adds many notifications of a kind that is not stored.
     /// - Parameter items: in ascending order, with ids that the list does not have.
@@ -144,7 +145,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
         var (merged, old) = (ContiguousArray<Row>(), rows[...])
         merged.reserveCapacity(old.count + items.count)
         for item in items {
-            while let next = old.first, next.id.value < item.id { merged.append(old.removeFirst()) }
+            while let next = old.first, next.notification < item.id { merged.append(old.removeFirst()) }
             merged.append(Self.row(item))
         }
         merged += old

@@ -24,7 +24,7 @@ struct NotificationRetention {
     init(people: Int) { used = Array(repeating: 0, count: people) }
 
     /// - Parameter isUnwanted: whether the list's owner blocks or mutes a sender. It is called once for each.
-    mutating func hasRoom(for item: NotificationList.Item, isUnwanted: (Int32) -> Bool) -> Bool {
+    mutating func hasRoom(for item: NotificationList.Item, isUnwanted: (PersonID) -> Bool) -> Bool {
         func take(_ count: inout Int, of limit: Int = BlogLimits.notifications) -> Bool {
             count += 1
             return count <= limit
@@ -32,7 +32,7 @@ struct NotificationRetention {
         if item.kind.traits.contains(.hasOwnRoom) { return take(&notices) }
         guard shared < BlogLimits.notifications else { return false }
         if item.kind == .follow, !take(&follows, of: BlogLimits.followNotifications) { return false }
-        let sender = Int(item.from)
+        let sender = item.from.index
         if used[sender] == 0, isUnwanted(item.from) { used[sender] = .max }
         guard used[sender] < BlogLimits.notificationShare else { return take(&surplus) }
         used[sender] += 1
@@ -57,7 +57,7 @@ struct NotificationRetention {
 
 extension BlogIndex.State {
     /// Removes the notifications that find no room, if enough have gathered to pay for a look at the whole list.
-    mutating func shortenNotifications(of person: Int) {
+    mutating func shortenNotifications(of person: PersonID) {
         guard people[person].notifications.isOverfull else { return }
         let positions = notificationsWithoutRoom(of: people[person])
         people[person].notifications.shorten(removing: positions)
@@ -65,9 +65,9 @@ extension BlogIndex.State {
 
     private func notificationsWithoutRoom(of person: BlogIndex.Person) -> [Int] {
         let hidesAnybody = !person.blocked.isEmpty || !person.muted.isEmpty || !person.blockedHosts.isEmpty
-        func isUnwanted(_ sender: Int32) -> Bool {
+        func isUnwanted(_ sender: PersonID) -> Bool {
             guard hidesAnybody else { return false }
-            let name = people[Int(sender)].name
+            let name = people[sender].name
             return person.blocked[name] != nil || person.muted[name] != nil
                 || person.blockedHosts.contain(name, federation)
         }
@@ -81,7 +81,7 @@ extension BlogIndex.State {
                 positions.append(position)
                 continue
             }
-            let name = people[Int(item.from)].name
+            let name = people[item.from].name
             let instance = person.following[name] == nil ? name.host.map { String($0) } : nil
             messages.append(.init(position: position, source: instance ?? name.text, isFromStranger: instance != nil))
         }

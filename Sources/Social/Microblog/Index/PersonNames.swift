@@ -4,30 +4,30 @@
 struct PersonNames {
     private var names: ContiguousArray<AccountName> = []
     /// Numbers that had no name in the file.
-    private var free: [Int32] = []
-    private let stored = StoredValues<AccountName>()
+    private var free: [PersonID] = []
+    private let stored = StoredValues<PersonID, AccountName>()
     /// For each number, the rows of the file that need it.
-    private let uses = StoredIDTable<Int>()
+    private let uses = StoredIDTable<PersonID, Int>()
 
-    subscript(number: Int32) -> AccountName { names[Int(number)] }
+    subscript(number: PersonID) -> AccountName { names[number.index] }
 
     /// Gives a name a number that is free, or else the next one.
-    mutating func add(_ name: AccountName) -> Int32 {
+    mutating func add(_ name: AccountName) -> PersonID {
         guard let number = free.popLast() else {
             names.append(name)
-            return Int32(names.count - 1)
+            return PersonID(index: names.count - 1)
         }
-        names[Int(number)] = name
+        names[number.index] = name
         return number
     }
 
     /// Notes that a stored row begins to name a person, or no longer does.
-    func use(_ number: Int32, isPresent: Bool) { use(number, times: isPresent ? 1 : -1) }
+    func use(_ number: PersonID, isPresent: Bool) { use(number, times: isPresent ? 1 : -1) }
 
-    func use(_ number: Int32, times: Int) {
+    func use(_ number: PersonID, times: Int) {
         guard times != 0 else { return }
-        let count = uses.add(times, to: UInt64(number))
-        if count == 0 || count == times { stored[UInt64(number)] = count == 0 ? nil : self[number] }
+        let count = uses.add(times, to: number)
+        if count == 0 || count == times { stored[number] = count == 0 ? nil : self[number] }
     }
 
     /// Reads the names from the file.
@@ -35,12 +35,12 @@ struct PersonNames {
     mutating func reopen() -> [AccountName?] {
         var found: [AccountName?] = []
         stored.forEach { number, name in
-            found += repeatElement(nil, count: Int(number) - found.count)
+            found += repeatElement(nil, count: number.index - found.count)
             found.append(name)
             return true
         }
         names = ContiguousArray(found.map { $0 ?? "" })
-        free = found.indices.filter { found[$0] == nil }.reversed().map(Int32.init)
+        free = found.indices.filter { found[$0] == nil }.reversed().map(PersonID.init(index:))
         return found
     }
 }

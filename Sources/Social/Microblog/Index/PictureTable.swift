@@ -19,25 +19,25 @@ struct PictureTable {
         }
     }
 
-    let records = StoredValues<PictureRecord>()
+    let records = StoredValues<TupleID, PictureRecord>()
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
-    let inTuples = StoredIDs()
+    let inTuples = StoredIDs<TupleID>()
     private(set) var blobs = BlobTable()
     /// Videos and sounds that need a conversion, with their owners.
-    private(set) var pending: [UInt64: AccountName] = [:]
+    private(set) var pending: [TupleID: AccountName] = [:]
     /// The site's custom emoji, by code.
-    private(set) var emoji: [String: UInt64] = [:]
+    private(set) var emoji: [String: TupleID] = [:]
     /// The site's logo, icon and cover.
     private(set) var site: [SitePicture.Kind: SitePicture] = [:]
     /// The storage that each owner uses.
     private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
-    private(set) var reported: [UInt64: [UInt64: PictureRecord]] = [:]
+    private(set) var reported: [TupleID: [TupleID: PictureRecord]] = [:]
 
     /// The pictures that belong into `pending`, `emoji` or `site`.
-    private let special = StoredIDs()
+    private let special = StoredIDs<TupleID>()
     /// These two are by the hash of the owner.
-    private let shares = StoredValues<Share>()
+    private let shares = StoredValues<UInt64, Share>()
     private let owned = StoredLists()
     private let hash = StoredHash()
 
@@ -54,7 +54,7 @@ struct PictureTable {
     }
 
     /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
-    mutating func set(_ id: UInt64, _ record: PictureRecord?) {
+    mutating func set(_ id: TupleID, _ record: PictureRecord?) {
         let former = records[id]
         records[id] = record
         list(id, record, insteadOf: former)
@@ -68,15 +68,15 @@ struct PictureTable {
         blobs.refer(to: record?.files?.blobs ?? [], insteadOf: former?.files?.blobs ?? [])
     }
 
-    private mutating func list(_ id: UInt64, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
+    private mutating func list(_ id: TupleID, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
         if let former, emoji[former.description] == id { emoji[former.description] = nil }
         if let record, record.owner == PictureRecord.emojiOwner { emoji[record.description] = id }
-        if former?.owner == SitePicture.owner { site = site.filter { $0.value.id.rawValue != id } }
+        if former?.owner == SitePicture.owner { site = site.filter { $0.value.id != id } }
         if let record, let picture = SitePicture(record, id: id) { site[picture.kind] = picture }
         pending[id] = record?.isProcessing == true ? record?.owner : nil
     }
 
-    private mutating func count(_ id: UInt64, _ record: PictureRecord, isPresent: Bool) {
+    private mutating func count(_ id: TupleID, _ record: PictureRecord, isPresent: Bool) {
         let key = hash.of(equal: record.owner.text)
         var share = Share(owner: record.owner, usage: usage[record.owner] ?? PictureUsage())
         if isPresent { share.usage += record } else { share.usage -= record }
@@ -87,8 +87,8 @@ struct PictureTable {
 
     mutating func set(_ copy: ReportedPost, isPresent: Bool) {
         for (picture, record) in copy.pictures {
-            let old = reported[picture]?[copy.tuple.rawValue]?.files?.blobs ?? []
-            reported[picture, default: [:]][copy.tuple.rawValue] = isPresent ? record : nil
+            let old = reported[picture]?[copy.tuple]?.files?.blobs ?? []
+            reported[picture, default: [:]][copy.tuple] = isPresent ? record : nil
             if reported[picture]?.isEmpty ?? false { reported[picture] = nil }
             blobs.refer(to: isPresent ? record.files?.blobs ?? [] : [], insteadOf: old)
         }

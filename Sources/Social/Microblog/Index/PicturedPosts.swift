@@ -1,10 +1,12 @@
+import TupleSpace
+
 /// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
 struct PicturedPosts {
     private struct Row: FlatRow, FlatKey {
         /// The hash of the name.
         var author: UInt64
-        var image: UInt64
-        var post: UInt64
+        @FlatID var image: TupleID
+        @FlatID var post: TupleID
 
         var key: Self { self }
 
@@ -18,14 +20,14 @@ struct PicturedPosts {
 
     var isEmpty: Bool { rows.isEmpty }
 
-    func set(_ image: UInt64, in post: UInt64, by name: AccountName, isPresent: Bool) {
+    func set(_ image: TupleID, in post: TupleID, by name: AccountName, isPresent: Bool) {
         let row = Row(author: hash.of(equal: name.text), image: image, post: post)
         if isPresent { rows.set(row) } else { rows.remove(row) }
     }
 
     /// In ascending order.
-    func posts(showing image: UInt64, by name: AccountName) -> [UInt64] {
-        var posts: [UInt64] = []
+    func posts(showing image: TupleID, by name: AccountName) -> [TupleID] {
+        var posts: [TupleID] = []
         forEach(showing: image...image, by: name) { post in
             posts.append(post)
             return true
@@ -35,7 +37,7 @@ struct PicturedPosts {
 
     /// Stops at the first such post, because thousands may show the same image.
     func hasPost(
-        showing image: UInt64, by name: AccountName, amongOldest limit: Int = .max, where isWanted: (UInt64) -> Bool
+        showing image: TupleID, by name: AccountName, amongOldest limit: Int = .max, where isWanted: (TupleID) -> Bool
     ) -> Bool {
         var (isFound, rest) = (false, limit)
         forEach(showing: image...image, by: name) { post in
@@ -47,10 +49,10 @@ struct PicturedPosts {
     }
 
     /// Calls `visit` with a post once for each of these images that it shows, until it returns false.
-    func forEach(showing images: ClosedRange<UInt64>, by name: AccountName, _ visit: (UInt64) -> Bool) {
+    func forEach(showing images: ClosedRange<TupleID>, by name: AccountName, _ visit: (TupleID) -> Bool) {
         let author = hash.of(equal: name.text)
         rows.forEach(
-            from: Row(author: author, image: images.lowerBound, post: 0),
+            from: Row(author: author, image: images.lowerBound, post: .zero),
             to: Row(author: author, image: images.upperBound, post: .max)
         ) { visit($0.post) }
     }

@@ -3,18 +3,18 @@ import TupleSpace
 /// The votes in polls, and the times at which polls end.
 struct PollTable {
     /// By post and voter.
-    private(set) var votes: [UInt64: [AccountName: Vote]] = [:]
+    private(set) var votes: [TupleID: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
     let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
-    private var ended: [UInt64: WallTime] = [:]
+    private var ended: [TupleID: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
     let known = KnownVotes()
 
     var hasEnded: Bool { !ended.isEmpty }
 
-    mutating func noteEnd(_ end: WallTime, of post: UInt64) {
+    mutating func noteEnd(_ end: WallTime, of post: TupleID) {
         ended[post] = end
         over.set(end, of: post, isPresent: true)
     }
@@ -26,7 +26,7 @@ struct PollTable {
 
     mutating func reopen() { for (post, end) in over.due(at: .distantFuture, limit: .max) { ended[post] = end } }
 
-    mutating func takeEnded() -> [UInt64: WallTime] {
+    mutating func takeEnded() -> [TupleID: WallTime] {
         defer { ended = [:] }
         return ended
     }
@@ -45,7 +45,7 @@ struct PollTable {
     }
 
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
-    mutating func schedule(end: WallTime?, of post: UInt64, isPresent: Bool) {
+    mutating func schedule(end: WallTime?, of post: TupleID, isPresent: Bool) {
         guard let end else { return }
         ends.set(end, of: post, isPresent: isPresent)
         if !isPresent { over.set(end, of: post, isPresent: false) }
@@ -56,7 +56,7 @@ struct PollTable {
 struct PollEnds {
     private struct Row: FlatRow, FlatKey {
         var end: WallTime
-        var post: UInt64
+        @FlatID var post: TupleID
 
         var key: Self { self }
 
@@ -65,14 +65,14 @@ struct PollEnds {
 
     private let rows = StoredTable<Row>()
 
-    func set(_ end: WallTime, of post: UInt64, isPresent: Bool) {
+    func set(_ end: WallTime, of post: TupleID, isPresent: Bool) {
         if isPresent { rows.set(Row(end: end, post: post)) } else { rows.remove(Row(end: end, post: post)) }
     }
 
     /// The polls that have ended by now, earliest first.
-    func due(at now: WallTime, limit: Int = 1_000) -> [(post: UInt64, time: WallTime)] {
-        var due: [(post: UInt64, time: WallTime)] = []
-        rows.forEach(from: Row(end: .epoch, post: 0), to: Row(end: now, post: .max)) { row in
+    func due(at now: WallTime, limit: Int = 1_000) -> [(post: TupleID, time: WallTime)] {
+        var due: [(post: TupleID, time: WallTime)] = []
+        rows.forEach(from: Row(end: .epoch, post: .zero), to: Row(end: now, post: .max)) { row in
             due.append((row.post, row.end))
             return due.count < limit
         }

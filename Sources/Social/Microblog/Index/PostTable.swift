@@ -1,19 +1,19 @@
+import TupleSpace
+
 /// The author and topic of each post, by its id.
 struct PostTable {
     struct Place: BitwiseCopyable, Sendable {
-        var author: Int32
-        var topic: Int32
+        var author: PersonID
+        /// `notPublic` unless the post is in the public timeline.
+        var topic: TopicID
     }
 
-    /// The topic of posts that are not public.
-    static let noTopic: Int32 = -1
+    let places = StoredIDTable<TupleID, Place>()
 
-    let places = StoredIDTable<Place>()
-
-    subscript(id: UInt64) -> Place? {
+    subscript(id: TupleID) -> Place? {
         get { places[id] }
         set { places[id] = newValue }
     }
 
-    mutating func remove(_ id: UInt64) -> Place? { places.removeValue(forKey: id) }
+    mutating func remove(_ id: TupleID) -> Place? { places.removeValue(forKey: id) }
 }

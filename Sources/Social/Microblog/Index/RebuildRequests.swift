@@ -7,12 +7,12 @@ struct RebuildRequests {
     /// The id of the newest request that there was when the index was built.
     private let answered = StoredTotal<UInt64>(0)
 
-    var isPending: Bool { tuples.id ?? 0 > answered.value }
+    var isPending: Bool { tuples.id?.rawValue ?? 0 > answered.value }
 
-    mutating func change(_ id: UInt64, isPresent: Bool) { tuples.apply((), id, isPresent: isPresent) }
+    mutating func change(_ id: TupleID, isPresent: Bool) { tuples.apply((), id, isPresent: isPresent) }
 
     /// Notes that the index was just built from all tuples.
-    func noteBuild() { answered.value = tuples.id ?? 0 }
+    func noteBuild() { answered.value = tuples.id?.rawValue ?? 0 }
 }
 
 extension SiteService {

@@ -20,18 +20,18 @@ struct RepeatedFacts: Sendable {
     }
 
     /// All tuples of each fact that has several.
-    private var tuples: [Key: IDList] = [:]
+    private var tuples: [Key: SortedIDs] = [:]
 
     var isEmpty: Bool { tuples.isEmpty }
 
     /// Notes a tuple that was written or removed.
     /// - Parameter former: the tuple that the caller has for this fact.
     /// - Returns: the latest tuple that states the fact now; nil if there is none.
-    mutating func change(_ key: Key, _ id: UInt64, isPresent: Bool, former: UInt64?) -> UInt64? {
+    mutating func change(_ key: Key, _ id: TupleID, isPresent: Bool, former: TupleID?) -> TupleID? {
         if isPresent {
             guard let former, former != id else { return id }
             // The value is removed from the dictionary first, so that it is changed in place and not copied.
-            var all = tuples.removeValue(forKey: key) ?? IDList()
+            var all = tuples.removeValue(forKey: key) ?? SortedIDs()
             all.insert(former)
             all.insert(id)
             defer { tuples[key] = all }
@@ -44,9 +44,9 @@ struct RepeatedFacts: Sendable {
     }
 
     /// The latest tuple below a limit; nil also for a fact that has only one tuple.
-    func newest(_ key: Key, below limit: UInt64 = .max) -> UInt64? {
+    func newest(_ key: Key, below limit: TupleID = .max) -> TupleID? {
         guard !tuples.isEmpty else { return nil }
-        var found: UInt64?
+        var found: TupleID?
         tuples[key]?.forEach(below: limit, newestFirst: true) { id in
             found = id
             return false

@@ -12,7 +12,7 @@ struct SiteSettings: Sendable {
     /// The cluster in which a restored site began. Other sites have none.
     private(set) var origin = Latest<SiteOrigin>()
     /// The public addresses that servers have or had, by tuple id.
-    private(set) var addresses: [UInt64: ServedAddress] = [:]
+    private(set) var addresses: [TupleID: ServedAddress] = [:]
     private(set) var factors = StaffFactorRule()
     private var secrets = Latest<[UInt8]>()
     /// By number: see `SecretVersion`.
@@ -34,7 +34,7 @@ struct SiteSettings: Sendable {
     var spam: SpamFilter? { spamFilter.value }
 
     /// Applies a tuple of the settings, and ignores those of other kinds.
-    mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
+    mutating func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) {
         factors.change(fields, isPresent: isPresent)
         if let site = Site(fields) {
             description.apply(site, id, isPresent: isPresent)

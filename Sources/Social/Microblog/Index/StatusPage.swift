@@ -7,13 +7,13 @@ package struct StatusPage: Equatable, Sendable {
 
     package var limit: Int
     /// The page has entries older than this.
-    package var maxID: UInt64?
+    package var maxID: TupleID?
     /// The page has entries newer than this, beginning with the newest of all.
-    package var sinceID: UInt64?
+    package var sinceID: TupleID?
     /// The page has entries newer than this, beginning with the oldest of them.
-    package var minID: UInt64?
+    package var minID: TupleID?
 
-    package init(limit: Int = 20, maxID: UInt64? = nil, sinceID: UInt64? = nil, minID: UInt64? = nil) {
+    package init(limit: Int = 20, maxID: TupleID? = nil, sinceID: TupleID? = nil, minID: TupleID? = nil) {
         self.limit = min(max(limit, Self.limits.lowerBound), Self.limits.upperBound)
         self.maxID = maxID
         self.sinceID = sinceID
@@ -21,13 +21,18 @@ package struct StatusPage: Equatable, Sendable {
     }
 
     /// A page for one entry.
-    package init(only id: UInt64) {
-        self.init(limit: 1, maxID: id < .max ? id + 1 : nil, sinceID: id > .min ? id - 1 : nil)
+    package init(only id: TupleID) {
+        self.init(limit: 1, maxID: id < .max ? id.next : nil, sinceID: id > .zero ? id.previous : nil)
+    }
+
+    /// The exclusive bounds of a page of notifications.
+    var notificationBounds: (above: NotificationID, below: NotificationID) {
+        (NotificationID(minID ?? sinceID ?? .zero), NotificationID(maxID ?? .max))
     }
 
     /// Whether an id lies within the bounds.
     package func contains(_ id: TupleID) -> Bool {
-        maxID.map { id.rawValue < $0 } ?? true && (minID ?? sinceID).map { id.rawValue > $0 } ?? true
+        maxID.map { id < $0 } ?? true && (minID ?? sinceID).map { id > $0 } ?? true
     }
 
     /// The part of a complete list that is on this page.
@@ -50,20 +55,20 @@ extension StatusPage {
     ///   - isWanted: ids for which this is false are skipped.
     func merge(
         _ lists: [StoredList], lookingAt maximum: Int = lookedAt,
-        where isWanted: (UInt64) -> Bool = { _ in true }
+        where isWanted: (TupleID) -> Bool = { _ in true }
     ) -> PageIDs {
         let isUpwards = minID != nil
-        func rank(_ id: UInt64) -> UInt64 { isUpwards ? ~id : id }
+        func rank(_ id: TupleID) -> UInt64 { isUpwards ? ~id.rawValue : id.rawValue }
         var waiting = Heap(
             lists.indices.lazy.filter { !lists[$0].isEmpty }.map { index in
-                Run(rank: isUpwards ? .max : lists[index].newest ?? .max, list: index)
+                Run(rank: isUpwards ? .max : lists[index].newest?.rawValue ?? .max, list: index)
             })
-        var ids = [UInt64]()
-        var last = UInt64?.none
+        var ids = [TupleID]()
+        var last = TupleID?.none
         var rest = maximum
         while ids.count < limit, rest > 0, let run = waiting.popMax() {
             let rival = waiting.max?.rank ?? 0
-            var next: UInt64?
+            var next: TupleID?
             lists[run.list].forEach(
                 above: isUpwards ? last ?? minID : sinceID, below: isUpwards ? maxID : last ?? maxID,
                 newestFirst: !isUpwards
@@ -98,15 +103,15 @@ extension StatusPage {
 /// The ids on a page.
 struct PageIDs: Sendable {
     /// The ids, newest first.
-    var ids: [UInt64] = []
+    var ids: [TupleID] = []
     /// The last id that was checked, if the page ended before it was full because too many ids were not wanted. The next page continues there.
-    var end: UInt64?
+    var end: TupleID?
     /// Whether the page was read from its oldest id upwards.
     var isUpwards: Bool
 
     /// The bounds from which the pages before and after this one begin.
-    var oldest: UInt64? { isUpwards ? ids.last ?? end : end ?? ids.last }
-    var newest: UInt64? { isUpwards ? end ?? ids.first : ids.first ?? end }
+    var oldest: TupleID? { isUpwards ? ids.last ?? end : end ?? ids.last }
+    var newest: TupleID? { isUpwards ? end ?? ids.first : ids.first ?? end }
 
     /// Drops the ids that were found last.
     mutating func shorten(to count: Int) {

@@ -6,7 +6,7 @@ import TupleSpace
 struct StoredNotifications {
     fileprivate struct Row: FlatRow {
         struct Key: FlatKey {
-            var person: Int32
+            var person: PersonID
             var id: Halves
             /// As in `NotificationList.Row`, or `pollEnd`.
             var tag: UInt32
@@ -29,11 +29,11 @@ struct StoredNotifications {
     fileprivate let rows = StoredTable<Row>()
 
     /// - Returns: the number of removed rows.
-    private func remove(of person: Int32, _ ids: ClosedRange<UInt64>) -> Int {
+    private func remove(of person: PersonID, _ ids: ClosedRange<NotificationID>) -> Int {
         var keys: [Row.Key] = []
         rows.forEach(
-            from: .init(person: person, id: Halves(ids.lowerBound), tag: 0),
-            to: .init(person: person, id: Halves(ids.upperBound), tag: .max)
+            from: .init(person: person, id: Halves(ids.lowerBound.tuple), tag: 0),
+            to: .init(person: person, id: Halves(ids.upperBound.tuple), tag: .max)
         ) { row in
             keys.append(row.key)
             return true
@@ -44,9 +44,9 @@ struct StoredNotifications {
 
     /// Copies the notifications from an id on, and removes those that are too old for the list.
     /// - Returns: by how many rows the table has grown.
-    fileprivate func copy(_ list: NotificationList, of person: Int32, from id: UInt64) -> Int {
-        var growth = -remove(of: person, id...UInt64.max)
-        if case let oldest = list.first?.id ?? .max, oldest > 0 { growth -= remove(of: person, 0...oldest - 1) }
+    fileprivate func copy(_ list: NotificationList, of person: PersonID, from id: NotificationID) -> Int {
+        var growth = -remove(of: person, id...NotificationID.max)
+        if case let oldest = list.first?.id ?? .max, oldest > .zero { growth -= remove(of: person, NotificationID.zero...oldest.previous) }
         for position in list.position(of: id)..<list.count where list[position].kind.isStored {
             let row = list.row(at: position)
             rows.set(Row(key: .init(person: person, id: row.id, tag: row.tag), post: row.post))
@@ -73,30 +73,30 @@ extension NotificationKind {
 
 extension BlogIndex.State {
     /// Copies the changes of a person's notifications to the stored table.
-    mutating func saveNotifications(of person: Int) {
+    mutating func saveNotifications(of person: PersonID) {
         guard let id = people[person].notifications.unsavedFrom else { return }
         people[person].notifications.unsavedFrom = nil
-        let growth = personTables.notifications.copy(people[person].notifications, of: Int32(person), from: id)
-        facts.names.use(Int32(person), times: growth)
+        let growth = personTables.notifications.copy(people[person].notifications, of: person, from: id)
+        facts.names.use(person, times: growth)
     }
 
     mutating func reopenNotifications() {
-        let isKnown = people.indices.map { numbers[people[$0].name] == Int32($0) }
-        var outdated: Set<Int> = []
+        let isKnown = people.ids.map { numbers[people[$0].name] == $0 }
+        var outdated: Set<PersonID> = []
         let rows = personTables.notifications.rows
         rows.forEach { stored in
-            let (person, id) = (Int(stored.key.person), stored.key.id)
+            let (person, id) = (stored.key.person, stored.key.id)
             if stored.key.tag == StoredNotifications.pollEnd {
-                return people[person].notifications.setPollEnd(WallTime(milliseconds: stored.post.value), of: id.value)
+                return people[person].notifications.setPollEnd(WallTime(milliseconds: stored.post.value), of: NotificationID(id.id))
             }
             let row = NotificationList.Row(id: id, post: stored.post, tag: stored.key.tag)
             // A sender without a name has no posts or marks left, so the notification is no longer true. The number will go to somebody else.
-            if row.from < isKnown.count, isKnown[Int(row.from)] {
+            if row.from.index < isKnown.count, isKnown[row.from.index] {
                 people[person].notifications.append(row)
             } else {
                 outdated.insert(person)
             }
         }
-        for person in people.indices { people[person].notifications.unsavedFrom = outdated.contains(person) ? 0 : nil }
+        for person in people.ids { people[person].notifications.unsavedFrom = outdated.contains(person) ? .zero : nil }
     }
 }

@@ -1,8 +1,10 @@
+import TupleSpace
+
 /// The rights of restricted and private topics, by topic key.
 struct TopicAccess: Sendable {
     private var rights: [String: TopicRights] = [:]
     /// The tuples that give these rights, by tuple id.
-    private var tuples: [UInt64: TopicRight.Row] = [:]
+    private var tuples: [TupleID: TopicRight.Row] = [:]
     /// The names of these topics, spelled as in the tuples with the rights.
     private(set) var names: [String: String] = [:]
 
@@ -11,13 +13,13 @@ struct TopicAccess: Sendable {
     var keys: Dictionary<String, TopicRights>.Keys { rights.keys }
 
     /// The id of the oldest tuple that makes a topic private.
-    func privateSince(_ key: String) -> UInt64? {
+    func privateSince(_ key: String) -> TupleID? {
         tuples.filter { $0.value.tag == TopicRight.isPrivate && TopicTable.key($0.value.topic) == key }.keys.min()
     }
 
     /// Applies a tuple of `BlogSpaces.topics`.
     /// - Returns: the key of the topic whose rights may have changed, and whether it was private before.
-    mutating func change(_ fields: [String], _ id: UInt64, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
+    mutating func change(_ fields: [String], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
         guard let row = TopicRight.Row(fields) else { return nil }
         if isPresent {
             tuples[id] = row

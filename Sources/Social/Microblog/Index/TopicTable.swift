@@ -14,7 +14,7 @@ struct TopicTable {
         /// The first 8 bytes of the text, so that texts with the same beginning are side by side.
         var start: UInt64
         var hash: UInt32
-        var number: Int32
+        var number: TopicID
 
         var key: Self { self }
 
@@ -27,7 +27,7 @@ struct TopicTable {
     private struct Word: FlatRow {
         struct Key: FlatKey {
             /// The post.
-            var id: UInt64
+            @FlatID var id: TupleID
             /// Counts the words of the post, in the order of the text.
             var place: Int32
 
@@ -37,7 +37,7 @@ struct TopicTable {
         }
 
         var key: Key
-        var topic: Int32
+        var topic: TopicID
     }
 
     /// By number. A topic is removed with its last post.
@@ -61,8 +61,8 @@ struct TopicTable {
     subscript(name: String) -> Topic? { byKey.isEmpty ? nil : number(ofKey: Self.key(name)).map(topic) }
 
     /// The topic's number in `PostTable.Place`; nil if it has no posts.
-    func number(ofKey key: String) -> Int32? {
-        var found: Int32?
+    func number(ofKey key: String) -> TopicID? {
+        var found: TopicID?
         forEachNumber(of: key, in: byKey) { number in
             if self.key(of: number) == key { found = number }
             return found == nil
@@ -70,16 +70,16 @@ struct TopicTable {
         return found
     }
 
-    func topic(numbered number: Int32) -> Topic {
+    func topic(numbered number: TopicID) -> Topic {
         let (name, key) = names[number]
-        return Topic(name: name, key: key, posts: lists.list(Self.id(number)))
+        return Topic(name: name, key: key, posts: lists.list(number))
     }
 
-    func name(of number: Int32) -> String { names[number].name }
+    func name(of number: TopicID) -> String { names[number].name }
 
-    func key(of number: Int32) -> String { names[number].key }
+    func key(of number: TopicID) -> String { names[number].key }
 
-    func isUsual(_ spelling: String, of number: Int32) -> Bool { names.isUsual(spelling, of: number) }
+    func isUsual(_ spelling: String, of number: TopicID) -> Bool { names.isUsual(spelling, of: number) }
 
     func accentedKeys(of bare: String) -> Set<String> {
         var keys: Set<String> = []
@@ -93,9 +93,9 @@ struct TopicTable {
     /// The topics whose keys begin with a text.
     func topics(beginningWith text: String) -> [Topic] {
         let bytes = text.decomposed.utf8
-        let first = Entry(start: Self.start(bytes, filledWith: 0), hash: 0, number: 0)
+        let first = Entry(start: Self.start(bytes, filledWith: 0), hash: 0, number: .zero)
         let last = Entry(start: Self.start(bytes, filledWith: .max), hash: .max, number: .max)
-        var numbers: [Int32] = []
+        var numbers: [TopicID] = []
         byKey.forEach(from: first, to: last) { entry in
             numbers.append(entry.number)
             return true
@@ -104,39 +104,37 @@ struct TopicTable {
         return numbers.sorted().map(topic).filter { $0.key.hasPrefix(text) }
     }
 
-    private static func id(_ number: Int32) -> UInt64 { UInt64(UInt32(bitPattern: number)) }
-
     private static func start(_ bytes: String.UTF8View, filledWith filler: UInt8) -> UInt64 {
         var (start, rest) = (UInt64(0), bytes.makeIterator())
         for _ in 0..<8 { start = start << 8 | UInt64(rest.next() ?? filler) }
         return start
     }
 
-    private func entry(_ text: String, _ number: Int32) -> Entry {
+    private func entry(_ text: String, _ number: TopicID) -> Entry {
         let text = text.decomposed
         return Entry(
             start: Self.start(text.utf8, filledWith: 0), hash: UInt32(truncatingIfNeeded: hash.of(text)), number: number
         )
     }
 
-    private func forEachNumber(of text: String, in table: StoredTable<Entry>, _ visit: (Int32) -> Bool) {
+    private func forEachNumber(of text: String, in table: StoredTable<Entry>, _ visit: (TopicID) -> Bool) {
         guard !table.isEmpty else { return }
-        let first = entry(text, 0)
+        let first = entry(text, .zero)
         table.forEach(from: first, to: Entry(start: first.start, hash: first.hash, number: .max)) { visit($0.number) }
     }
 
     // MARK: - Finding posts
 
-    func contains(_ id: UInt64, under name: String) -> Bool { self[name]?.posts.contains(id) ?? false }
+    func contains(_ id: TupleID, under name: String) -> Bool { self[name]?.posts.contains(id) ?? false }
 
     /// The numbers of all topics that list a post.
     /// - Parameter topic: the number of the topic that it was posted to.
-    func numbers(of id: UInt64, postedTo topic: Int32) -> [Int32] { [topic] + words(of: id).map(\.topic) }
+    func numbers(of id: TupleID, postedTo topic: TopicID) -> [TopicID] { [topic] + words(of: id).map(\.topic) }
 
     /// The keys of a post's `#words`, in the order of the text.
-    func keys(ofWordsIn id: UInt64) -> [String] { words(of: id).map { key(of: $0.topic) } }
+    func keys(ofWordsIn id: TupleID) -> [String] { words(of: id).map { key(of: $0.topic) } }
 
-    private func words(of id: UInt64) -> [Word] {
+    private func words(of id: TupleID) -> [Word] {
         var found: [Word] = []
         words.forEach(from: .init(id: id, place: 0), to: .init(id: id, place: .max)) { word in
             found.append(word)
@@ -147,22 +145,22 @@ struct TopicTable {
 
     // MARK: - Changing
 
-    private func number(of name: String) -> Int32 {
+    private func number(of name: String) -> TopicID {
         let key = Self.key(name)
         if let number = number(ofKey: key) { return number }
-        var number = lastNumber.value
-        repeat { number = number == .max ? 0 : number + 1 } while names.contains(number)
-        lastNumber.value = number
+        var number = TopicID(rawValue: lastNumber.value)
+        repeat { number = number.next } while names.contains(number)
+        lastNumber.value = number.rawValue
         names.add(number, name: name, key: key)
         byKey.set(entry(key, number))
         if case let bare = Spelling.withoutAccents(key), bare != key { accented.set(entry(bare, number)) }
         return number
     }
 
-    mutating func insert(_ id: UInt64, under name: String) -> Int32 {
+    mutating func insert(_ id: TupleID, under name: String) -> TopicID {
         let number = number(of: name)
         // Only a post's first spelling counts.
-        guard lists.set(id, in: Self.id(number), isPresent: true) else { return number }
+        guard lists.set(id, in: number, isPresent: true) else { return number }
         names.note(name, of: number, in: id)
         updateName(of: number)
         return number
@@ -170,24 +168,24 @@ struct TopicTable {
 
     /// Inserts a post that has the topic's usual spelling.
     /// - Parameter number: the topic's number, as returned for an earlier post that it still has.
-    mutating func insert(_ id: UInt64, at number: Int32) {
-        lists.set(id, in: Self.id(number), isPresent: true)
+    mutating func insert(_ id: TupleID, at number: TopicID) {
+        lists.set(id, in: number, isPresent: true)
         updateName(of: number)
     }
 
-    private func updateName(of number: Int32) { names.update(number, posts: lists.list(Self.id(number))) }
+    private func updateName(of number: TopicID) { names.update(number, posts: lists.list(number)) }
 
-    mutating func insert(_ id: UInt64, underWord name: String) {
+    mutating func insert(_ id: TupleID, underWord name: String) {
         let (number, place) = (insert(id, under: name), words(of: id).count)
         words.set(Word(key: .init(id: id, place: Int32(place)), topic: number))
     }
 
-    mutating func remove(_ id: UInt64, _ topic: Int32) {
+    mutating func remove(_ id: TupleID, _ topic: TopicID) {
         remove(id, from: topic)
         remove(wordsOf: id)
     }
 
-    mutating func remove(wordsOf id: UInt64) {
+    mutating func remove(wordsOf id: TupleID) {
         for word in words(of: id) {
             words.remove(word.key)
             remove(id, from: word.topic)
@@ -195,10 +193,10 @@ struct TopicTable {
         names.forget(post: id)
     }
 
-    private mutating func remove(_ id: UInt64, from number: Int32) {
+    private mutating func remove(_ id: TupleID, from number: TopicID) {
         // The post may be removed already, because two of its words can name the same topic.
-        guard lists.set(id, in: Self.id(number), isPresent: false) else { return }
-        guard lists[Self.id(number)] == nil else { return updateName(of: number) }
+        guard lists.set(id, in: number, isPresent: false) else { return }
+        guard lists[number] == nil else { return updateName(of: number) }
         let key = key(of: number)
         byKey.remove(entry(key, number))
         accented.remove(entry(Spelling.withoutAccents(key), number))

@@ -120,7 +120,7 @@ struct IrreversibleJobs: BlogService {
     }
 
     private func resizeProfilePictures() async {
-        var done: Set<UInt64> = []
+        var done: Set<TupleID> = []
         await runner.run("resize profile pictures", every: Self.hour, if: { await blog.pictures.blobs.isOpen() }) {
             await blog.pictures.resizeProfilePictures(except: &done, $0)
         }

@@ -32,7 +32,7 @@ struct MailDelivery: BlogService {
         let waiting = try await queue.read(QueuedMail.waiting(), .local).compactMap { QueuedMail($0) }
         guard !waiting.isEmpty, let settings = try await queue.storedSettings(.local) else { return false }
         let now = clock.now
-        let due = waiting.filter { $0.due <= now || $0.settings < settings.id.rawValue }
+        let due = waiting.filter { $0.due <= now || $0.settings < settings.id }
         func rank(_ mail: QueuedMail) -> (Int, WallTime) { (mail.isTest ? -1 : mail.attempts, mail.time) }
         for mail in due.sorted(by: { rank($0) < rank($1) }) {
             let claim = Claim(.mailing(mail: .id(mail.number)), of: database)
@@ -70,7 +70,7 @@ struct MailDelivery: BlogService {
         }
         log.record(problem.error, failingTo: "send a mail, and will try again")
         next.due = clock.now + .seconds(transport.retrySeconds[mail.attempts])
-        next.settings = stored.id.rawValue
+        next.settings = stored.id
         next.problem = problem
         try await queue.replace(mail, by: [.write(next.fields, to: BlogSpaces.credentials)])
     }

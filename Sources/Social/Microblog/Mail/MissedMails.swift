@@ -24,15 +24,15 @@ package struct MissedMails: BlogService {
     private func announce(to mailbox: Mailbox, olderThan time: WallTime) async throws {
         var selection = NotificationSelection()
         selection.kinds = [.mention]
-        let unread: [UInt64] = index.read { state in
+        let unread: [NotificationID] = index.read { state in
             guard state.accounts[mailbox.name.key]?.standing == .active else { return [] }
             return state.unread(of: .member(mailbox.name), only: selection).map(\.id)
         }
         guard let newest = unread.max() else { return }
         let marker = MailMarker.layout.template([.user: .name(mailbox.name), .kind: .string(Self.quota.kind)])
         let announced =
-            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].id ?? 0
-        guard unread.contains(where: { $0 > announced && clock.time(of: TupleID($0)) < time }),
+            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].notificationID ?? .zero
+        guard unread.contains(where: { $0 > announced && clock.time(of: $0.tuple) < time }),
             var steps = try await queue.steps(toUse: Self.quota, of: mailbox.name)
         else { return }
         // The mail names nobody and quotes nothing, because it leaves the site.
@@ -46,7 +46,7 @@ package struct MissedMails: BlogService {
             path: "/notifications/mentions",
             stopPath: "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(of: mailbox))")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields = MailMarker.fields(user: .name(mailbox.name), kind: .string(Self.quota.kind), newest: .id(newest))
+        let fields = MailMarker.fields(user: .name(mailbox.name), kind: .string(Self.quota.kind), newest: .id(newest.tuple))
         steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }

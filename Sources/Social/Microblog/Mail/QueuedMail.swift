@@ -31,7 +31,7 @@ package struct QueuedMail: Equatable, Sendable {
     /// The time of the next attempt, unless the settings change before.
     var due: WallTime = .epoch
     /// The id of the settings with which the last attempt failed.
-    var settings: UInt64 = 0
+    var settings: TupleID = .zero
     package var problem: MailProblem?
     /// The text in the body that stands for the code of a password link. The code is made when the mail is sent, so that it is never stored.
     var placeholder: String?
@@ -67,7 +67,7 @@ extension QueuedMail {
         placeholder = entries["placeholder"]?.text
         attempts = entries["attempts"]?.int ?? 0
         due = entries["due"]?.time ?? .epoch
-        settings = entries["settings"]?.id ?? 0
+        settings = entries["settings"]?.tupleID ?? .zero
         problem = entries["cause"]?.text.map { MailProblem(cause: $0, detail: entries["detail"]?.text ?? "") }
     }
 }

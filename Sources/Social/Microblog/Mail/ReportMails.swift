@@ -5,7 +5,7 @@ import TupleSpace
 /// Tells moderators of new reports, at most once an hour. Reports that arrive within that hour are announced after it, if they are still open.
 struct ReportMails: BlogService {
     let database: BlogDatabase
-    private var last: (report: UInt64, time: ContinuousClock.Instant)?
+    private var last: (report: TupleID, time: ContinuousClock.Instant)?
 
     init(database: BlogDatabase) { self.database = database }
 
@@ -24,7 +24,7 @@ struct ReportMails: BlogService {
         }
         let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
         let announced =
-            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].id ?? 0
+            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].tupleID ?? .zero
         guard let newest = reports.max(), newest > announced,
             var steps = try await queue.steps(toUse: .hourly("reports"), of: account.name)
         else { return }

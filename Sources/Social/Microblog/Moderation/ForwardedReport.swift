@@ -66,8 +66,8 @@ extension ModerationService {
 
     /// The content of an `OutboxEntry` with the action `report`.
     /// - Parameter id: the outbox entry's object.
-    package func forwardedReport(_ id: UInt64) async throws -> ForwardedReport? {
-        let page = Page(only: TupleID(id))
+    package func forwardedReport(_ id: TupleID) async throws -> ForwardedReport? {
+        let page = Page(only: id)
         return try await server.readAll(
             ForwardedReport.template, from: BlogSpaces.reports, page: page, consistency: .local
         ).tuples.first.flatMap { ForwardedReport($0.tuple.fields) }
@@ -84,7 +84,7 @@ extension InboxService {
     ) async throws -> Bool {
         var (posts, people) = ([AccountName: [TupleID]](), [AccountName]())
         for post in report.posts.prefix(BlogLimits.postsPerReport) {
-            posts[AccountName(post.author), default: []].append(TupleID(post.id))
+            posts[AccountName(post.author), default: []].append(post.id)
         }
         for name in report.people.map({ AccountName($0) }) + posts.keys.sorted() where !people.contains(name) {
             people.append(name)
@@ -126,7 +126,7 @@ extension FederationIndex {
 
 extension BlogIndex.State {
     /// Whether somebody at another instance may read a post or boost, so that its moderators may report it.
-    func isKnown(_ id: UInt64, at host: String) -> Bool {
+    func isKnown(_ id: TupleID, at host: String) -> Bool {
         let post = boosts[id]?.post ?? id
         guard posts[post] != nil, let author = author(ofPost: post) else { return false }
         if isForAll(post) { return true }

@@ -5,17 +5,17 @@ import TupleSpace
 /// Moderators can tell the others that they look after a report.
 extension ModerationService {
     private static func assignment(of report: TupleID?) -> Template {
-        ReportAssignment.layout.template([.report: report.map { .id($0.rawValue) }])
+        ReportAssignment.layout.template([.report: report.map { .id($0) }])
     }
 
     /// The moderators who look after reports, by the ids of the reports.
     package func assignments() async throws -> [TupleID: AccountName] {
         let found = try await server.readAllPages(Self.assignment(of: nil), from: BlogSpaces.reports)
         let pairs = found.compactMap { stored -> (TupleID, AccountName)? in
-            guard let row = ReportAssignment.layout.row(stored), let id = row[.report].id,
+            guard let row = ReportAssignment.layout.row(stored), let id = row[.report].tupleID,
                 let name = row[.moderator].name
             else { return nil }
-            return (TupleID(id), name)
+            return (id, name)
         }
         return Dictionary(pairs) { _, latest in latest }
     }
@@ -23,7 +23,7 @@ extension ModerationService {
     /// Assigns a report to the user, or to nobody.
     package func assign(report id: TupleID, _ isSet: Bool, by user: SignedInUser) async throws {
         _ = try await openReport(id, for: user)
-        let new = ReportAssignment.fields(report: .id(id.rawValue), moderator: .name(user.name))
+        let new = ReportAssignment.fields(report: .id(id), moderator: .name(user.name))
         try await database.commit(
             BlogTransaction(
                 for: user, atLeast: .moderator,

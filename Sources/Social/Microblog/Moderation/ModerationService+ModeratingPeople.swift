@@ -76,7 +76,7 @@ extension ModerationService {
     /// Tells the author first, so that a failure on the way cannot leave posts deleted without a notice.
     /// - Parameter next: returns some of the posts that are left.
     private func deleteAll(
-        of author: AccountName, by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [UInt64]
+        of author: AccountName, by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [TupleID]
     ) async throws -> (count: Int, isAll: Bool) {
         if !index.read(next).isEmpty { try await database.tellOfDeletingPosts(of: author, by: user) }
         let end = ContinuousClock.now + duration
@@ -89,7 +89,7 @@ extension ModerationService {
                 for id in ids {
                     group.addTask {
                         do {
-                            try await self.posts.delete(TupleID(id), isNoted: false, as: user)
+                            try await self.posts.delete(id, isNoted: false, as: user)
                             return 1
                         } catch let problem as BlogError where problem.kind == .notFound { return 0 }
                     }

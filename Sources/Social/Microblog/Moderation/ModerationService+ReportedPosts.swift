@@ -36,15 +36,15 @@ extension ModerationService {
         _ id: TupleID, about name: AccountName, by reporter: AccountName
     ) async throws -> ReportedPost? {
         let (original, author, details) = index.read { state in
-            let original = state.boosts[id.rawValue]?.post ?? id.rawValue
-            return (TupleID(original), state.author(ofPost: original), state.details(of: original))
+            let original = state.boosts[id]?.post ?? id
+            return (original, state.author(ofPost: original), state.details(of: original))
         }
         guard let author, var post = try await posts.timelines.posts([original], for: .member(author)).first ?? nil
         else {
             return nil
         }
-        var limited = post.limited ?? LimitedPost(tuple: TupleID(0), details: details ?? PostDetails())
-        limited.tuple = TupleID(0)
+        var limited = post.limited ?? LimitedPost(tuple: .zero, details: details ?? PostDetails())
+        limited.tuple = TupleID.zero
         // Any program may write a megabyte.
         if !limited.details.isOfUsualSize { limited.details = PostDetails() }
         if post.topic.utf8.count > PostRules.topicBytes { post.topic = Post.noTopic }
@@ -55,7 +55,7 @@ extension ModerationService {
         var copy = ReportedPost(about: name, by: reporter, id, post)
         for image in limited.details.images {
             let record = try await pictures.image(image.id)
-            if let record, record.owner == author, record.files != nil { copy.pictures[image.id.rawValue] = record }
+            if let record, record.owner == author, record.files != nil { copy.pictures[image.id] = record }
         }
         return copy
     }

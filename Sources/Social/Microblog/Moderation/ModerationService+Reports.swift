@@ -17,7 +17,7 @@ extension ModerationService {
         let category = try Report.checked(category: rules.isEmpty ? category : "violation")
         let rules = try await database.cite(rules: rules)
         // Another server may have just written the posts.
-        if !index.read({ state in posts.allSatisfy { state.isPresent($0.rawValue) } }) {
+        if !index.read({ state in posts.allSatisfy { state.isPresent($0) } }) {
             try await database.catchUp(.linearizable)
         }
         // Moderators see the reported posts, so the reporter must be allowed to see them, too. Posts of other people are not part of the report: not
@@ -101,7 +101,7 @@ extension ModerationService {
     /// - Throws: `notFound` if the user may not read the post.
     package func author(ofReported id: TupleID, by user: SignedInUser) throws -> Account {
         let author = index.read { state -> Account? in
-            state.mayReport(id.rawValue, user.name) ? state.publisher(of: id.rawValue).map(state.author) : nil
+            state.mayReport(id, user.name) ? state.publisher(of: id).map(state.author) : nil
         }
         guard let author else { throw BlogError.noPost }
         return author
@@ -202,7 +202,7 @@ extension ModerationService {
         return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),
             .write(
-                report.fields + [.id(report.id.rawValue)], to: BlogSpaces.reports,
+                report.fields + [.id(report.id)], to: BlogSpaces.reports,
                 lease: .lasting(lease)),
             .auditEntry("resolve", user.name, report.name, report.category),
         ]
@@ -213,7 +213,7 @@ extension ModerationService {
 
     /// - Parameter id: the report's id before it was resolved.
     package func reopen(report id: TupleID, by user: SignedInUser) async throws {
-        try await reopen(Report.resolvedLayout.template([.id: .id(id.rawValue)]), by: user)
+        try await reopen(Report.resolvedLayout.template([.id: .id(id)]), by: user)
     }
 
     /// Reopens all reports about a user that were resolved within the last minutes.
@@ -230,7 +230,7 @@ extension ModerationService {
         let rows = found.compactMap { Report.resolvedLayout.row($0) }
         for row in rows { try checkReports(about: row[.user].name ?? "", by: user) }
         for row in rows {
-            var report = Report.resolved(StoredTuple(id: TupleID(0), tuple: Tuple(row.fields)))
+            var report = Report.resolved(StoredTuple(id: .zero, tuple: Tuple(row.fields)))
             // Servers of 0.2.0 could not resolve a report that keeps its id.
             if database.offers(.reopenedReports) { report?.isReopened = true }
             if let report {

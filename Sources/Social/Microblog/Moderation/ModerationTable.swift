@@ -4,15 +4,15 @@ import TupleSpace
 /// The decisions and the applicants in the index.
 struct ModerationTable: Sendable {
     /// By tuple id, which is also the id of the notification.
-    private(set) var decisions: [UInt64: Decision] = [:]
+    private(set) var decisions: [TupleID: Decision] = [:]
     /// The ends of the timed decisions that are in force, by tuple id.
-    private(set) var ends: [UInt64: WallTime] = [:]
+    private(set) var ends: [TupleID: WallTime] = [:]
     /// The authors of open appeals, by tuple id.
-    private(set) var appeals: [UInt64: AccountName] = [:]
+    private(set) var appeals: [TupleID: AccountName] = [:]
     /// By account and tuple id, the id since which a limit is in force.
-    private(set) var limits: [AccountName: [UInt64: UInt64]] = [:]
+    private(set) var limits: [AccountName: [TupleID: TupleID]] = [:]
     /// By tuple id.
-    fileprivate(set) var applicants: [UInt64: Applicant] = [:]
+    fileprivate(set) var applicants: [TupleID: Applicant] = [:]
 
     /// The steps that limit the new account of a remote actor who moves, until the same time as the old one.
     func steps(toCopyLimitOf old: AccountName, to new: AccountName) -> [Transaction.Step] {
@@ -27,13 +27,13 @@ struct ModerationTable: Sendable {
         return [copy.written]
     }
 
-    fileprivate mutating func change(_ decision: Decision, _ id: UInt64, isPresent: Bool) {
+    fileprivate mutating func change(_ decision: Decision, _ id: TupleID, isPresent: Bool) {
         let isInForce = isPresent && decision.isInForce
         decisions[id] = isPresent ? decision : nil
         ends[id] = isInForce ? decision.until : nil
         appeals[id] = isPresent && decision.hasOpenAppeal ? decision.name : nil
         guard decision.kind == .limit else { return }
-        limits[decision.name, default: [:]][id] = isInForce ? decision.since ?? decision.id.rawValue : nil
+        limits[decision.name, default: [:]][id] = isInForce ? decision.since ?? decision.id : nil
         if limits[decision.name]?.isEmpty == true { limits[decision.name] = nil }
     }
 }
@@ -41,7 +41,7 @@ struct ModerationTable: Sendable {
 extension BlogIndex.State {
     /// Applies a decision or an applicant, and ignores other tuples.
     mutating func change(moderation stored: StoredTuple, isPresent: Bool) {
-        let id = stored.id.rawValue
+        let id = stored.id
         if let applicant = Applicant(stored) { moderation.applicants[id] = isPresent ? applicant : nil }
         guard let decision = Decision(stored) else { return }
         let (name, isNew) = (decision.name, moderation.decisions[id] == nil)
@@ -49,7 +49,7 @@ extension BlogIndex.State {
         if !isPresent {
             retract(name, id)
         } else if isNew {
-            notify(name, .init(id: id, kind: .moderationWarning, from: name))
+            notify(name, .init(id: NotificationID(id), kind: .moderationWarning, from: name))
         }
         guard decision.kind == .limit else { return }
         knownConversations.forgetAll()

@@ -29,7 +29,7 @@ package struct Report: Sendable, Identifiable {
     package private(set) var resolved: TupleID?
 
     init(name: AccountName, reporter: AccountName, category: String, comment: String, posts: [TupleID]) {
-        id = TupleID(0)
+        id = TupleID.zero
         self.name = name
         self.reporter = reporter
         self.category = category
@@ -41,21 +41,21 @@ package struct Report: Sendable, Identifiable {
         guard let row = Self.layout.row(stored.tuple.fields), let name = row[.user].name, let reporter = row[.reporter].name,
             let category = row[.category].text, let comment = row[.comment].text, case .list(let posts) = row[.posts]
         else { return nil }
-        let first = posts.lazy.compactMap { $0.entries?["report"]?.id }.first
-        id = first.map(TupleID.init) ?? stored.id
+        let first = posts.lazy.compactMap { $0.entries?["report"]?.tupleID }.first
+        id = first ?? stored.id
         isReopened = first != nil
         self.name = name
         self.reporter = reporter
         self.category = category
         self.comment = comment
-        self.posts = posts.compactMap { $0.id.map(TupleID.init) }
+        self.posts = posts.compactMap { $0.tupleID }
         rules = posts.compactMap(CitedRule.init)
     }
 
     /// Reads a resolved report, which also has the id that it had while it was open.
     static func resolved(_ stored: StoredTuple) -> Report? {
-        guard let row = Self.resolvedLayout.row(stored.tuple.fields), let id = row[.id].id else { return nil }
-        var report = Report(StoredTuple(id: TupleID(id), tuple: Tuple(row.fields(before: .id))))
+        guard let row = Self.resolvedLayout.row(stored.tuple.fields), let id = row[.id].tupleID else { return nil }
+        var report = Report(StoredTuple(id: id, tuple: Tuple(row.fields(before: .id))))
         report?.resolved = stored.id
         return report
     }
@@ -68,8 +68,8 @@ package struct Report: Sendable, Identifiable {
             case .category: .string(category)
             case .comment: .string(comment)
             case .posts: .list(
-                posts.map { Value.id($0.rawValue) } + rules.map(\.value)
-                    + (isReopened ? [.map(["report": .id(id.rawValue)])] : []))
+                posts.map { Value.id($0) } + rules.map(\.value)
+                    + (isReopened ? [.map(["report": .id(id)])] : []))
             }
         }
     }

@@ -10,7 +10,7 @@ struct ReportedPost: Sendable {
         onAccountDeletion: .custom(.reportedPosts), afterRestore: .fromBackup)
 
     /// The id of the copy's own tuple, which tells when the copy was made.
-    var tuple = TupleID(0)
+    var tuple = TupleID.zero
     var about: AccountName
     var reporter: AccountName
     /// The reported post, or the reported boost.
@@ -18,7 +18,7 @@ struct ReportedPost: Sendable {
     /// The post as it was then. `limited` has its details.
     var post: Post
     /// The post's pictures, by id. They are needed as long as the copy exists.
-    var pictures: [UInt64: PictureRecord] = [:]
+    var pictures: [TupleID: PictureRecord] = [:]
 
     init(about name: AccountName, by reporter: AccountName, _ id: TupleID, _ post: Post) {
         about = name
@@ -29,15 +29,15 @@ struct ReportedPost: Sendable {
 
     /// Returns nil for a report.
     init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name, let reporter = row[.reporter].name, let id = row[.post].id,
+        guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name, let reporter = row[.reporter].name, let id = row[.post].tupleID,
             let entries = row[.map].entries, case .list(let words)? = entries["post"],
             let post = Post(StoredTuple(id: stored.id, tuple: Tuple(words)), in: BlogSpaces.limited)
         else { return nil }
-        self.init(about: about, by: reporter, TupleID(id), post)
+        self.init(about: about, by: reporter, id, post)
         tuple = stored.id
         guard case .list(let list)? = entries["pictures"] else { return }
         for case .list(let picture) in list {
-            if let id = picture.first?.id { pictures[id] = PictureRecord(Array(picture.dropFirst())) }
+            if let id = picture.first?.tupleID { pictures[id] = PictureRecord(Array(picture.dropFirst())) }
         }
     }
 
@@ -47,7 +47,7 @@ struct ReportedPost: Sendable {
             switch $0 {
             case .user: .name(about)
             case .reporter: .name(reporter)
-            case .post: .id(id.rawValue)
+            case .post: .id(id)
             case .map: .map(["post": .list(post.fields), "pictures": pictures.isEmpty ? nil : .list(pictures)])
             }
         }
@@ -61,7 +61,7 @@ struct ReportedPost: Sendable {
         -> Template
     {
         layout.template([
-            .user: name.map { .name($0) }, .reporter: reporter.map { .name($0) }, .post: id.map { .id($0.rawValue) },
+            .user: name.map { .name($0) }, .reporter: reporter.map { .name($0) }, .post: id.map { .id($0) },
         ])
     }
 
@@ -99,8 +99,8 @@ extension BlogIndex.State {
             }
             status.content = .post(content)
         }
-        let id = copy.post.id.rawValue
-        let isEdited = claims(of: id)?.edited.map { $0 > copy.tuple.rawValue } ?? false
+        let id = copy.post.id
+        let isEdited = claims(of: id)?.edited.map { $0 > copy.tuple } ?? false
         let change: ReportedStatus.Change? = posts[id] == nil ? .deleted : isEdited ? .edited : nil
         if copy.id != copy.post.id {
             status = Status(id: copy.id, account: author(copy.about), content: .boost(status))

@@ -5,9 +5,9 @@ import TupleSpace
 /// notifications. `BlogDatabase.tell` is the one way to send it.
 package enum AccountNotice: Equatable, Sendable {
     /// A rule for an instance or account has ended follows of the user.
-    case severed(target: String, rule: UInt64, followers: Int, followed: Int)
+    case severed(target: String, rule: TupleID, followers: Int, followed: Int)
     /// A post has not reached an instance or account.
-    case undelivered(target: String, post: UInt64)
+    case undelivered(target: String, post: TupleID)
     /// Remote posts that the user chose will expire, because the user's quota is full. Months have 30 days, and count from 1970.
     case overQuota(month: UInt64)
     /// Notices with the same event and key are shown once.
@@ -27,10 +27,10 @@ package enum AccountNotice: Equatable, Sendable {
             guard let event = text(.event).flatMap(AccountEvent.init), let key = record[.key].id else { return nil }
             self = .event(event, key: key, detail: Phrase(stored: record[.detail]))
         case .undelivered:
-            guard let target = text(.target), let post = record[.post].id else { return nil }
+            guard let target = text(.target), let post = record[.post].tupleID else { return nil }
             self = .undelivered(target: target, post: post)
         case .severed:
-            guard let target = text(.target), let rule = record[.rule].id, case .list(let counts) = record[.counts],
+            guard let target = text(.target), let rule = record[.rule].tupleID, case .list(let counts) = record[.counts],
                 counts.count == 2
             else { return nil }
             self = .severed(
@@ -103,14 +103,14 @@ extension BlogDatabase {
 }
 
 extension BlogIndex.State {
-    mutating func change(_ notice: AccountNotice, _ id: UInt64, for name: AccountName, isPresent: Bool) {
+    mutating func change(_ notice: AccountNotice, _ id: TupleID, for name: AccountName, isPresent: Bool) {
         guard isPresent else { return retract(name, id) }
         switch notice {
-        case .event: notify(name, .init(id: id, kind: .accountNotice, from: name))
-        case .severed: notify(name, .init(id: id, kind: .severed, from: name))
-        case .undelivered(_, let post): notify(name, .init(id: id, kind: .undelivered, from: name, post: post))
+        case .event: notify(name, .init(id: NotificationID(id), kind: .accountNotice, from: name))
+        case .severed: notify(name, .init(id: NotificationID(id), kind: .severed, from: name))
+        case .undelivered(_, let post): notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name, post: post))
         // Apps and pages show only the notice's sentence, so it needs no kind of its own.
-        case .overQuota: notify(name, .init(id: id, kind: .undelivered, from: name))
+        case .overQuota: notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name))
         }
     }
 }
@@ -119,7 +119,7 @@ extension NotificationService {
     /// The content of a notification that an `AccountNotice` caused; nil for other kinds.
     package func accountNotice(_ notification: BlogNotification) -> AccountNotice? {
         guard [.severed, .undelivered, .accountNotice].contains(notification.kind),
-            case .record(let record)? = index.read({ $0.facts[notification.id] })
+            case .record(let record)? = index.read({ $0.facts[notification.id.tuple] })
         else { return nil }
         return AccountNotice(record)
     }

@@ -8,25 +8,25 @@ package struct Marker: Equatable, Sendable {
 
     package var tuple: TupleID
     package var timeline: Timeline
-    package var lastRead: UInt64
+    package var lastRead: TupleID
     /// The same as in the tuple. Servers of earlier releases store the number that an app sent: see `NotificationNumbers`.
-    let written: UInt64
+    let written: TupleID
     /// Counts from 1 with each change.
     package var version: Int
 
-    init?(_ record: PersonalRecord, _ tuple: UInt64) {
-        guard record.kind == .marker, record.isWellFormed, let last = record[.lastRead].id,
+    init?(_ record: PersonalRecord, _ tuple: TupleID) {
+        guard record.kind == .marker, record.isWellFormed, let last = record[.lastRead].tupleID,
             let timeline = record[.timeline].text.flatMap(Timeline.init), let version = record[.version].int
         else { return nil }
-        self.tuple = TupleID(tuple)
+        self.tuple = tuple
         self.timeline = timeline
         written = last
         self.version = version
         // Nobody has read a notification that is newer than the marker.
-        lastRead = timeline == .notifications ? min(NotificationNumbers.lastID(inSecond: last), max(last, tuple)) : last
+        lastRead = timeline == .notifications ? min(NotificationNumbers.lastID(inSecond: last.rawValue).tuple, max(last, tuple)) : last
     }
 
-    static func record(of name: AccountName, _ timeline: Timeline, _ last: UInt64, version: Int) -> PersonalRecord {
+    static func record(of name: AccountName, _ timeline: Timeline, _ last: TupleID, version: Int) -> PersonalRecord {
         PersonalRecord.marker(by: name, timeline: .string(timeline.rawValue), lastRead: .id(last), version: .int(Int64(version)))
     }
 }

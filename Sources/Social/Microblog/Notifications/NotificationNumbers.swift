@@ -11,7 +11,7 @@ import TupleSpace
 package struct NotificationNumbers: Sendable {
     struct Entry: Equatable, Sendable {
         /// The notification's id.
-        var id: UInt64
+        var id: NotificationID
         var number: UInt64
     }
 
@@ -27,18 +27,18 @@ package struct NotificationNumbers: Sendable {
     private static let single = "ungrouped-"
 
     /// The number that a notification has unless it is taken.
-    static func second(of id: UInt64) -> UInt64 {
-        max((max(TupleID(id).milliseconds, beginning) - beginning) / 1_000, 1)
+    static func second(of id: NotificationID) -> UInt64 {
+        max((max(id.tuple.milliseconds, beginning) - beginning) / 1_000, 1)
     }
 
     /// The highest id with this second, or the given id itself if it is not a number.
-    static func lastID(inSecond number: UInt64) -> UInt64 {
-        number > highest ? number : (beginning + number * 1_000 + 999) << 16 | 0xffff
+    static func lastID(inSecond number: UInt64) -> NotificationID {
+        NotificationID(rawValue: number > highest ? number : (beginning + number * 1_000 + 999) << 16 | 0xffff)
     }
 
     /// The number for an id. If there is no such notification any more, the number lies between those of its neighbours.
-    package func number(of id: UInt64) -> UInt64 {
-        if areIDs { return id }
+    package func number(of id: NotificationID) -> UInt64 {
+        if areIDs { return id.rawValue }
         let second = Self.second(of: id)
         let next = position(of: id)
         guard next < entries.count else { return max(second, entries.last?.number ?? 0) }
@@ -48,33 +48,33 @@ package struct NotificationNumbers: Sendable {
 
     /// The id of the notification that an app means; nil if there is none with this number.
     /// - Parameter number: a number, or an id from an earlier release.
-    package func id(of number: UInt64) -> UInt64? {
-        number > Self.highest ? number : entries.first { $0.number == number }?.id
+    package func id(of number: UInt64) -> NotificationID? {
+        number > Self.highest ? NotificationID(rawValue: number) : entries.first { $0.number == number }?.id
     }
 
     /// The same for a notification that may be gone: then it is the one before. If all are newer, it is an id from the time of the number.
-    package func lastID(upTo number: UInt64) -> UInt64 {
+    package func lastID(upTo number: UInt64) -> NotificationID {
         if let id = id(of: number) ?? entries.last(where: { $0.number < number })?.id { return id }
-        return entries.first.map { min(Self.lastID(inSecond: number), $0.id - 1) } ?? 0
+        return entries.first.map { min(Self.lastID(inSecond: number), $0.id.previous) } ?? .zero
     }
 
     /// Turns the numbers of a page into ids. The page has no notifications that came after these numbers were made.
     package func ids(_ page: StatusPage) -> StatusPage {
         var page = page
-        let end = entries.last.map { $0.id + 1 } ?? 0
-        let last = page.maxID.flatMap { max in id(of: max) ?? entries.first { $0.number > max }?.id }
-        page.maxID = min(last ?? end, end)
-        page.sinceID = page.sinceID.map(lastID)
-        page.minID = page.minID.map(lastID)
+        let end = entries.last?.id.next ?? .zero
+        let last = page.maxID.flatMap { max in id(of: max.rawValue) ?? entries.first { $0.number > max.rawValue }?.id }
+        page.maxID = min(last ?? end, end).tuple
+        page.sinceID = page.sinceID.map { lastID(upTo: $0.rawValue).tuple }
+        page.minID = page.minID.map { lastID(upTo: $0.rawValue).tuple }
         return page
     }
 
     // MARK: - Keys of groups
 
     /// The key of a group as apps know it. A notification that is alone in its group is named by its number.
-    package func name(ofGroup key: String) -> String { replaced(key, number) }
+    package func name(ofGroup key: String) -> String { replaced(key) { number(of: NotificationID(rawValue: $0)) } }
 
-    package func key(ofGroup name: String) -> String { replaced(name) { id(of: $0) ?? 0 } }
+    package func key(ofGroup name: String) -> String { replaced(name) { id(of: $0)?.rawValue ?? 0 } }
 
     private func replaced(_ key: String, _ change: (UInt64) -> UInt64) -> String {
         guard key.hasPrefix(Self.single), let id = UInt64(key.dropFirst(Self.single.count)) else { return key }
@@ -82,7 +82,7 @@ package struct NotificationNumbers: Sendable {
     }
 
     /// The index of the first entry with this id or a higher one.
-    private func position(of id: UInt64) -> Int {
+    private func position(of id: NotificationID) -> Int {
         var (low, high) = (0, entries.count)
         while low < high {
             let middle = (low + high) / 2
@@ -108,13 +108,13 @@ struct NumberBatch {
         else { return nil }
         let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.id)
         let entries = stride(from: 1, to: numbers.count, by: 2).map {
-            NotificationNumbers.Entry(id: numbers[$0 - 1], number: numbers[$0])
+            NotificationNumbers.Entry(id: NotificationID(rawValue: numbers[$0 - 1]), number: numbers[$0])
         }
         self.init(number, entries.filter { 1...NotificationNumbers.highest ~= $0.number })
     }
 
     func record(by name: AccountName) -> PersonalRecord {
-        let list = entries.flatMap { [Value.id($0.id), .id($0.number)] }
+        let list = entries.flatMap { [Value.id($0.id.tuple), .id($0.number)] }
         return PersonalRecord.notificationNumbers(by: name, batch: .id(number), list: .list(list))
     }
 }
@@ -154,7 +154,7 @@ extension BlogIndex.Person {
     var notificationNumbers: (all: NotificationNumbers, new: [NotificationNumbers.Entry]) {
         var numbers = attention.numbers
         var (taken, new) = (TakenNumbers(numbers.values), [NotificationNumbers.Entry]())
-        func give(_ id: UInt64, isStored: Bool? = nil) {
+        func give(_ id: NotificationID, isStored: Bool? = nil) {
             guard numbers[id] == nil else { return }
             let second = NotificationNumbers.second(of: id)
             let number = taken.take(second)
@@ -164,7 +164,7 @@ extension BlogIndex.Person {
         let gone = attention.lastWithdrawn
         for notification in notifications where !notification.isLate {
             // An app may know the number of the notification that was withdrawn last.
-            if gone > 0, gone < notification.id { give(gone, isStored: false) }
+            if gone > .zero, gone < notification.id { give(gone, isStored: false) }
             give(notification.id)
         }
         // These come after others with higher ids, whose numbers apps may know.
@@ -190,9 +190,10 @@ extension BlogIndex.State {
     /// Batches without any notification that still exists. The newest numbers are kept for a while, because apps may know them.
     fileprivate func oldNumberBatches(of name: AccountName) -> [PersonalRecord] {
         let existing = Set((person(name)?.notifications ?? .init()).map(\.id))
-        let recent = (existing.max() ?? 0) - min(existing.max() ?? 0, 60_000 << 16)
+        let newest = existing.max()?.rawValue ?? 0
+        let recent = newest - min(newest, 60_000 << 16)
         return numberBatches(of: name).filter { batch in
-            batch.entries.allSatisfy { $0.id < recent && !existing.contains($0.id) }
+            batch.entries.allSatisfy { $0.id.rawValue < recent && !existing.contains($0.id) }
         }.map { $0.record(by: name) }
     }
 }

@@ -54,7 +54,7 @@ struct PolicyHistory: Sendable {
 
     private(set) var current = NotificationPolicy()
     /// The oldest first, each with the last notification to which it applies.
-    private var former: [(policy: NotificationPolicy, last: UInt64)] = []
+    private var former: [(policy: NotificationPolicy, last: NotificationID)] = []
 
     init() {}
 
@@ -62,23 +62,23 @@ struct PolicyHistory: Sendable {
         let entries = record[.map].entries ?? []
         current = NotificationPolicy(entries)
         guard case .list(let list)? = entries["former"] else { return }
-        former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.id ?? 0) }
+        former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.notificationID ?? .zero) }
     }
 
     var isDefault: Bool { current.actions.isEmpty && former.isEmpty }
 
-    func policy(for notification: UInt64) -> NotificationPolicy {
+    func policy(for notification: NotificationID) -> NotificationPolicy {
         former.first { notification <= $0.last }?.policy ?? current
     }
 
     /// - Parameter last: the user's newest notification; 0 if there is none.
-    mutating func change(to policy: NotificationPolicy, after last: UInt64) {
-        if last > former.last?.last ?? 0 { former = (former + [(current, last)]).suffix(Self.limit) }
+    mutating func change(to policy: NotificationPolicy, after last: NotificationID) {
+        if last > former.last?.last ?? .zero { former = (former + [(current, last)]).suffix(Self.limit) }
         current = policy
     }
 
     func record(of name: AccountName) -> PersonalRecord {
-        let list = former.map { $0.policy.value(with: .init(key: "last", value: .id($0.last))) }
+        let list = former.map { $0.policy.value(with: .init(key: "last", value: .id($0.last.tuple))) }
         let value = current.value(with: list.isEmpty ? nil : .init(key: "former", value: .list(list)))
         return PersonalRecord.notificationPolicy(by: name, map: value)
     }
@@ -99,9 +99,9 @@ extension BlogIndex.State {
         let from = author(notification.from)
         // Moderators and admins can always write to people.
         if notification.kind == .mention, from.role > .user { return .accept }
-        let time = clock.time(of: TupleID(notification.id))
+        let time = clock.time(of: notification.id.tuple)
         var about: [NotificationPolicy.People] = []
-        let follow = followers[person.name]?[from.name].map { clock.time(of: TupleID($0)) }
+        let follow = followers[person.name]?[from.name].map { clock.time(of: $0) }
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
         if person.following[from.name] == nil {
             about.append(.notFollowing)

@@ -3,14 +3,14 @@ import TupleSpace
 /// News for streams and push notifications.
 extension NotificationService {
     /// Whether a post whose tuple is gone has a new one, for example because it got a warning.
-    package func hasMoved(_ id: TupleID) -> Bool { index.read { $0.posts[id.rawValue] != nil } }
+    package func hasMoved(_ id: TupleID) -> Bool { index.read { $0.posts[id] != nil } }
 
     /// The notifications that a change causes, each with its user. Muted and blocked people cause none, nor do posts that the user may not read.
     package func notices(causedBy change: BlogChange) async -> [(user: AccountName, notice: ShownNotification)] {
         guard case .notified(let name, let notification) = change else { return [] }
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
-        let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } } ?? notification.id
+        let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
         let found = await log.attempt(to: "read a new notification") {
             try await self.notice(id, for: .addressee(name))
         }
@@ -28,7 +28,7 @@ extension NotificationService {
     /// - Parameter id: the id of a post or a boost.
     package func hasOwnView(of id: TupleID, _ reader: Reader) -> Bool {
         index.read { state in
-            let post = state.boosts[id.rawValue]?.post ?? id.rawValue
+            let post = state.boosts[id]?.post ?? id
             for parent in [state.parent(of: post), state.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
                 let isUsuallyKnown = state.limited.isMembersOnly(post) || state.isKnown(parent: parent, to: nil)
@@ -46,6 +46,6 @@ extension NotificationService {
 
     /// Whether the post has images.
     package func hasPictures(_ id: TupleID) -> Bool {
-        index.read { !($0.details(of: id.rawValue)?.images ?? []).isEmpty }
+        index.read { !($0.details(of: id)?.images ?? []).isEmpty }
     }
 }

@@ -9,17 +9,17 @@ extension NotificationService {
 
     /// Saves the position up to which the user has read.
     /// - Throws: `conflict` if another device of the user was further at the same moment.
-    package func setMarker(_ timeline: Marker.Timeline, to last: UInt64, as user: SignedInUser) async throws -> Marker {
+    package func setMarker(_ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser) async throws -> Marker {
         // The index must have the marker that was set at another server.
         try await setMarker(timeline, to: last, as: user) { try await database.catchUp(.local) }
     }
 
     /// - Parameter rest: runs between two attempts.
     func setMarker(
-        _ timeline: Marker.Timeline, to last: UInt64, as user: SignedInUser, _ rest: () async throws -> Void
+        _ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser, _ rest: () async throws -> Void
     ) async throws -> Marker {
         let last = index.read { state in
-            timeline == .notifications ? state.person(user.name)?.notification(near: last) ?? last : last
+            timeline == .notifications ? state.person(user.name)?.notification(near: NotificationID(last))?.tuple ?? last : last
         }
         for attempt in 0..<3 {
             let former = markers(of: user)[timeline]
@@ -33,7 +33,7 @@ extension NotificationService {
 
     /// - Returns: nil if the marker has changed meanwhile.
     private func replace(
-        _ former: Marker?, by last: UInt64, in timeline: Marker.Timeline, as user: SignedInUser
+        _ former: Marker?, by last: TupleID, in timeline: Marker.Timeline, as user: SignedInUser
     ) async throws -> Marker? {
         let space = PersonalRecord.Kind.marker.space
         // Any program may have written the former marker, with the highest possible version.
@@ -48,15 +48,16 @@ extension NotificationService {
         var transaction = BlogTransaction(as: user, [first])
         let written = transaction.add(.write(new.fields, to: space))
         do {
-            return Marker(new, try await database.commit(transaction).id(of: written).rawValue)
+            return Marker(new, try await database.commit(transaction).id(of: written))
         } catch let failure as Failure where failure.code == .statementFailed { return nil }
     }
 }
 
 extension BlogIndex.Person {
     /// The notification that a client means. Some clients in browsers store its id as a double, which loses the last digits.
-    func notification(near id: UInt64) -> UInt64? {
-        let first = notifications.position(of: id - min(id, 64))
-        return notifications[first...].prefix { $0.id <= id &+ 64 }.last { Double($0.id) == Double(id) }?.id
+    func notification(near id: NotificationID) -> NotificationID? {
+        let sent = id.rawValue
+        let first = notifications.position(of: NotificationID(rawValue: sent - min(sent, 64)))
+        return notifications[first...].prefix { $0.id.rawValue <= sent &+ 64 }.last { Double($0.id.rawValue) == Double(sent) }?.id
     }
 }

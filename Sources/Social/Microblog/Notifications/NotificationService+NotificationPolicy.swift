@@ -19,7 +19,7 @@ extension NotificationService {
     package func setNotificationPolicy(_ policy: NotificationPolicy, of user: SignedInUser) async throws {
         var (policies, last) = index.read { state in
             let person = state.person(user.name)
-            return (person?.attention.policies ?? PolicyHistory(), person?.notifications.last?.id ?? 0)
+            return (person?.attention.policies ?? PolicyHistory(), person?.notifications.last?.id ?? .zero)
         }
         guard NotificationPolicy.People.allCases.contains(where: { policy[$0] != policies.current[$0] }) else { return }
         policies.change(to: policy, after: last)
@@ -34,7 +34,7 @@ extension NotificationService {
                 NotificationRequest(account: state.author(name), notifications: notifications.reversed())
             }
         }.sorted { $0.account.id > $1.account.id }
-        let posts = requests.map { $0.notifications.lazy.compactMap(\.post).first.map(TupleID.init) }
+        let posts = requests.map { $0.notifications.lazy.compactMap(\.post).first }
         let statuses = try await timelines.statuses(posts.compactMap { $0 }, for: user.reader)
         for (position, post) in posts.enumerated() { requests[position].lastStatus = statuses.first { $0.id == post } }
         return requests
@@ -46,11 +46,11 @@ extension NotificationService {
         guard !requests.isEmpty else { throw BlogError(.notFound, "There is no such request.") }
         for request in requests {
             let name = Value.name(request.account.name)
-            let last = request.notifications.first?.id ?? 0
+            let last = request.notifications.first?.id ?? .zero
             let record =
                 isHeard
                 ? PersonalRecord.acceptedNotifications(by: user.name, user: name)
-                : PersonalRecord.refusedNotifications(by: user.name, user: name, notification: .id(last))
+                : PersonalRecord.refusedNotifications(by: user.name, user: name, notification: .id(last.tuple))
             try await database.keep(record, inPlaceOf: record.template(ignoring: .notification), as: user)
         }
     }
@@ -65,7 +65,7 @@ extension BlogIndex.State {
         var selection = NotificationSelection()
         selection.includingFiltered = true
         return notifications(of: .member(name), only: selection).filter {
-            action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? 0
+            action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? .zero
         }
     }
 }

@@ -18,7 +18,7 @@ extension NotificationService {
             guard notices.count < limit, found.count == limit, let first = found.first, let last = found.last else {
                 break
             }
-            if page.minID == nil { page.maxID = last.id } else { page.minID = first.id }
+            if page.minID == nil { page.maxID = last.id.tuple } else { page.minID = first.id.tuple }
         }
         return Array(page.minID == nil ? notices.prefix(limit) : notices.suffix(limit))
     }
@@ -30,10 +30,10 @@ extension NotificationService {
 
     /// Returns nil if the post or report was just deleted, or a filter hides it.
     private static func notice(
-        _ notification: BlogNotification, _ posts: [UInt64: Status], _ reports: [UInt64: Report],
+        _ notification: BlogNotification, _ posts: [TupleID: Status], _ reports: [TupleID: Report],
         _ state: BlogIndex.State
     ) -> ShownNotification? {
-        let (status, report) = (notification.post.flatMap { posts[$0] }, reports[notification.id])
+        let (status, report) = (notification.post.flatMap { posts[$0] }, reports[notification.id.tuple])
         if notification.post != nil, status?.isHidden(in: .notifications) ?? true { return nil }
         if notification.kind == .report, report == nil { return nil }
         return ShownNotification(
@@ -41,30 +41,30 @@ extension NotificationService {
     }
 
     /// Reads each post once, however many notifications are about it.
-    private func posts(of notifications: [BlogNotification], for name: AccountName) async throws -> [UInt64:
+    private func posts(of notifications: [BlogNotification], for name: AccountName) async throws -> [TupleID:
         Status]
     {
-        let ids = Set(notifications.compactMap(\.post)).map(TupleID.init)
+        let ids = Array(Set(notifications.compactMap(\.post)))
         let posts = try await timelines.statuses(ids, for: .member(name))
-        return Dictionary(posts.map { ($0.id.rawValue, $0) }) { first, _ in first }
+        return Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
     }
 
-    private func reports(of notifications: [BlogNotification]) async throws -> [UInt64: Report] {
-        var reports: [UInt64: Report] = [:]
+    private func reports(of notifications: [BlogNotification]) async throws -> [TupleID: Report] {
+        var reports: [TupleID: Report] = [:]
         for notification in notifications where notification.kind == .report {
-            reports[notification.id] = try await moderation.report(TupleID(notification.id))
+            reports[notification.id.tuple] = try await moderation.report(notification.id.tuple)
         }
         return reports
     }
 
     /// The user's notification with this id; nil if there is none.
-    package func notice(_ id: UInt64, for reader: Reader) async throws -> ShownNotification? {
+    package func notice(_ id: NotificationID, for reader: Reader) async throws -> ShownNotification? {
         guard index.read({ $0.account(reader.name) != nil }) else { return nil }
-        return try await notifications(of: reader, only: .init(), StatusPage(only: id)).first
+        return try await notifications(of: reader, only: .init(), StatusPage(only: id.tuple)).first
     }
 
     /// The same for an app, which may send a rounded id: browsers read the id in a push message as a number.
-    package func notice(near id: UInt64, for reader: Reader) async throws -> ShownNotification? {
+    package func notice(near id: NotificationID, for reader: Reader) async throws -> ShownNotification? {
         if let notice = try await notice(id, for: reader) { return notice }
         guard let near = index.read({ $0.person(reader.name)?.notification(near: id) }), near != id else { return nil }
         return try await notice(near, for: reader)
@@ -80,9 +80,9 @@ extension NotificationService {
     package func notificationGroups(
         of user: SignedInUser, only selection: NotificationSelection,
         together kinds: Set<NotificationKind>, _ page: StatusPage
-    ) async throws -> (groups: [ShownNotificationGroup], oldest: UInt64?, newest: UInt64?) {
+    ) async throws -> (groups: [ShownNotificationGroup], oldest: NotificationID?, newest: NotificationID?) {
         let (groups, counts) = index.read { state in
-            let (above, below) = (page.minID ?? page.sinceID ?? 0, page.maxID ?? .max)
+            let (above, below) = page.notificationBounds
             let wanted = state.notifications(of: user.reader, only: selection, above: above, below: below)
             let groups =
                 page.minID != nil
@@ -99,7 +99,7 @@ extension NotificationService {
         // Clients take an empty page for the end. If only filters made it empty, go on with the next one.
         if shown.isEmpty, groups.count == page.limit, let oldest = ids.min(), let newest = ids.max() {
             var next = page
-            if page.minID == nil { next.maxID = oldest } else { next.minID = newest }
+            if page.minID == nil { next.maxID = oldest.tuple } else { next.minID = newest.tuple }
             return try await notificationGroups(of: user, only: selection, together: kinds, next)
         }
         return (shown, ids.min(), ids.max())
@@ -158,7 +158,7 @@ extension NotificationService {
     // MARK: - Unread notifications
 
     /// The newest notification, even if a filter hides it.
-    package func newestNotification(of user: SignedInUser) -> UInt64? {
+    package func newestNotification(of user: SignedInUser) -> NotificationID? {
         index.read { $0.notifications(of: user.reader).last?.id }
     }
 
@@ -195,13 +195,13 @@ extension NotificationService {
     /// - Parameter last: the last notification to clear; nil for all.
     /// - Returns: the last notification that was cleared before. Pass it as `last` to undo this.
     @discardableResult
-    package func clearNotifications(of user: SignedInUser, upTo last: UInt64? = nil) async throws -> UInt64 {
+    package func clearNotifications(of user: SignedInUser, upTo last: NotificationID? = nil) async throws -> NotificationID {
         let (newest, former) = index.read { state in
             let person = state.person(user.name)
-            return (person?.notifications.last?.id ?? 0, person?.clearedUpTo ?? 0)
+            return (person?.notifications.last?.id ?? .zero, person?.clearedUpTo ?? .zero)
         }
         let last = min(last ?? newest, newest)
-        guard newest > 0, last != former else { return former }
+        guard newest > .zero, last != former else { return former }
         let old = FactKind.cleared.template(by: user.name)
         let new = Fact.cleared(by: user.name, upTo: last)
         try await database.commit(
@@ -210,7 +210,7 @@ extension NotificationService {
     }
 
     /// - Parameter id: may be rounded: see `notice(near:for:)`.
-    package func dismissNotification(_ id: UInt64, of user: SignedInUser) async throws {
+    package func dismissNotification(_ id: NotificationID, of user: SignedInUser) async throws {
         let known = index.read { state in
             let person = state.person(user.name)
             return person?.notifications.contains { $0.id == id } ?? false ? id : person?.notification(near: id)
@@ -224,7 +224,7 @@ extension BlogIndex.State {
     func unread(
         of reader: Reader, only selection: NotificationSelection
     ) -> some BidirectionalCollection<BlogNotification> {
-        let last = person(reader.name)?.attention.markers[.notifications]?.lastRead ?? 0
+        let last = NotificationID(person(reader.name)?.attention.markers[.notifications]?.lastRead ?? .zero)
         let read = unreadState(for: reader.name).read
         return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
             notification.kind != .mention || !(notification.post.map(read.contains) ?? false)

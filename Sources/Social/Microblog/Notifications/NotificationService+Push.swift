@@ -26,7 +26,7 @@ extension NotificationService {
                     let session = state.accounts.sessions[subscription.session],
                     session.name == name, session.scopes.allow("push")
                 else { return nil }
-                return (TupleID(id), subscription)
+                return (id, subscription)
             }
         }
     }
@@ -77,10 +77,10 @@ extension NotificationService {
     /// Recent notifications that may still have to be sent, for users with a push subscription. Like `BlogChange.notified`, it includes those that
     /// the user does not want, so that the caller can record that they are not to be sent.
     package func notificationsToPush(now: WallTime) -> [(name: AccountName, notification: BlogNotification)] {
-        let earliest = clock.firstID(at: now - Self.sentPushMemory / 2).rawValue
+        let earliest = clock.firstID(at: now - Self.sentPushMemory / 2)
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
-                person.notifications[person.notifications.position(of: earliest + 1)...].map {
+                person.notifications[person.notifications.position(of: NotificationID(earliest).next)...].map {
                     (person.name, state.notification($0))
                 }
             }
@@ -89,8 +89,8 @@ extension NotificationService {
 
     /// The work of sending a notification to the device of a subscription for the first time.
     /// - Parameter notification: its `sharedID`.
-    package func claim(toPush notification: UInt64, to subscription: TupleID) -> Claim {
-        Claim(.push(subscription: .id(subscription.rawValue), notification: .id(notification)), of: database)
+    package func claim(toPush notification: NotificationID, to subscription: TupleID) -> Claim {
+        Claim(.push(subscription: .id(subscription), notification: .id(notification.tuple)), of: database)
     }
 
     // MARK: - Notifications that push services want later
@@ -133,7 +133,7 @@ extension NotificationService {
     }
 
     /// The user's notification with this `sharedID`; nil if it is gone.
-    package func notification(_ sharedID: UInt64, of name: AccountName) -> BlogNotification? {
+    package func notification(_ sharedID: NotificationID, of name: AccountName) -> BlogNotification? {
         index.read { state in
             let all = state.person(name)?.notifications
             return all?.lazy.map(state.notification).last { $0.sharedID == sharedID }

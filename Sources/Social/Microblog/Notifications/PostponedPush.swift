@@ -7,7 +7,7 @@ package struct PostponedPush: Hashable, Sendable {
     package let user: AccountName
     package let subscription: TupleID
     /// The notification's `sharedID`.
-    package let notification: UInt64
+    package let notification: NotificationID
     /// The number of attempts that have begun.
     package private(set) var attempts = 1
     /// The time from which any server may make the next attempt.
@@ -22,7 +22,7 @@ package struct PostponedPush: Hashable, Sendable {
     /// The time that servers have for the next attempt. After that, the notification is too old to be sent.
     private static let timeout = TimeSpan.hours(1)
 
-    package init(of user: AccountName, to subscription: TupleID, _ notification: UInt64, due: WallTime) {
+    package init(of user: AccountName, to subscription: TupleID, _ notification: NotificationID, due: WallTime) {
         self.user = user
         self.subscription = subscription
         self.notification = notification
@@ -30,10 +30,10 @@ package struct PostponedPush: Hashable, Sendable {
     }
 
     init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].id,
-            let notification = row[.notification].id, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].time
+        guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].tupleID,
+            let notification = row[.notification].notificationID, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].time
         else { return nil }
-        self.init(of: user, to: TupleID(subscription), notification, due: due)
+        self.init(of: user, to: subscription, notification, due: due)
         self.attempts = attempts
     }
 
@@ -41,8 +41,8 @@ package struct PostponedPush: Hashable, Sendable {
         Self.layout.fields {
             switch $0 {
             case .user: .name(user)
-            case .subscription: .id(subscription.rawValue)
-            case .notification: .id(notification)
+            case .subscription: .id(subscription)
+            case .notification: .id(notification.tuple)
             case .attempts: .id(UInt64(attempts))
             case .due: .time(due)
             }

@@ -91,7 +91,7 @@ extension BlogIndex.State {
     /// See `PushSubscription.former`.
     func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
         let all = (person(name)?.records[.push] ?? [:]).compactMap { id, record in
-            PushSubscription(record).map { (id: TupleID(id), subscription: $0) }
+            PushSubscription(record).map { (id: id, subscription: $0) }
         }
         return PushSubscription.former(among: all, isEnding)
     }

@@ -20,17 +20,17 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     }
 
     init?(_ entries: [Value.MapEntry]) {
-        guard let id = entries["id"]?.id, let width = entries["width"]?.int, let height = entries["height"]?.int else {
+        guard let id = entries["id"]?.tupleID, let width = entries["width"]?.int, let height = entries["height"]?.int else {
             return nil
         }
-        self.init(id: TupleID(id), description: entries["description"]?.text ?? "", width: width, height: height)
+        self.init(id: id, description: entries["description"]?.text ?? "", width: width, height: height)
         kind = entries["kind"]?.text.flatMap(MediaKind.init) ?? .image
         remote = RemoteFile(entries)
     }
 
     var value: Value {
         .map([
-            "id": .id(id.rawValue), "width": .int(Int64(width)), "height": .int(Int64(height)),
+            "id": .id(id), "width": .int(Int64(width)), "height": .int(Int64(height)),
             "description": description.isEmpty ? nil : .string(description), "url": remote.map { .string($0.url) },
             "kind": kind == .image ? nil : .string(kind.rawValue),
             "duration": remote?.milliseconds.map { .int(Int64($0)) }, "poster": remote?.poster.map(Value.string),

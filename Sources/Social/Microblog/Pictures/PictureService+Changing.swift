@@ -42,12 +42,12 @@ extension PictureService {
         guard try await image(id)?.owner == user.name else { throw Self.noPicture }
         let inUse = BlogError(.invalid, "This picture is in use: in a post, a scheduled post or your profile.")
         // The mark of a new post needs no index, but it expires. So an index that lags for longer must not decide.
-        let mark = PictureUse.shown.layout.template([.user: .name(user.name), .picture: .id(id.rawValue)])
+        let mark = PictureUse.shown.layout.template([.user: .name(user.name), .picture: .id(id)])
         guard try await server.count(mark, in: BlogSpaces.own, consistency: .local).count == 0 else { throw inUse }
         try await database.confirmView()
         let isShown = index.read { state in
-            state.isPosted(picture: id.rawValue, of: user.name)
-                || state.isShown(picture: id.rawValue, of: user.name, to: nil)
+            state.isPosted(picture: id, of: user.name)
+                || state.isShown(picture: id, of: user.name, to: nil)
                 || state.isScheduled(picture: id, by: user.name)
         }
         guard !isShown, try await claimRemoval(of: id, by: user.name) else { throw inUse }
@@ -66,8 +66,8 @@ extension PictureService {
             let profile = state.account(author)?.profile
             return images.filter { image in
                 if [profile?.avatar, profile?.header].contains(image) { return false }
-                let posts = state.picturedPosts.posts(showing: image.rawValue, by: author)
-                return !posts.contains { $0 != post.rawValue && state.author(ofPost: $0) == author }
+                let posts = state.picturedPosts.posts(showing: image, by: author)
+                return !posts.contains { $0 != post && state.author(ofPost: $0) == author }
                     && !state.isScheduled(picture: image, by: author)
             }
         }
@@ -101,7 +101,7 @@ extension PictureService {
     }
 
     /// Like `expire`, after a change that must not fail because of this. In case of doubt, the pictures stay.
-    func leave(_ images: [TupleID], of post: TupleID = TupleID(0), by name: AccountName) async {
+    func leave(_ images: [TupleID], of post: TupleID = TupleID.zero, by name: AccountName) async {
         await log.attempt(to: "let unused pictures expire") { try await expire(images, of: post, by: name) }
     }
 

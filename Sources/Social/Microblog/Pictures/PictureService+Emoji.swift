@@ -71,7 +71,7 @@ extension PictureService {
 }
 
 extension CustomEmoji {
-    fileprivate init(_ code: String, picture: UInt64) { self.init(code, url: "/media/\(picture)") }
+    fileprivate init(_ code: String, picture: TupleID) { self.init(code, url: "/media/\(picture)") }
 }
 
 extension BlogIndex.State {
@@ -93,7 +93,7 @@ extension BlogIndex.State {
         guard let emoji = details.remote?.tags.emoji, !emoji.isEmpty, let secret = settings.secret,
             !federation.refusesPictures(of: post.user)
         else { return [] }
-        return emoji.map { [id = post.id.rawValue] in
+        return emoji.map { [id = post.id] in
             CustomEmoji($0.code, url: ProxiedPicture($0.url, of: id).path(secret: secret))
         }
     }

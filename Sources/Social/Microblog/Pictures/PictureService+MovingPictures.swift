@@ -14,7 +14,7 @@ extension PictureService {
     func movePictures() async {
         // Find out early which formats this server can read, because forms list them.
         _ = await processor.abilities()
-        var refused: Set<UInt64> = []
+        var refused: Set<TupleID> = []
         while !Task.isCancelled {
             // Choose at random, so that two servers seldom take the same picture.
             let oldest = index.read { $0.media.inTuples.lowest(Self.candidates + refused.count) }
@@ -26,8 +26,8 @@ extension PictureService {
             let began = ContinuousClock.now
             let isMoved =
                 await log.attempt(to: "move a picture to the blob store") { () -> Void in
-                    let isDone = try await log.leftOut.skipIfRefused("picture", of: nil, id: TupleID(id), from: .job) {
-                        try await move(TupleID(id))
+                    let isDone = try await log.leftOut.skipIfRefused("picture", of: nil, id: id, from: .job) {
+                        try await move(id)
                     }
                     if !isDone { refused.insert(id) }
                 } != nil

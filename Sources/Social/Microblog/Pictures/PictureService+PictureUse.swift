@@ -12,7 +12,7 @@ extension PictureService {
         what.layout.fields {
             switch $0 {
             case .user: .name(name)
-            case .picture: .id(image.rawValue)
+            case .picture: .id(image)
             }
         }
     }

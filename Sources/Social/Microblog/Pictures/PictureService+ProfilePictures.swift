@@ -13,7 +13,7 @@ extension PictureService {
     private var claim: Claim { Claim(.portraits, of: database) }
 
     /// - Parameter done: pictures that were tried before. Those that cannot be read stay as they are.
-    func resizeProfilePictures(except done: inout Set<UInt64>, _: JobPermit) async {
+    func resizeProfilePictures(except done: inout Set<TupleID>, _: JobPermit) async {
         let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
         let claim = claim
         guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true
@@ -24,12 +24,12 @@ extension PictureService {
     }
 
     /// - Returns: the pictures that need no further attempt.
-    private func shape(_ large: [(id: UInt64, use: PictureRequest.Use)]) async -> Set<UInt64> {
-        var done: Set<UInt64> = []
+    private func shape(_ large: [(id: TupleID, use: PictureRequest.Use)]) async -> Set<TupleID> {
+        var done: Set<TupleID> = []
         for (id, use) in large {
             let began = ContinuousClock.now
             do {
-                try await shape(TupleID(id), for: use)
+                try await shape(id, for: use)
                 done.insert(id)
             } catch let error as PictureError where error.isFinal {
                 done.insert(id)
@@ -69,11 +69,11 @@ extension PictureService {
 
 extension BlogIndex.State {
     /// Avatars and headers that are larger than apps need, or have another shape. A picture that a post shows, too, stays as it is.
-    fileprivate func largeProfilePictures() -> [(id: UInt64, use: PictureRequest.Use)] {
-        accounts.values.flatMap { account -> [(UInt64, PictureRequest.Use)] in
+    fileprivate func largeProfilePictures() -> [(id: TupleID, use: PictureRequest.Use)] {
+        accounts.values.flatMap { account -> [(TupleID, PictureRequest.Use)] in
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
-                guard let id = picture?.rawValue, let record = media.records[id], record.owner == account.name,
+                guard let id = picture, let record = media.records[id], record.owner == account.name,
                     let files = record.files, files.recording == nil, !isPosted(picture: id, of: account.name),
                     !use.fits(width: record.width, height: record.height, hasSmall: files.small != nil)
                 else { return nil }

@@ -53,7 +53,7 @@ extension PictureService {
             guard state.members.access == .closed, let secret = state.settings.currentSecret else {
                 return "/media/\(id)"
             }
-            return "/media/\(id)?key=\(BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: .readers, secret))"
+            return "/media/\(id)?key=\(BlogIndex.State.key(ofPicture: id, of: owner, for: .readers, secret))"
         }
     }
 
@@ -67,7 +67,7 @@ extension PictureService {
         guard profile.avatar != nil || profile.header != nil else { return descriptions }
         index.read { state in
             func description(_ picture: TupleID?) -> String {
-                picture.flatMap { state.media.records[$0.rawValue] }.map {
+                picture.flatMap { state.media.records[$0] }.map {
                     $0.owner == account.name ? $0.description : ""
                 }
                     ?? ""
@@ -93,21 +93,21 @@ extension PictureService {
     /// - Returns: nil if there is no such picture or the reader may not see it. The two look the same, so that guesses reveal nothing.
     package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
         guard index.isServing else { throw BlogError.reading }
-        if let key, let record = index.read({ $0.reportedPicture(id.rawValue, key: key) }) {
+        if let key, let record = index.read({ $0.reportedPicture(id, key: key) }) {
             return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
         }
         guard let (record, content) = try await current(id), record.isReady else { return nil }
         let owner = record.owner
         let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
             (
-                state.isOnProfile(picture: id.rawValue, of: owner),
-                state.isPublic(picture: id.rawValue, of: owner),
-                reader.map { $0.name == owner || state.isShown(picture: id.rawValue, of: owner, to: $0) } ?? false,
+                state.isOnProfile(picture: id, of: owner),
+                state.isPublic(picture: id, of: owner),
+                reader.map { $0.name == owner || state.isShown(picture: id, of: owner, to: $0) } ?? false,
                 // After all posts with the picture are deleted, only its owner's key is valid.
-                state.signedReaders(ofPicture: id.rawValue, of: owner).compactMap {
+                state.signedReaders(ofPicture: id, of: owner).compactMap {
                     (readers: BlogIndex.State.PictureReaders) in
                     state.settings.currentSecret.map {
-                        BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: readers, $0)
+                        BlogIndex.State.key(ofPicture: id, of: owner, for: readers, $0)
                     }
                 }
             )

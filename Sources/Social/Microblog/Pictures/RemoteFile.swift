@@ -48,7 +48,7 @@ extension AttachedPicture {
     /// - Parameter secret: the cluster's secret.
     func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
         guard let remote, let secret, owner.isRemote else { return nil }
-        func path(_ url: String) -> String { ProxiedPicture(url, of: post.rawValue).path(secret: secret) }
+        func path(_ url: String) -> String { ProxiedPicture(url, of: post).path(secret: secret) }
         // The middle is the focus if the instance sent nonsense.
         let focus = remote.focus.flatMap { try? PictureFocus($0) }
         return ShownPicture(

@@ -43,7 +43,7 @@ struct LimitedPost: Hashable, Sendable {
 
     /// Finds the post with this id, if its tuple has another id.
     static func template(called id: TupleID) -> Template {
-        layout.template([.id: .id(id.rawValue)])
+        layout.template([.id: .id(id)])
     }
 }
 
@@ -55,10 +55,10 @@ extension Post {
             return
         }
         guard let row = LimitedPost.layout.row(stored.tuple.fields), let user = row[.author].name, let topic = row[.topic].text, let message = row[.message].text,
-            let id = row[.id].id, let entries = row[.map].entries,
+            let id = row[.id].tupleID, let entries = row[.map].entries,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
-        self.init(id: id == 0 ? stored.id : TupleID(id), user: user, topic: topic, message: message)
+        self.init(id: id == .zero ? stored.id : id, user: user, topic: topic, message: message)
         var limited = LimitedPost(
             tuple: stored.id, visibility: visibility, details: PostDetails(entries, isRemote: entries["uri"] != nil))
         limited.isBackfilled = entries["old"] == .bool(true)
@@ -95,7 +95,7 @@ extension Post {
             case .author: .name(user)
             case .topic: .string(topic)
             case .message: .string(message)
-            case .id: limited.tuple == id ? LimitedPost.ownID : .id(id.rawValue)
+            case .id: limited.tuple == id ? LimitedPost.ownID : .id(id)
             case .map: .map(details)
             }
         }

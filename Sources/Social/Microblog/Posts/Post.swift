@@ -45,7 +45,7 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     /// Prepares a tuple for import. The message of a post becomes plain, as if its author had posted it here. Other tuples stay as they are.
     package static func plain(_ tuple: Tuple) -> Tuple {
-        guard let post = Post(StoredTuple(id: TupleID(0), tuple: tuple)) else { return tuple }
+        guard let post = Post(StoredTuple(id: .zero, tuple: tuple)) else { return tuple }
         return Self.tuple(user: post.user.text, topic: post.topic, message: PostRules.plain(message: post.message))
     }
 

@@ -15,10 +15,10 @@ struct PostRemains: Sendable {
     let pictures: [TupleID]
 
     private var fields: [Value] {
-        let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0.rawValue) }
+        let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0) }
         return Self.layout.fields {
             switch $0 {
-            case .post: .id(post.rawValue)
+            case .post: .id(post)
             case .author: .name(author)
             case .pictures: .list(ids)
             }
@@ -26,16 +26,16 @@ struct PostRemains: Sendable {
     }
 
     var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
-    var template: Template { Self.layout.template([.post: .id(post.rawValue)]) }
+    var template: Template { Self.layout.template([.post: .id(post)]) }
     var removal: Transaction.Step { .takeIfAny(space: BlogSpaces.settings, .init(template)) }
 }
 
 extension PostRemains {
     init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored), let post = row[.post].id, let author = row[.author].name,
+        guard let row = Self.layout.row(stored), let post = row[.post].tupleID, let author = row[.author].name,
             case .list(let pictures) = row[.pictures]
         else { return nil }
-        self.init(post: TupleID(post), author: author, pictures: pictures.compactMap(\.id).map { TupleID($0) })
+        self.init(post: post, author: author, pictures: pictures.compactMap(\.tupleID))
     }
 }
 
@@ -51,7 +51,7 @@ struct PostCleanUp: BlogService {
     ///   - picturesStay: how long pictures stay; nil for the time that any unused picture stays.
     func finish(_ remains: PostRemains, canUndo: Bool = false, picturesStay: TimeSpan? = nil) async throws {
         // A post that can be restored contains its details.
-        try await remove(FactKind.details.template(about: .id(remains.post.rawValue)), BlogSpaces.relations)
+        try await remove(FactKind.details.template(about: .id(remains.post)), BlogSpaces.relations)
         if !canUndo {
             for (template, space) in OwnedLayout.templates(about: remains.post) { try await remove(template, space) }
         }
@@ -113,7 +113,7 @@ struct PostCleanUp: BlogService {
         for stored in records where seen.contains(stored.id) {
             guard let remains = PostRemains(stored), try await !mayReturn(remains.post) else { continue }
             try await database.confirmView()
-            if index.read({ $0.author(ofPost: remains.post.rawValue) }) != nil {
+            if index.read({ $0.author(ofPost: remains.post) }) != nil {
                 // The deletion was undone, or never happened.
                 _ = try await server.take(stored.id, from: BlogSpaces.settings)
             } else if try await !mayReturn(remains.post) {
@@ -127,7 +127,7 @@ struct PostCleanUp: BlogService {
 
     /// Whether somebody can still undo the deletion.
     private func mayReturn(_ post: TupleID) async throws -> Bool {
-        let kept = LimitedPost.deletedLayout.template([.id: .id(post.rawValue)])
+        let kept = LimitedPost.deletedLayout.template([.id: .id(post)])
         return try await server.count(kept, in: BlogSpaces.limited, consistency: .local).count > 0
     }
 }

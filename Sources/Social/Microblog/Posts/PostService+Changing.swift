@@ -13,7 +13,7 @@ extension PostService {
     {
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
-        let old = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
+        let old = index.read { $0.details(of: id) } ?? PostDetails()
         var (new, details) = (post, details)
         // A stricter rule would hide the replies that people have written.
         (details.application, details.replyRule, details.needsQuoteApproval) = (
@@ -27,9 +27,9 @@ extension PostService {
         }
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
-            of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))
+            of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id) }))
         let limit = max(index.read { $0.settings.site.postLength }, min(length, Site.postLengths.upperBound))
-        let quoted = index.read { $0.claims(of: id.rawValue)?.quoted }.map { TupleID($0) }
+        let quoted = index.read { $0.claims(of: id)?.quoted }
         let former = quoted.map { QuotedAddress.split(old.ownText(of: post.message), quoting: $0) }
         let words = Self.ownText(message, details, quoting: quoted)
         new.message = details.message(former?.address?.added(to: words) ?? words)
@@ -48,15 +48,15 @@ extension PostService {
             }
         } else if !details.warning.isEmpty || details.changesNames(in: new.message), await database.canUseLimited() {
             // Clients that do not support content warnings must not receive the hidden text.
-            new.limited = LimitedPost(tuple: TupleID(0), details: details)
+            new.limited = LimitedPost(tuple: .zero, details: details)
         }
         // Save the old version first, so that nothing is lost if the server crashes here.
-        let edit = Fact.edit(by: user.name, post: id.rawValue, message: post.message, old)
+        let edit = Fact.edit(by: user.name, post: id, message: post.message, old)
         var steps: [Transaction.Step] = [.write(edit.fields, to: edit.space)]
         if post.limited == nil, old != details {
-            let former = Fact.details(by: user.name, post: id.rawValue, old)
+            let former = Fact.details(by: user.name, post: id, old)
             steps.append(.takeIfAny(space: former.space, .init(former.template)))
-            let now = Fact.details(by: user.name, post: id.rawValue, details)
+            let now = Fact.details(by: user.name, post: id, details)
             if new.limited == nil { steps.append(.write(now.fields, to: now.space)) }
         }
         let shown = details.images.map(\.id)
@@ -96,8 +96,8 @@ extension PostService {
     /// Sets the description of a picture, also in the user's posts with it.
     package func describe(_ id: TupleID, _ description: String, as user: SignedInUser) async throws -> AttachedPicture {
         let image = try await pictures.describe(id, description, as: user)
-        for post in index.read({ $0.picturedPosts.posts(showing: id.rawValue, by: user.name) }) {
-            guard let status = try await timelines.statuses([TupleID(post)], for: user.reader).first,
+        for post in index.read({ $0.picturedPosts.posts(showing: id, by: user.name) }) {
+            guard let status = try await timelines.statuses([post], for: user.reader).first,
                 status.account.name == user.name, case .post(var content) = status.content
             else { continue }
             content.details.describe(id, description)

@@ -40,7 +40,7 @@ extension PostService {
     ) async throws -> Post {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
         let mayModerate = user.role >= .moderator && (user.session.kind != .application || user.isModerating)
-        let reader = mayModerate ? index.read { $0.author(ofPost: id.rawValue) } ?? user.name : user.name
+        let reader = mayModerate ? index.read { $0.author(ofPost: id) } ?? user.name : user.name
         guard let post = try await timelines.posts([id], for: .member(reader)).first ?? nil else {
             throw BlogError.noPost
         }
@@ -65,7 +65,7 @@ extension PostService {
                     toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
             }
         }
-        let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
+        let details = index.read { $0.details(of: id) } ?? PostDetails()
         let remains = PostRemains(post: id, author: post.user, pictures: details.images.map(\.id))
         let role: Account.Role = isOwn ? .user : .moderator
         func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
@@ -166,14 +166,14 @@ extension PostService {
 
     private func isDeletedElsewhere(_ id: TupleID, by author: AccountName) async throws -> Bool {
         guard index.read(\.federation.isOn) else { return false }
-        let sent = OutboxEntry(.delete, by: author.text, isByServer: true, object: id.rawValue).sameAction
+        let sent = OutboxEntry(.delete, by: author.text, isByServer: true, object: id).sameAction
         return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0
     }
 
     private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
         // Before the space was closed, anybody could have written such a tuple.
         guard await database.canUseLimited() else { return nil }
-        let template = LimitedPost.deletedLayout.template([.id: .id(id.rawValue), .deleter: .name(user.name)])
+        let template = LimitedPost.deletedLayout.template([.id: .id(id), .deleter: .name(user.name)])
         return try await server.read(
             template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
@@ -185,9 +185,9 @@ extension Post {
     /// - Parameter name: the user who deleted the post.
     func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
         var post = self
-        post.limited = post.limited ?? LimitedPost(tuple: TupleID(0), details: details)
+        post.limited = post.limited ?? LimitedPost(tuple: .zero, details: details)
         // The restored post will have a new tuple with the same id field.
-        post.limited?.tuple = TupleID(0)
+        post.limited?.tuple = TupleID.zero
         return post.fields + [.name(name)]
     }
 }

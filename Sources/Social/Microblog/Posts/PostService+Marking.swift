@@ -22,9 +22,9 @@ extension PostService {
     /// - Returns: the post without its content; nil if the user can read it, or has not marked it.
     package func unmark(hidden id: TupleID, _ mark: Mark, as user: SignedInUser) async throws -> Status? {
         let (post, author) = index.read { state in
-            let post = state.boosts[id.rawValue]?.post ?? id.rawValue
+            let post = state.boosts[id]?.post ?? id
             return (
-                TupleID(post),
+                post,
                 state.canRead(post, user.reader) ? nil : state.author(ofPost: post).map { state.author($0) }
             )
         }
@@ -39,9 +39,9 @@ extension PostService {
 extension Mark {
     func fact(by name: AccountName, on post: TupleID, of author: AccountName) -> Fact {
         switch self {
-        case .favourite: .favourite(by: name, post: post.rawValue, author: author)
-        case .boost: .boost(by: name, post: post.rawValue, author: author)
-        case .bookmark: .bookmark(by: name, post: post.rawValue)
+        case .favourite: .favourite(by: name, post: post, author: author)
+        case .boost: .boost(by: name, post: post, author: author)
+        case .bookmark: .bookmark(by: name, post: post)
         }
     }
 }

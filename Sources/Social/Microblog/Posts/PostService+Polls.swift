@@ -25,7 +25,7 @@ extension PostService {
                         .absent(space: BlogSpaces.relations, .init(same)),
                         .write(vote.record.fields, to: BlogSpaces.relations),
                     ], federating: .vote(in: post, choices.map { results.poll.options[$0] })))
-            federation.refreshSoon([post.rawValue])
+            federation.refreshSoon([post])
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }

@@ -29,7 +29,7 @@ extension PostService {
             try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded)
         }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
-        if !images.isEmpty, let shown = index.read({ $0.details(of: post.id.rawValue)?.images }) {
+        if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.images }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
             await pictures.leave(others, of: post.id, by: user.name)
         }
@@ -43,7 +43,7 @@ extension PostService {
         var parent: Post?
         if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
         var draft = draft
-        if let parent { try await checkReply(in: &draft, to: parent.id.rawValue, as: user) }
+        if let parent { try await checkReply(in: &draft, to: parent.id, as: user) }
         try await checkQuote(in: &draft, answering: parent, as: user)
         try checkMembers(in: &draft, answering: parent)
         let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
@@ -54,12 +54,12 @@ extension PostService {
         // An imported post keeps all its attachments.
         if draft.written == nil { try draft.details.checkPlayers() }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
-        var post = Post(id: TupleID(0), user: user.name, topic: topic, message: message)
+        var post = Post(id: .zero, user: user.name, topic: topic, message: message)
         post.limited = try await limits(of: draft, message, answering: parent)
         if post.limited == nil, index.read({ $0.isOnlyForStaff(topic, user) }) {
             // The policies know posters by their names, and would refuse this admin. So the server writes the post, which still belongs to the admin.
             try await database.openLimited()
-            post.limited = LimitedPost(tuple: TupleID(0), details: draft.details)
+            post.limited = LimitedPost(tuple: .zero, details: draft.details)
         }
         if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
@@ -79,7 +79,7 @@ extension PostService {
         return (post, parent, draft)
     }
 
-    private func checkReply(in draft: inout Draft, to parent: UInt64, as user: SignedInUser) async throws {
+    private func checkReply(in draft: inout Draft, to parent: TupleID, as user: SignedInUser) async throws {
         guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
         switch index.read({ $0.permission(toReplyTo: parent, for: user.name) }) {
         case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
@@ -93,9 +93,9 @@ extension PostService {
     /// - Throws: `notFound` if the user may not see the post.
     private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
-        if !index.read({ $0.isPresent(id.rawValue) }) { try await database.catchUp(.linearizable) }
+        if !index.read({ $0.isPresent(id) }) { try await database.catchUp(.linearizable) }
         // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
-        let post = index.read { $0.boosts[id.rawValue]?.post }.map(TupleID.init) ?? id
+        let post = index.read { $0.boosts[id]?.post } ?? id
         guard let parent = try await timelines.posts([post], for: user.reader).first ?? nil else {
             throw BlogError(.notFound, "The post that this replies to does not exist.")
         }
@@ -177,12 +177,12 @@ extension PostService {
             // Post it without limits: older servers cannot hide the text behind a warning, and never could.
             return nil
         }
-        var limited = LimitedPost(tuple: TupleID(0), visibility: draft.visibility, details: draft.details)
+        var limited = LimitedPost(tuple: .zero, visibility: draft.visibility, details: draft.details)
         limited.isBackfilled = draft.written != nil
         // A name in an imported post may belong to somebody else here.
         if draft.visibility.isClosed, !limited.isBackfilled {
             // The post lists its whole audience as mentioned: see `mentionedAccounts`.
-            let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post.rawValue) } }
+            let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post) } }
             let names =
                 mentioned(in: message, draft.details)
                 + [draft.reachesParent ? parent?.user : nil, quoted].compactMap { $0 }
@@ -250,12 +250,12 @@ extension PostService {
     ) async throws -> TupleID {
         // A reply must be later than its parent, but many services give times in whole seconds.
         let earliest = parent.map { clock.time(of: $0.id) + .milliseconds(1) } ?? .epoch
-        let time = clock.firstID(at: min(max(written, earliest), clock.now)).rawValue
+        let time = clock.firstID(at: min(max(written, earliest), clock.now))
         var hash = StableHash()
         Array("\(post.user) \(post.message)".utf8).withUnsafeBytes { hash.mix($0) }
         var post = post
         for attempt: UInt64 in 0..<64 {
-            post.id = TupleID(time | 0x8000 | (hash.value &+ attempt) & 0x7fff)
+            post.id = TupleID(syntheticAt: time, discriminator: hash.value &+ attempt)
             var transaction = try BlogTransaction(for: user, atLeast: .user, rights, federating: .nothing)
             transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
             Self.add(post, of: draft, answering: parent, to: &transaction)
@@ -286,12 +286,12 @@ extension PostService {
     ) -> BlogTransaction.StepReference {
         let written = transaction.add(.write(post.fields, to: post.space))
         // An imported post has an id of its own. Any other post gets the id of its tuple.
-        let id = post.isBackfilled ? Transaction.Field.value(.id(post.id.rawValue)) : written.id
+        let id = post.isBackfilled ? Transaction.Field.value(.id(post.id)) : written.id
         func add(_ kind: FactKind, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) {
             transaction.add(kind.step(by: post.user, values))
         }
-        if let parent { add(.reply, [.post: id, .parent: .value(.id(parent.id.rawValue)), .parentAuthor: .value(.name(parent.user))]) }
-        if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post.rawValue))]) }
+        if let parent { add(.reply, [.post: id, .parent: .value(.id(parent.id)), .parentAuthor: .value(.name(parent.user))]) }
+        if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post))]) }
         // Nobody else can quote a post that not everybody can read.
         if draft.quotePolicy != .everybody, !post.visibility.isClosed {
             add(.quotePolicy, [.post: id, .policy: .value(.string(draft.quotePolicy.rawValue))])

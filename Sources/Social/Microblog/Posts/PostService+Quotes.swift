@@ -8,14 +8,14 @@ extension PostService {
     /// - Throws: `notFound`, as Mastodon does, with the reason why the user may not quote it.
     package func quotable(_ id: TupleID, by user: SignedInUser) async throws -> Status {
         guard let status = try await timelines.statuses([id], for: user.reader).first else {
-            throw index.read { $0.reason(whyNobodyShows: id.rawValue, to: user.name) }
+            throw index.read { $0.reason(whyNobodyShows: id, to: user.name) }
         }
         let (post, author, content) = status.original
         if content.mayQuote { return status }
         if content.visibility == .direct {
             throw BlogError(.notFound, "Nobody can quote a post for mentioned people only.")
         }
-        guard index.read({ $0.isForAllMembers(post.rawValue) }) else {
+        guard index.read({ $0.isForAllMembers(post) }) else {
             throw BlogError(.notFound, "Not everybody can read this post, so only its author can quote it.")
         }
         throw Self.refusal(by: author.name, content.quotePolicy)
@@ -50,11 +50,11 @@ extension PostService {
     /// still withdraw the post.
     func confirmQuote(of post: TupleID, by user: SignedInUser) async throws {
         let (author, policy) = index.read { state in
-            (state.author(ofPost: post.rawValue), state.claims(of: post.rawValue)?.quotePolicy ?? .everybody)
+            (state.author(ofPost: post), state.claims(of: post)?.quotePolicy ?? .everybody)
         }
         guard let author, author != user.name else { return }
         func template(_ fact: Fact) -> Transaction.TemplateExpression { .init(fact.template) }
-        let stated = Fact.quotePolicy(by: author, post: post.rawValue, policy)
+        let stated = Fact.quotePolicy(by: author, post: post, policy)
         var steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.own, template(.block(by: author, user.name))),
             policy == .everybody
@@ -72,7 +72,7 @@ extension PostService {
     }
 
     private static func policyTemplate(of post: TupleID, by author: AccountName) -> Template {
-        FactKind.quotePolicy.template(by: author, [.post: .id(post.rawValue)])
+        FactKind.quotePolicy.template(by: author, [.post: .id(post)])
     }
 
     // MARK: - Decisions of the quoted author
@@ -81,9 +81,9 @@ extension PostService {
     package func setQuotePolicy(_ policy: QuotePolicy, of id: TupleID, as user: SignedInUser) async throws {
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
-        let former = index.read { $0.claims(of: id.rawValue)?.quotePolicy } ?? .everybody
+        let former = index.read { $0.claims(of: id)?.quotePolicy } ?? .everybody
         guard policy != former, !post.visibility.isClosed else { return }
-        let fact = Fact.quotePolicy(by: user.name, post: id.rawValue, policy)
+        let fact = Fact.quotePolicy(by: user.name, post: id, policy)
         let taken = Transaction.Step.takeIfAny(space: fact.space, .init(Self.policyTemplate(of: id, by: user.name)))
         let written = policy == .everybody ? [] : [Transaction.Step.write(fact.fields, to: fact.space)]
         try await database.commit(BlogTransaction(as: user, [taken] + written, federating: .edit(id, newVersion: nil)))
@@ -96,16 +96,16 @@ extension PostService {
         from quote: TupleID, _ isWithdrawn: Bool = true, quoted: TupleID? = nil, as user: SignedInUser
     ) async throws {
         let (known, author) = index.read { state in
-            let known = state.claims(of: quote.rawValue)?.quoted
+            let known = state.claims(of: quote)?.quoted
             return (known, known.flatMap(state.author(ofPost:)))
         }
-        guard let known, quoted.map({ $0.rawValue == known }) ?? true else { throw BlogError.noRecord }
+        guard let known, quoted.map({ $0 == known }) ?? true else { throw BlogError.noRecord }
         guard author == user.name else {
             // A user who may not read the quote must not learn that it exists.
-            guard index.read({ $0.canRead(user.reader)(quote.rawValue) }) else { throw BlogError.noRecord }
+            guard index.read({ $0.canRead(user.reader)(quote) }) else { throw BlogError.noRecord }
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
-        let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
+        let fact = Fact.withdrawnQuote(by: user.name, post: quote, of: known)
         guard database.offers(.remoteConsent), let site = index.read({ $0.federation.isOn ? $0.federation.site : nil })
         else {
             try await database.set(fact, isWithdrawn, as: user)
@@ -117,20 +117,20 @@ extension PostService {
         let uri = try await database.addresses(ofRemotePosts: [quote]).first
         transaction.add(
             contentsOf: index.read {
-                $0.steps(toApprove: !isWithdrawn, quote.rawValue, at: uri ?? site.post(quote.rawValue))
+                $0.steps(toApprove: !isWithdrawn, quote, at: uri ?? site.post(quote))
             })
         try await database.commit(transaction)
     }
 
     /// Whether a user may quote a post that they can read.
     package func mayQuote(_ id: TupleID, _ reader: AccountName) -> Bool {
-        index.read { $0.mayQuote($0.boosts[id.rawValue]?.post ?? id.rawValue, reader) }
+        index.read { $0.mayQuote($0.boosts[id]?.post ?? id, reader) }
     }
 }
 
 extension BlogIndex.State {
     /// The steps that tell other instances that a local author has withdrawn a post from a quote, or shows it there again.
-    fileprivate func steps(toApprove isApproved: Bool, _ quote: UInt64, at uri: String) -> [Transaction.Step] {
+    fileprivate func steps(toApprove isApproved: Bool, _ quote: TupleID, at uri: String) -> [Transaction.Step] {
         guard let quoted = quoted(by: quote), let author = author(ofPost: quoted),
             let quoter = self.author(ofPost: quote)
         else { return [] }
@@ -148,7 +148,7 @@ extension BlogIndex.State {
     }
 
     /// Says why a user who wants to quote a post does not find it.
-    fileprivate func reason(whyNobodyShows id: UInt64, to reader: AccountName) -> BlogError {
+    fileprivate func reason(whyNobodyShows id: TupleID, to reader: AccountName) -> BlogError {
         let post = boosts[id]?.post ?? id
         if let author = author(ofPost: post), isBlocked(author, .member(reader)),
             canRead(.member(reader), despiteBlocks: true)(post)

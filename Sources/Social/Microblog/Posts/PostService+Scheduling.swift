@@ -42,7 +42,7 @@ extension PostService {
     }
 
     package func scheduledPost(_ id: TupleID, of user: SignedInUser) throws -> ScheduledPost {
-        guard let post = index.read({ $0.scheduled(id.rawValue) }), post.by == user.name else { throw Self.noScheduled }
+        guard let post = index.read({ $0.scheduled(id) }), post.by == user.name else { throw Self.noScheduled }
         return post
     }
 
@@ -90,7 +90,7 @@ extension PostService {
 
     func postScheduled(upTo now: WallTime, _: JobPermit) async {
         for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
-            guard await !post(scheduled: TupleID(id), at: now) else {
+            guard await !post(scheduled: id, at: now) else {
                 // A post may fail for long, for example while its author's share is full. No others may wait behind it.
                 index.write { state in
                     guard state.scheduled(id)?.time ?? .distantFuture <= time else { return }
@@ -107,7 +107,7 @@ extension PostService {
     /// - Returns: false if the post must not be tried again for this time.
     private func post(scheduled id: TupleID, at now: WallTime) async -> Bool {
         do {
-            guard let later = index.read({ $0.scheduled(id.rawValue) }), later.time <= now, !later.isHeld else {
+            guard let later = index.read({ $0.scheduled(id) }), later.time <= now, !later.isHeld else {
                 return false
             }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
@@ -117,7 +117,7 @@ extension PostService {
             }
             guard !later.awaitsConversion else {
                 // The post goes to the end of the line, so that no others wait behind it.
-                index.change { $0.scheduledPosts.add(id.rawValue, at: now + .seconds(2)) }
+                index.change { $0.scheduledPosts.add(id, at: now + .seconds(2)) }
                 return false
             }
             guard let account = try await database.currentAccount(later.by) else {
@@ -125,7 +125,7 @@ extension PostService {
                 return false
             }
             let hasFailed = index.read { state in
-                later.draft.details.images.contains { state.media.records[$0.id.rawValue]?.problem != nil }
+                later.draft.details.images.contains { state.media.records[$0.id]?.problem != nil }
             }
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)
@@ -145,11 +145,11 @@ extension PostService {
             guard kind != .signedOut else { return false }
             if let code = (error as? Failure)?.code, code == .limitReached || code == .busy {
                 // Other people's posts must not wait for this author's shares.
-                index.change { $0.scheduledPosts.add(id.rawValue, at: now + .seconds(code == .busy ? 1 : 10)) }
+                index.change { $0.scheduledPosts.add(id, at: now + .seconds(code == .busy ? 1 : 10)) }
                 return false
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }
-            if let later = index.read({ $0.scheduled(id.rawValue) }) {
+            if let later = index.read({ $0.scheduled(id) }) {
                 await log.attempt(to: "hold a scheduled post") { try await hold(later) }
                 await tellAuthor(of: later, reason)
             }

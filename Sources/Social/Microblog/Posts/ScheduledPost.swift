@@ -3,7 +3,7 @@ import TupleSpace
 
 /// A post that will be published later: `("scheduled", name, time, map)` in `BlogSpaces.own`. Its id is the tuple's.
 package struct ScheduledPost: Equatable, Sendable, Identifiable {
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var by: AccountName
     package var time: WallTime {
         // The poll will be open as long as before.
@@ -51,12 +51,12 @@ extension ScheduledPost {
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
         draft = Draft(
-            message: message, topic: entries["topic"]?.text, answers: entries["answers"]?.id.map(TupleID.init))
+            message: message, topic: entries["topic"]?.text, answers: entries["answers"]?.tupleID)
         draft.visibility = visibility
         draft.addressesParent = entries["only-named"] != .bool(true)
         draft.details = PostDetails(entries["details"]?.entries ?? [])
-        if let post = entries["quoted"]?.id, let url = entries["quoted-address"]?.text, url.utf8.count <= 2_048 {
-            draft.quoted = QuotedAddress(TupleID(post), url: url)
+        if let post = entries["quoted"]?.tupleID, let url = entries["quoted-address"]?.text, url.utf8.count <= 2_048 {
+            draft.quoted = QuotedAddress(post, url: url)
         }
         draft.quotePolicy = entries["quote-policy"]?.text.flatMap(QuotePolicy.init) ?? .everybody
         self.id = id
@@ -71,10 +71,10 @@ extension ScheduledPost {
         let isForAllServers = draft.quoted == nil && draft.quotePolicy == .everybody
         let post = Value.map([
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
-            "answers": draft.answers.map { .id($0.rawValue) }, "visibility": .string(draft.visibility.rawValue),
+            "answers": draft.answers.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
             "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value, "mark": .id(mark),
             "held": isHeld ? .bool(true) : nil,
-            "quoted": draft.quoted.map { .id($0.post.rawValue) },
+            "quoted": draft.quoted.map { .id($0.post) },
             "quoted-address": draft.quoted.map { .string($0.url) },
             "quote-policy": draft.quotePolicy == .everybody ? nil : .string(draft.quotePolicy.rawValue),
         ])
@@ -84,7 +84,7 @@ extension ScheduledPost {
 
 extension BlogIndex.State {
     mutating func schedule(_ later: ScheduledPost, isPresent: Bool) {
-        let id = later.id.rawValue
+        let id = later.id
         guard isPresent else { return scheduledPosts.remove(id, at: later.time) }
         guard !later.isHeld else { return }
         // Any program may write any number of such records.
@@ -92,14 +92,14 @@ extension BlogIndex.State {
         if count <= BlogLimits.scheduledPosts { scheduledPosts.add(id, at: later.time) }
     }
 
-    func scheduled(_ id: UInt64) -> ScheduledPost? {
+    func scheduled(_ id: TupleID) -> ScheduledPost? {
         guard case .record(let record)? = facts[id] else { return nil }
         return scheduled(id, record)
     }
 
-    private func scheduled(_ id: UInt64, _ record: PersonalRecord) -> ScheduledPost? {
-        guard var later = ScheduledPost(record, id: TupleID(id)) else { return nil }
-        later.awaitsConversion = later.draft.details.images.contains { media.pending[$0.id.rawValue] != nil }
+    private func scheduled(_ id: TupleID, _ record: PersonalRecord) -> ScheduledPost? {
+        guard var later = ScheduledPost(record, id: id) else { return nil }
+        later.awaitsConversion = later.draft.details.images.contains { media.pending[$0.id] != nil }
         return later
     }
 

@@ -4,9 +4,9 @@ import TupleSpace
 /// A user's vote in a poll: `("vote", name, post, choices, question)` in `BlogSpaces.relations`. Nobody but the voter and servers can read it.
 struct Vote: Equatable, Sendable {
     /// The id of the vote's tuple, which tells the time of the vote.
-    var id = TupleID(0)
+    var id = TupleID.zero
     var by: AccountName
-    var post: UInt64
+    var post: TupleID
     /// The numbers of the chosen options, from 0.
     var choices: [Int]
     /// See `Poll.question`.
@@ -14,19 +14,19 @@ struct Vote: Equatable, Sendable {
 
     init(by name: AccountName, post: TupleID, choices: [Int], question: UInt64) {
         by = name
-        self.post = post.rawValue
+        self.post = post
         self.choices = choices
         self.question = question
     }
 
     /// - Returns: nil for a record of another kind, and for impossible choices.
-    init?(_ record: PersonalRecord, id: UInt64) {
-        guard record.kind == .vote, record.isWellFormed, let post = record[.post].id,
+    init?(_ record: PersonalRecord, id: TupleID) {
+        guard record.kind == .vote, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let choices) = record[.choices], choices.count <= FederationLimits.pollOptions,
             let question = record[.question].id
         else { return nil }
-        self.init(by: record.by, post: TupleID(post), choices: choices.compactMap(\.int), question: question)
-        self.id = TupleID(id)
+        self.init(by: record.by, post: post, choices: choices.compactMap(\.int), question: question)
+        self.id = id
     }
 
     var record: PersonalRecord {
@@ -38,6 +38,6 @@ struct Vote: Equatable, Sendable {
     ///   - name: the voter; nil: anybody.
     ///   - question: the hash of the poll's question at that time; nil: any.
     static func template(by name: AccountName? = nil, post: TupleID, question: UInt64? = nil) -> Template {
-        PersonalRecord.Kind.vote.template(by: name, [.post: .id(post.rawValue), .question: question.map { .id($0) }])
+        PersonalRecord.Kind.vote.template(by: name, [.post: .id(post), .question: question.map { .id($0) }])
     }
 }

@@ -40,12 +40,12 @@ enum WrittenPost {
     }
 
     private init?(_ fields: [Value], in space: String) {
-        if space == BlogSpaces.posts, let post = Post(StoredTuple(id: TupleID(0), tuple: Tuple(fields))) {
+        if space == BlogSpaces.posts, let post = Post(StoredTuple(id: .zero, tuple: Tuple(fields))) {
             self = .post(post)
             return
         }
         func post(_ author: AccountName, _ message: String) -> Post {
-            Post(id: TupleID(0), user: author, topic: Post.noTopic, message: message)
+            Post(id: .zero, user: author, topic: Post.noTopic, message: message)
         }
         switch space == BlogSpaces.relations ? Fact(fields) : nil {
         case .details(let author, _, let details)?: self = .addition(post(author, ""), details)
@@ -96,9 +96,9 @@ enum WrittenPost {
 
     private static let shapes = [
         Shape(space: BlogSpaces.posts, fields: Post.tuple(user: "", topic: "", message: "").fields, texts: [1, 2]),
-        Shape(space: BlogSpaces.relations, fields: Fact.details(by: "", post: 0, PostDetails()).fields, texts: [3]),
+        Shape(space: BlogSpaces.relations, fields: Fact.details(by: "", post: .zero, PostDetails()).fields, texts: [3]),
         Shape(
-            space: BlogSpaces.relations, fields: Fact.edit(by: "", post: 0, message: "", PostDetails()).fields,
+            space: BlogSpaces.relations, fields: Fact.edit(by: "", post: .zero, message: "", PostDetails()).fields,
             texts: [3, 4]),
     ]
 }

@@ -47,7 +47,7 @@ extension BlogIndex.State {
         var pages: [String: TrendingPage] = [:]
         let isListed = isListed(for: reader)
         for id in newestLocal(StatusPage.lookedAt, for: reader.name) {
-            let day = min(clock.time(of: TupleID(id)).dayNumber, today)
+            let day = min(clock.time(of: id).dayNumber, today)
             guard day + 7 > today else { break }
             guard let card = previews.links[id].flatMap({ previews.cards[$0]?.card }), !card.title.isEmpty,
                 !isQuote(id), isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable

@@ -26,11 +26,11 @@ package struct PreviewService: BlogService {
     /// The link of a new post whose page has to be fetched, and the post's author.
     package func missing(in post: TupleID) -> (link: PreviewedLink, author: AccountName)? {
         index.read { state in
-            guard state.previews.links[post.rawValue] != nil,
-                let link = state.previews.latestLink(of: post.rawValue),
-                state.lacksPreview(post.rawValue, link)
+            guard state.previews.links[post] != nil,
+                let link = state.previews.latestLink(of: post),
+                state.lacksPreview(post, link)
             else { return nil }
-            return state.author(ofPost: post.rawValue).map { (link, $0) }
+            return state.author(ofPost: post).map { (link, $0) }
         }
     }
 
@@ -39,7 +39,7 @@ package struct PreviewService: BlogService {
     /// The latest posts with links. A server that starts looks at those of the last minutes.
     package var latestPosts: [TupleID] {
         let first = clock.firstID(at: clock.now - TimeSpan(Self.memory) / 2)
-        return index.read { $0.previews.latest.map { TupleID($0) } }.filter { $0 >= first }
+        return index.read { $0.previews.latest }.filter { $0 >= first }
     }
 
     /// The work of making one preview.
@@ -110,12 +110,12 @@ package struct PreviewService: BlogService {
             if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return
         }
-        let before = clock.firstID(at: now - Self.looseLifetime).rawValue
+        let before = clock.firstID(at: now - Self.looseLifetime)
         let old = cards.filter { $0.value.id < before }.sorted { $0.key < $1.key }
         let loose = index.read(each: old) { $0.previews.isUsed($1.key) ? nil : $1.value.id }.compactMap { $0 }
         let others = Set(cards.values.map(\.id)).subtracting(loose).sorted()
         for id in loose + others.dropLast(BlogLimits.previews) {
-            _ = try await server.take(TupleID(id), from: BlogSpaces.media)
+            _ = try await server.take(id, from: BlogSpaces.media)
         }
     }
 }

@@ -4,32 +4,32 @@ import TupleSpace
 struct PreviewTable {
     struct Entry: Sendable {
         /// The id of the card's tuple, and of its picture.
-        var id: UInt64
+        var id: TupleID
         var card: PreviewCard
     }
 
     private static let latestLimit = 1_000
 
     /// The digest of the link whose preview a post shows, by post.
-    let links = StoredIDTable<UInt64>()
+    let links = StoredIDTable<TupleID, UInt64>()
     /// The number of posts with each digest.
-    private let uses = StoredIDTable<Int>()
+    private let uses = StoredIDTable<UInt64, Int>()
     /// By the digest of the link.
     private(set) var cards: [UInt64: Entry] = [:]
     /// The index file's copy of `cards`. Their number is limited, so they all stay in memory.
-    private let storedCards = StoredValues<Entry>()
+    private let storedCards = StoredValues<UInt64, Entry>()
     /// The latest posts with links, and these links, by the order of their arrival. Their previews may come a moment later.
-    private let latestPosts = StoredIDTable<UInt64>()
-    private let latestLinks = StoredValues<String>()
+    private let latestPosts = StoredIDTable<UInt64, FlatID>()
+    private let latestLinks = StoredValues<UInt64, String>()
     private let arrivals = StoredTotal<UInt64>(0)
     private(set) var choice = Latest<PreviewChoice>()
 
-    mutating func set(_ link: PreviewedLink, of post: UInt64) {
+    mutating func set(_ link: PreviewedLink, of post: TupleID) {
         remove(post: post)
         links[post] = link.digest
         uses.add(1, to: link.digest)
         arrivals.value += 1
-        latestPosts[arrivals.value] = post
+        latestPosts[arrivals.value] = FlatID(wrappedValue: post)
         latestLinks[arrivals.value] = link.address
         guard latestPosts.count > Self.latestLimit else { return }
         for arrival in latestPosts.oldest(Self.latestLimit / 2, above: 0) { forget(arrival) }
@@ -37,17 +37,17 @@ struct PreviewTable {
 
     private func forget(_ arrival: UInt64) { (latestPosts[arrival], latestLinks[arrival]) = (nil, nil) }
 
-    private func arrival(of post: UInt64) -> UInt64? {
+    private func arrival(of post: TupleID) -> UInt64? {
         var found: UInt64?
-        latestPosts.forEach { arrival, other in if other == post { found = arrival } }
+        latestPosts.forEach { arrival, other in if other.wrappedValue == post { found = arrival } }
         return found
     }
 
     /// The latest posts with links, oldest first.
-    var latest: [UInt64] { latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value) }
+    var latest: [TupleID] { latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value.wrappedValue) }
 
     /// The link of a post; nil unless it is one of the latest.
-    func latestLink(of post: UInt64) -> PreviewedLink? {
+    func latestLink(of post: TupleID) -> PreviewedLink? {
         arrival(of: post).flatMap { latestLinks[$0] }.flatMap { PreviewedLink($0[...]) }
     }
 
@@ -60,7 +60,7 @@ struct PreviewTable {
         cards = found
     }
 
-    mutating func remove(post: UInt64) {
+    mutating func remove(post: TupleID) {
         guard let digest = links.removeValue(forKey: post) else { return }
         uses.add(-1, to: digest)
         if let arrival = arrival(of: post) { forget(arrival) }
@@ -70,10 +70,10 @@ struct PreviewTable {
     func isUsed(_ digest: UInt64) -> Bool { uses[digest] != nil }
 
     /// The id of the card's tuple.
-    func id(of card: PreviewCard) -> UInt64? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
+    func id(of card: PreviewCard) -> TupleID? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
 
     /// - Returns: the latest posts that show a new card.
-    mutating func set(_ card: PreviewCard, _ id: UInt64, isPresent: Bool) -> [UInt64] {
+    mutating func set(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> [TupleID] {
         guard let digest = PreviewedLink(card.link[...])?.digest else { return [] }
         // A newer tuple may have replaced the card that is removed.
         guard isPresent else {
@@ -85,7 +85,7 @@ struct PreviewTable {
         return card.title.isEmpty ? [] : latest.filter { links[$0] == digest }
     }
 
-    mutating func set(_ choice: PreviewChoice, _ id: UInt64, isPresent: Bool) {
+    mutating func set(_ choice: PreviewChoice, _ id: TupleID, isPresent: Bool) {
         self.choice.apply(choice, id, isPresent: isPresent)
     }
 }
@@ -94,7 +94,7 @@ extension PreviewTable.Entry: StorableValue {
     var stored: Value { .list([.id(id)] + card.fields(nil)) }
 
     init?(stored: Value) {
-        guard case .list(let values) = stored, let id = values.first?.id,
+        guard case .list(let values) = stored, let id = values.first?.tupleID,
             let card = PreviewCard(Array(values.dropFirst()))
         else { return nil }
         self.init(id: id, card: card)

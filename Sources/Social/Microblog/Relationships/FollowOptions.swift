@@ -54,13 +54,13 @@ package struct FollowOptions: Equatable, Sendable {
 
     /// The id after which the owner wants notifications of posts; nil if the owner wants none.
     /// - Parameter id: the id of the record's tuple, which is the result unless the wish is older.
-    static func notifiesSince(_ record: PersonalRecord, _ id: UInt64) -> UInt64? {
+    static func notifiesSince(_ record: PersonalRecord, _ id: TupleID) -> TupleID? {
         guard let followOptions = FollowOptions(record), followOptions.wantsNotifications else { return nil }
-        return record[.map].entries?["notify-since"]?.id ?? id
+        return record[.map].entries?["notify-since"]?.tupleID ?? id
     }
 
     /// - Parameter notifiesSince: the id after which the owner has wanted notifications of posts; nil: from now on.
-    func record(of other: AccountName, by name: AccountName, notifiesSince: UInt64?) -> PersonalRecord {
+    func record(of other: AccountName, by name: AccountName, notifiesSince: TupleID?) -> PersonalRecord {
         func flag(_ isSet: Bool) -> Value? { isSet ? .bool(true) : nil }
         let map = Value.map([
             "notify": flag(wantsNotifications),

@@ -3,7 +3,7 @@ import TupleSpace
 
 /// People whom a user recommends together, for everybody to see. Kept as `("collection", owner, name, map)`. Its id is that of the tuple.
 package struct PeopleCollection: Equatable, Sendable, Identifiable {
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var name: String
     package var description = ""
     package var language: String?

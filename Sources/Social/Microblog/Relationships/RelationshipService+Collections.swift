@@ -17,7 +17,7 @@ extension RelationshipService {
     package func collections(with user: SignedInUser) -> [ShownCollection] {
         index.read { state in
             state.personal.flatMap { owner, personal in
-                personal.collections.values.filter { personal.collected[$0.id.rawValue]?[user.name] != nil }
+                personal.collections.values.filter { personal.collected[$0.id]?[user.name] != nil }
                     .compactMap { state.shown($0, of: owner, to: user.reader) }
             }.sorted { $0.collection.id > $1.collection.id }
         }
@@ -26,8 +26,8 @@ extension RelationshipService {
     /// - Throws: `notFound` if there is no such collection, or the reader may not see its owner's profile.
     package func collection(_ id: TupleID, for reader: Reader?) throws -> ShownCollection {
         let found = index.read { state -> ShownCollection? in
-            guard case .record(let record)? = state.facts[id.rawValue],
-                let collection = state.personal[record.by]?.collections[id.rawValue]
+            guard case .record(let record)? = state.facts[id],
+                let collection = state.personal[record.by]?.collections[id]
             else { return nil }
             return state.shown(collection, of: record.by, to: reader)
         }
@@ -82,7 +82,7 @@ extension RelationshipService {
     }
 
     package func deleteCollection(_ id: TupleID, as user: SignedInUser) async throws {
-        let people = PersonalRecord.Kind.collected.template(by: user.name, about: .id(id.rawValue))
+        let people = PersonalRecord.Kind.collected.template(by: user.name, about: .id(id))
         // Delete the people first. If the server crashes here, the user still finds the collection, and can delete it again.
         try await database.takeAll(people, BlogSpaces.relations)
         try await database.delete(PeopleCollection.self, id, as: user)
@@ -92,12 +92,12 @@ extension RelationshipService {
     package func add(_ name: AccountName, toCollection id: TupleID, as user: SignedInUser) async throws -> TupleID {
         try checkCanCollect(name, for: user)
         let (known, shown) = index.read { state in
-            (state.personal[user.name]?.collected[id.rawValue] ?? [:], state.people(in: id.rawValue, of: user.name))
+            (state.personal[user.name]?.collected[id] ?? [:], state.people(in: id, of: user.name))
         }
-        if let there = known[name] { return TupleID(there) }
+        if let there = known[name] { return there }
         guard shown.count < BlogLimits.collectedPeople else { throw Self.isFull }
         func entry(of name: AccountName) -> PersonalRecord {
-            PersonalRecord.collected(by: user.name, collection: .id(id.rawValue), user: .name(name))
+            PersonalRecord.collected(by: user.name, collection: .id(id), user: .name(name))
         }
         let (new, space) = (entry(of: name), PersonalRecord.Kind.collected.space)
         var transaction = BlogTransaction(as: user, federating: .nothing)
@@ -119,8 +119,8 @@ extension RelationshipService {
 
     /// Removes somebody from a collection. Its owner can do that, and the person.
     package func remove(_ entry: TupleID, fromCollection id: TupleID, as user: SignedInUser) async throws {
-        guard case .record(let record)? = index.read({ $0.facts[entry.rawValue] }), record.kind == .collected,
-            record[.collection].id == id.rawValue
+        guard case .record(let record)? = index.read({ $0.facts[entry] }), record.kind == .collected,
+            record[.collection].tupleID == id
         else { throw BlogError.noRecord }
         guard [record.by, record[.user].name].contains(user.name) else { throw BlogError.noRecord }
         // The server does it, because the tuple may belong to somebody else.
@@ -140,8 +140,8 @@ extension RelationshipService {
 extension BlogIndex.State {
     /// Nil if the collection no longer shows the user.
     func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
-        guard case .record(let record)? = facts[notification.id], let id = record[.collection].id,
-            let personal = personal[notification.from], personal.collected[id]?[name] == notification.id,
+        guard case .record(let record)? = facts[notification.id.tuple], let id = record[.collection].tupleID,
+            let personal = personal[notification.from], personal.collected[id]?[name] == notification.id.tuple,
             canCollect(name, by: notification.from)
         else { return nil }
         return personal.collections[id]
@@ -154,7 +154,7 @@ extension BlogIndex.State {
     }
 
     /// The people whom a collection shows, each with the id of the tuple that adds them. Some may have changed their minds since they were added.
-    fileprivate func people(in collection: UInt64, of owner: AccountName) -> [AccountName: UInt64] {
+    fileprivate func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
         (personal[owner]?.collected[collection] ?? [:]).filter { canCollect($0.key, by: owner) }
     }
 
@@ -164,9 +164,9 @@ extension BlogIndex.State {
     ) -> ShownCollection? {
         let isSeen = isSeen(by: reader)
         guard let account = accounts[owner.key], account.standing == .active, isSeen(owner) else { return nil }
-        let people = people(in: collection.id.rawValue, of: owner).sorted { $0.value < $1.value }
+        let people = people(in: collection.id, of: owner).sorted { $0.value < $1.value }
         return ShownCollection(
             collection: collection, owner: account,
-            people: people.compactMap { name, id in isSeen(name) ? (TupleID(id), author(name)) : nil })
+            people: people.compactMap { name, id in isSeen(name) ? (id, author(name)) : nil })
     }
 }

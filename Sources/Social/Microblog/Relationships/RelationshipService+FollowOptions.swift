@@ -61,7 +61,7 @@ extension RelationshipService {
         try await setFollowOptions(followOptions, about: name, as: user)
         let personal = index.read { $0.personal[user.name] }
         let lists = (personal?.members ?? [:]).filter { $0.value[name] != nil }.keys.sorted()
-        var records = lists.map { PersonalRecord.member(name, of: TupleID($0), by: user.name) }
+        var records = lists.map { PersonalRecord.member(name, of: $0, by: user.name) }
         if personal?.endorsed[name] != nil {
             records.append(PersonalRecord.endorsement(by: user.name, user: .name(name)))
         }
@@ -114,15 +114,15 @@ extension RelationshipService {
 
     /// Stops notifications about the conversation that a post belongs to, or resumes them.
     package func muteConversation(of id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
-        let isFirst = index.read { $0.personal[user.name]?.mutedThreads[id.rawValue] != nil }
+        let isFirst = index.read { $0.personal[user.name]?.mutedThreads[id] != nil }
         if isFirst, !isSet {
             // The post itself may be deleted, or hidden from the user.
             return try await database.set(
-                PersonalRecord.mutedThread(by: user.name, post: .id(id.rawValue)), false, as: user)
+                PersonalRecord.mutedThread(by: user.name, post: .id(id)), false, as: user)
         }
         let post = try await timelines.status(id, for: user.reader).original.id
         let (first, muted) = index.read { state in
-            (state.beginning(ofThreadWith: post.rawValue), state.personal[user.name]?.mutedThreads ?? [:])
+            (state.beginning(ofThreadWith: post), state.personal[user.name]?.mutedThreads ?? [:])
         }
         guard !isSet || muted.count < BlogLimits.mutedThreads || muted[first] != nil else {
             throw BlogError(.tooMany, "You already mute \(BlogLimits.mutedThreads) conversations, the most you can.")
@@ -133,9 +133,9 @@ extension RelationshipService {
 
 extension RelationshipService {
     /// The first posts of the conversations that a user muted, last muted first. Pages use the ids of the tuples that muted them.
-    package func mutedConversations(of name: AccountName, _ page: StatusPage) -> [(first: TupleID, id: UInt64)] {
+    package func mutedConversations(of name: AccountName, _ page: StatusPage) -> [(first: TupleID, id: TupleID)] {
         let muted = index.read { $0.personal[name]?.mutedThreads ?? [:] }.sorted { $0.value > $1.value }
-        return page.part(of: muted) { TupleID($0.value) }.map { (TupleID($0.key), $0.value) }
+        return page.part(of: muted) { $0.value }.map { ($0.key, $0.value) }
     }
 }
 

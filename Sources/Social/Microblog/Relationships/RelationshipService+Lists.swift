@@ -11,12 +11,12 @@ extension RelationshipService {
             let lists = personal.lists.values.sorted { $0.id < $1.id }
             guard let member else { return lists }
             guard state.mayBeOnList(member, of: person) else { return [] }
-            return lists.filter { personal.members[$0.id.rawValue]?[member] != nil }
+            return lists.filter { personal.members[$0.id]?[member] != nil }
         }
     }
 
     package func list(_ id: TupleID, of name: AccountName) throws -> UserList {
-        guard let list = index.read({ $0.personal[name]?.lists[id.rawValue] }) else { throw BlogError.noRecord }
+        guard let list = index.read({ $0.personal[name]?.lists[id] }) else { throw BlogError.noRecord }
         return list
     }
 
@@ -38,7 +38,7 @@ extension RelationshipService {
 
     package func deleteList(_ id: TupleID, as user: SignedInUser) async throws {
         try await database.delete(UserList.self, id, as: user)
-        let members = PersonalRecord.Kind.listMember.template(by: user.name, about: .id(id.rawValue))
+        let members = PersonalRecord.Kind.listMember.template(by: user.name, about: .id(id))
         try await database.takeAll(members, BlogSpaces.own)
     }
 
@@ -49,7 +49,7 @@ extension RelationshipService {
         _ = try list(id, of: name)
         return timelines.accounts(page) { state in
             guard let person = state.person(name) else { return nil }
-            return state.personal[name]?.members[id.rawValue]?.filter { state.mayBeOnList($0.key, of: person) }
+            return state.personal[name]?.members[id]?.filter { state.mayBeOnList($0.key, of: person) }
         }
     }
 
@@ -60,7 +60,7 @@ extension RelationshipService {
             let members = state.personal[user.name]?.members ?? [:]
             let person = state.person(user.name)
             let stranger = names.first { name in !(person.map { state.mayBeOnList(name, of: $0) } ?? false) }
-            return (members[id.rawValue] ?? [:], members.values.reduce(0) { $0 + $1.count }, stranger)
+            return (members[id] ?? [:], members.values.reduce(0) { $0 + $1.count }, stranger)
         }
         if let stranger {
             throw BlogError(.notFound, "You do not follow \(stranger): lists are for people you follow.")
@@ -93,6 +93,6 @@ extension RelationshipService {
     /// Whether a new post or boost belongs on a list. Streams ask this.
     /// - Parameter publisher: the author of the post, or the person who boosted it.
     package func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
-        index.read { $0.isOnList(id.rawValue, by: publisher, list: list.rawValue, of: name) }
+        index.read { $0.isOnList(id, by: publisher, list: list, of: name) }
     }
 }

@@ -47,7 +47,7 @@ extension RelationshipService {
         while !Task.isCancelled {
             for id in index.read(\.requests.inOldTuples).sorted() {
                 do {
-                    try await renewFollow(in: TupleID(id))
+                    try await renewFollow(in: id)
                 } catch {
                     log.record(error, failingTo: "renew a follow")
                     // There may be thousands, and a busy cluster would refuse the others, too.

@@ -13,7 +13,7 @@ package struct UserList: Equatable, Sendable, Identifiable {
         case nobody = "none"
     }
 
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var title: String
     package var replies = Replies.list
     /// Whether the members' posts are kept off the home timeline.
@@ -59,7 +59,7 @@ extension UserList {
 extension PersonalRecord {
     /// The record that a user is on a list.
     static func member(_ name: AccountName, of list: TupleID, by owner: AccountName) -> PersonalRecord {
-        PersonalRecord.listMember(by: owner, list: .id(list.rawValue), user: .name(name))
+        PersonalRecord.listMember(by: owner, list: .id(list), user: .name(name))
     }
 }
 

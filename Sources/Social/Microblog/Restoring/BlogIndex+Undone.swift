@@ -60,10 +60,10 @@ extension BlogIndex.State {
     private func editedPosts(since later: LatestState, _ now: LatestState) -> [UndoneAction] {
         var edited: [AccountName: [TupleID]] = [:]
         // The edits of a deleted post stay while the deletion can be undone.
-        let deleted = Set(now.posts(deletedIn: later, clock).map(\.rawValue))
+        let deleted = Set(now.posts(deletedIn: later, clock))
         for (post, edit) in later.rights?.edits ?? [:]
-        where edit > now.rights?.edits[post] ?? 0 && !deleted.contains(post) {
-            if let author = author(ofPost: post), !author.isRemote { edited[author, default: []].append(TupleID(post)) }
+        where edit > now.rights?.edits[post] ?? .zero && !deleted.contains(post) {
+            if let author = author(ofPost: post), !author.isRemote { edited[author, default: []].append(post) }
         }
         return edited.sorted { $0.key < $1.key }.map { name, ids in
             var action = UndoneAction(.editedPosts, name)
@@ -77,7 +77,7 @@ extension BlogIndex.State {
     ) -> [UndoneAction] {
         var deleted: [AccountName: [TupleID]] = [:]
         for id in now.posts(deletedIn: later, clock) {
-            if let author = author(ofPost: id.rawValue) { deleted[author, default: []].append(id) }
+            if let author = author(ofPost: id) { deleted[author, default: []].append(id) }
         }
         return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneAction] in
             let atOnce = ids.count <= Self.postsOneByOne ? 1 : BlogLimits.undonePosts

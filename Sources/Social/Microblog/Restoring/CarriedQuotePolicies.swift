@@ -51,11 +51,11 @@ struct CarriedQuotePolicies: BlogService {
     /// - Returns: these members.
     func closeUnlisted(in later: inout CarriedRights, after backup: WallTime) -> [AccountName] {
         let names = later.unlistedQuotePolicies.filter { _, id in
-            clock.time(of: TupleID(id)) >= backup && index.read { $0.facts[id] == nil }
+            clock.time(of: id) >= backup && index.read { $0.facts[id] == nil }
         }.keys.sorted()
         for name in names {
             let posts = index.read { state in
-                var posts: [UInt64] = []
+                var posts: [TupleID] = []
                 state.person(name)?.posts.forEach(newestFirst: false) { post in
                     posts.append(post)
                     return true

@@ -11,7 +11,7 @@ struct CarriedRights: Equatable, Sendable {
 
     /// The ids of the tuples that grant something, ascending. A follow that was removed and asked for again has another id, so it does not pass
     /// for the old one.
-    var grants: [UInt64] = []
+    var grants: [TupleID] = []
     /// The tuples that are added or replaced.
     var records = CarriedRecords()
     /// By space. The default policy has the empty name.
@@ -20,11 +20,11 @@ struct CarriedRights: Equatable, Sendable {
     /// The names of accounts that differ from their keys.
     var names: Set<AccountName> = []
     /// By local post, the id of its last edit.
-    var edits: [UInt64: UInt64] = [:]
+    var edits: [TupleID: TupleID] = [:]
     /// Whether `records` has only the quote policies in `LocalPosts.lateQuotePolicies`. Some people have one for each post.
     var hasOnlyLateQuotePolicies = false
     /// For each member with more late policies than `records` lists, the id of the newest one that is missing.
-    var unlistedQuotePolicies: [AccountName: UInt64] = [:]
+    var unlistedQuotePolicies: [AccountName: TupleID] = [:]
 
     /// They are encoded as records of a space without a name, which release 0.3.0 can read and ignores.
     private static let unlisted = ["record", "", "unlisted quote policies"].map { Value.string($0) }
@@ -52,7 +52,7 @@ struct CarriedRights: Equatable, Sendable {
         switch (fields[0].text, fields.count) {
         case ("grants", 2): return PackedIDs.unpack(fields[1], into: &grants)
         case ("record", 5) where fields.starts(with: Self.unlisted):
-            if let name = fields[3].name { unlistedQuotePolicies[name] = fields[4].id }
+            if let name = fields[3].name { unlistedQuotePolicies[name] = fields[4].tupleID }
         case ("record", 3...): records.add(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
         case ("policy", 3):
             let policy = (fields[2].bytes ?? []).withUnsafeBytes { bytes -> Policy? in
@@ -63,7 +63,7 @@ struct CarriedRights: Equatable, Sendable {
             policies[space] = policy
         case ("federation", 2): federation = FederationSetting(fields)
         case ("name", 2): if let name = fields[1].name { names.insert(name) }
-        case ("edit", 3): if let post = fields[1].id { edits[post] = fields[2].id }
+        case ("edit", 3): if let post = fields[1].tupleID { edits[post] = fields[2].tupleID }
         case ("late quote policies", 1): hasOnlyLateQuotePolicies = true
         default: return false
         }

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// Each member's newest entries in `LocalPosts.lateQuotePolicies`.
 struct LateQuotePolicies: Sendable {
     /// The rows that are read under the index's lock in one go.
@@ -5,19 +7,19 @@ struct LateQuotePolicies: Sendable {
 
     private let perMember: Int
     /// The ids of the tuples, ascending.
-    private(set) var listed: [AccountName: [UInt64]] = [:]
+    private(set) var listed: [AccountName: [TupleID]] = [:]
     /// For each member who has more, the newest id that is not listed.
-    private(set) var unlisted: [AccountName: UInt64] = [:]
-    private var next: UInt64 = 0
+    private(set) var unlisted: [AccountName: TupleID] = [:]
+    private var next: TupleID = .zero
 
     init(perMember: Int = 5_000) { self.perMember = perMember }
 
     /// Once a member has exceeded the limit, this reads only new rows. So a flood is read once, and not for each state.
     mutating func update(from index: BlogIndex) {
-        if unlisted.isEmpty { (listed, next) = ([:], 0) }
+        if unlisted.isEmpty { (listed, next) = ([:], .zero) }
         listed = listed.mapValues { ids in index.read { ids.filter($0.localPosts.lateQuotePolicies.contains) } }
         while case let rows = rows(of: index), let last = rows.last {
-            next = last.id + 1
+            next = last.id.next
             for (owner, own) in Dictionary(grouping: rows, by: \.owner) {
                 let ids = (listed[owner] ?? []) + own.map(\.id)
                 listed[owner] = ids.suffix(perMember)
@@ -26,9 +28,9 @@ struct LateQuotePolicies: Sendable {
         }
     }
 
-    private func rows(of index: BlogIndex) -> [(id: UInt64, owner: AccountName)] {
+    private func rows(of index: BlogIndex) -> [(id: TupleID, owner: AccountName)] {
         index.read { state in
-            var rows: [(id: UInt64, owner: AccountName)] = []
+            var rows: [(id: TupleID, owner: AccountName)] = []
             state.localPosts.lateQuotePolicies.forEach(from: next) { id, record in
                 if let owner = Fact(record.fields)?.by { rows.append((id, owner)) }
                 return rows.count < Self.rowsAtOnce

@@ -5,10 +5,10 @@ extension LatestState {
     /// What a state knows about the posts below those that it lists.
     struct OlderPosts: Equatable, Sendable {
         /// All posts from this id on are listed.
-        var below: UInt64
+        var below: TupleID
         var count: Int
         /// In ascending order. It has all that were removed after the time `since`.
-        var removed: [UInt64] = []
+        var removed: [TupleID] = []
         var since: WallTime
 
         var tuples: [[Value]] {
@@ -34,9 +34,9 @@ extension LatestState {
         // Release 0.2.0 reads only whole lists. And a new index has missed removals, which a restore of the last backup must know.
         let isWhole = rights == nil || lastBackup.map { $0.time < since } ?? false
         let wanted = isWhole ? .max : limit ?? .max
-        var (ids, count) = ([UInt64](), 0)
-        while ids.count < wanted, ids.last != 0 {
-            let (last, atOnce) = (ids.last.map { $0 - 1 } ?? .max, min(Self.rowsAtOnce, wanted - ids.count))
+        var (ids, count) = ([TupleID](), 0)
+        while ids.count < wanted, ids.last != .zero {
+            let (last, atOnce) = (ids.last?.previous ?? .max, min(Self.rowsAtOnce, wanted - ids.count))
             let (next, all) = index.read { ($0.localPosts.ids.highest(atOnce, upTo: last), $0.localPosts.ids.count) }
             if ids.isEmpty { count = all }
             ids += next
@@ -51,13 +51,13 @@ extension LatestState {
         packedPosts = PackedIDs(ids.reversed())
         guard rights != nil else { return }
         let edits = Self.newest(limit == nil ? .max : Self.listedEdits, in: \.edits, below: nil, index)
-        rights?.edits = Dictionary(edits.map { ($0.value, $0.id) }, uniquingKeysWith: max)
+        rights?.edits = Dictionary(edits.map { ($0.value.wrappedValue, $0.id) }, uniquingKeysWith: max)
     }
 
-    private static func newest(
-        _ limit: Int, in table: KeyPath<LocalPosts, StoredIDTable<UInt64>>, below: UInt64?, _ index: BlogIndex
-    ) -> [(id: UInt64, value: UInt64)] {
-        var rows: [(id: UInt64, value: UInt64)] = []
+    private static func newest<Row>(
+        _ limit: Int, in table: KeyPath<LocalPosts, StoredIDTable<TupleID, Row>>, below: TupleID?, _ index: BlogIndex
+    ) -> [(id: TupleID, value: Row)] {
+        var rows: [(id: TupleID, value: Row)] = []
         while rows.count < limit {
             let (below, atOnce) = (rows.last?.id ?? below, min(rowsAtOnce, limit - rows.count))
             let next = index.read { $0.localPosts[keyPath: table].newest(atOnce, above: nil, below: below) }
@@ -73,8 +73,7 @@ extension LatestState {
 
     func posts(deletedIn later: LatestState, _ clock: BlogClock) -> [TupleID] {
         let (kept, removed) = (Set(later.posts), Set(later.older?.removed ?? []))
-        return posts.filter { $0 < later.older?.below ?? 0 ? removed.contains($0) : !kept.contains($0) }
-            .map { TupleID($0) }.filter { clock.time(of: $0) <= later.time }
+        return posts.filter { $0 < later.older?.below ?? .zero ? removed.contains($0) : !kept.contains($0) }.filter { clock.time(of: $0) <= later.time }
     }
 
     /// The number of the later state's posts that this one lacks.

@@ -55,7 +55,7 @@ struct LatestState: Equatable, Sendable {
     init(time: WallTime) { self.time = time }
 
     /// In ascending order. Each use unpacks all ids, so only a restore should read this.
-    var posts: [UInt64] { packedPosts.ids }
+    var posts: [TupleID] { packedPosts.ids }
 
     /// The oversized records that were cut or dropped when this state was made or read.
     var leftOut: Set<LeftOutRecords.Entry> { blocks.leftOut.union(rights?.records.leftOut ?? []) }
@@ -75,7 +75,7 @@ struct LatestState: Equatable, Sendable {
         }
         add([.string(Self.kind), .time(time)])
         if let logIndex { add(LatestStateStamp.fields(logIndex: logIndex)) }
-        for session in sessions.values { add([.string("session"), .id(session.id.rawValue)] + session.fields) }
+        for session in sessions.values { add([.string("session"), .id(session.id)] + session.fields) }
         for (key, account) in accounts {
             add(["account", key, account.role.rawValue, account.standing.rawValue].map { .string($0) })
         }
@@ -103,7 +103,7 @@ struct LatestState: Equatable, Sendable {
     /// Returns nil if the bytes are damaged, or if another site wrote them.
     init?(_ bytes: [UInt8], _ secret: [UInt8]) {
         self.init(time: .epoch)
-        var posts: [UInt64] = []
+        var posts: [TupleID] = []
         let isWhole = bytes.withUnsafeBytes { raw -> Bool in
             var reader = ByteReader(raw)
             do throws(MalformedBytes) {
@@ -136,12 +136,12 @@ struct LatestState: Equatable, Sendable {
     }
 
     /// - Returns: false if a later program wrote the tuple, and it cannot be read.
-    private mutating func read(_ fields: [Value], posts: inout [UInt64]) -> Bool {
+    private mutating func read(_ fields: [Value], posts: inout [TupleID]) -> Bool {
         switch (fields[0].text, fields.count) {
         case (Self.kind, 2): time = fields[1].time ?? .epoch
         case ("log index", 3): logIndex = fields[1].id
         case ("session", 8):
-            let stored = StoredTuple(id: TupleID(fields[1].id ?? 0), tuple: Tuple(Array(fields[2...])))
+            let stored = StoredTuple(id: fields[1].tupleID ?? .zero, tuple: Tuple(Array(fields[2...])))
             guard let session = SessionRecord(stored) else { return false }
             sessions[session.digest] = session.shortened
         case ("account", 4):
@@ -171,7 +171,7 @@ struct LatestState: Equatable, Sendable {
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2): return PackedIDs.unpack(fields[1], into: &posts)
         case ("older posts", 4):
-            guard let below = fields[1].id, let count = fields[2].int, let since = fields[3].time else { return false }
+            guard let below = fields[1].tupleID, let count = fields[2].int, let since = fields[3].time else { return false }
             older = OlderPosts(below: below, count: count, since: since)
         case ("removed posts", 2):
             guard var known = older.take(), PackedIDs.unpack(fields[1], into: &known.removed) else { return false }

@@ -7,22 +7,22 @@ struct LocalPosts {
     /// The removals that are remembered. Beyond that, the oldest quarter is forgotten.
     static let removalLimit = 200_000
 
-    let ids = StoredIDs()
+    let ids = StoredIDs<TupleID>()
     /// By the id of each edit, its post.
-    let edits = StoredIDTable<UInt64>()
+    let edits = StoredIDTable<TupleID, FlatID>()
     /// By post, when this server applied its removal, in milliseconds since 1970.
-    let removals = StoredIDTable<UInt64>()
+    let removals = StoredIDTable<TupleID, UInt64>()
     /// `removals` has all removals after this time. It is `max` until the first state is made from this index.
     let removalsSince = StoredTotal(UInt64.max)
     /// By their ids, the quote policies that were written later than their posts. Any other policy is in each backup that has its post.
-    let lateQuotePolicies = StoredValues<CarriedRights.Record>()
+    let lateQuotePolicies = StoredValues<TupleID, CarriedRights.Record>()
 
-    func add(_ post: UInt64) {
+    func add(_ post: TupleID) {
         ids.set(post, isPresent: true)
         removals[post] = nil
     }
 
-    func remove(_ post: UInt64, at time: WallTime) {
+    func remove(_ post: TupleID, at time: WallTime) {
         ids.set(post, isPresent: false)
         removals[post] = time.milliseconds
         guard removals.count > Self.removalLimit else { return }
@@ -34,9 +34,9 @@ struct LocalPosts {
     }
 
     /// - Parameter fact: nil if it was removed.
-    func set(quotePolicy fact: Fact?, _ id: UInt64, of post: UInt64) {
+    func set(quotePolicy fact: Fact?, _ id: TupleID, of post: TupleID) {
         // The upper bits of an id are its millisecond.
-        guard id >> 16 != post >> 16 else { return }
+        guard id.milliseconds != post.milliseconds else { return }
         lateQuotePolicies[id] = fact.map { CarriedRights.Record(space: $0.space, fields: $0.fields) }
     }
 }

@@ -9,12 +9,12 @@ struct PackedIDs: Equatable, Sendable {
     let values: [Value]
 
     /// - Parameter ids: in ascending order.
-    init(_ ids: [UInt64] = []) {
-        var last: UInt64 = 0
+    init(_ ids: [TupleID] = []) {
+        var last: TupleID = .zero
         values = stride(from: 0, to: ids.count, by: Self.idsPerValue).map { start in
             var writer = ByteWriter()
             for id in ids[start...].prefix(Self.idsPerValue) {
-                writer.writeVarint(id &- last)
+                writer.writeVarint(id.rawValue &- last.rawValue)
                 last = id
             }
             return .bytes(writer.take())
@@ -22,16 +22,16 @@ struct PackedIDs: Equatable, Sendable {
     }
 
     /// In ascending order.
-    var ids: [UInt64] { values.reduce(into: []) { _ = Self.unpack($1, into: &$0) } }
+    var ids: [TupleID] { values.reduce(into: []) { _ = Self.unpack($1, into: &$0) } }
 
     /// Adds the ids of one of the `values`.
     /// - Returns: false if the value is damaged.
-    static func unpack(_ value: Value, into ids: inout [UInt64]) -> Bool {
+    static func unpack(_ value: Value, into ids: inout [TupleID]) -> Bool {
         (value.bytes ?? []).withUnsafeBytes { bytes -> Bool in
             var reader = ByteReader(bytes)
             while !reader.isAtEnd {
                 guard let distance = try? reader.readVarint() else { return false }
-                ids.append((ids.last ?? 0) &+ distance)
+                ids.append(TupleID((ids.last?.rawValue ?? 0) &+ distance))
             }
             return true
         }

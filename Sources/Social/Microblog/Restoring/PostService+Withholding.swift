@@ -9,14 +9,14 @@ extension PostService {
     private static let restore: AccountName = ":restore:"
 
     private static func withheld(_ id: TupleID? = nil) -> Template {
-        LimitedPost.deletedLayout.template([.id: id.map { .id($0.rawValue) }, .deleter: .name(restore)])
+        LimitedPost.deletedLayout.template([.id: id.map { .id($0) }, .deleter: .name(restore)])
     }
 
     /// Safe to repeat after a failure. A post that cannot be kept is deleted for good, as it was on the original site.
     func withhold(_ ids: [TupleID], _ writer: RestoreWriter) async throws {
         guard !ids.isEmpty else { return }
         try await database.openLimited()
-        for posts in Dictionary(grouping: ids, by: { id in index.read { $0.author(ofPost: id.rawValue) } }).values {
+        for posts in Dictionary(grouping: ids, by: { id in index.read { $0.author(ofPost: id) } }).values {
             // Posts are on disk, but withheld ones are in memory. Like a member, an author gets half of what is free.
             let memory = try await server.memory()
             let free = memory.limit == 0 ? Int.max : Int(clamping: memory.shared) - Int(clamping: memory.total)
@@ -33,10 +33,10 @@ extension PostService {
 
     /// - Parameter reserve: takes bytes from the author's room, and tells whether they were left.
     private func withhold(_ id: TupleID, _ writer: RestoreWriter, reserve: (Int) -> Bool) async throws {
-        let (tuple, details) = index.read { ($0.limited[id.rawValue]?.tuple, $0.details(of: id.rawValue)) }
+        let (tuple, details) = index.read { ($0.limited[id]?.tuple, $0.details(of: id)) }
         let (space, template) =
             tuple == nil ? (BlogSpaces.posts, Timeline.everyone.template) : (BlogSpaces.limited, LimitedPost.template)
-        let page = Page(only: tuple.map { TupleID($0) } ?? id)
+        let page = Page(only: tuple ?? id)
         guard
             let stored = try await server.readAll(template, from: space, page: page, consistency: .local).tuples.first,
             let post = Post(stored, in: space)
@@ -62,9 +62,9 @@ extension PostService {
     /// Publishes all withheld posts again, under their old ids. Other instances have deleted their copies, and are not told.
     func bringBackWithheld() async throws {
         try await kept(Self.withheld()).forEachConcurrently { [self] kept in
-            guard let id = LimitedPost.deletedLayout.row(kept)?[.id].id else { return }
+            guard let id = LimitedPost.deletedLayout.row(kept)?[.id].tupleID else { return }
             let steps: [Transaction.Step] = [
-                .take(space: BlogSpaces.limited, .init(Self.withheld(TupleID(id)))),
+                .take(space: BlogSpaces.limited, .init(Self.withheld(id))),
                 .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
             ]
             try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))

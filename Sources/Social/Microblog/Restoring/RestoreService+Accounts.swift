@@ -15,7 +15,7 @@ extension RestoreService {
             let password = state.standing == .deleted ? nil : later.passwords[key]
             if now.accounts[key] == nil {
                 let standing = password == nil ? .deleted : state.standing
-                try await create(Account(id: TupleID(0), name: name, role: state.role, standing: standing), password)
+                try await create(Account(id: .zero, name: name, role: state.role, standing: standing), password)
             } else if index.read({ $0.accounts[key].map { clock.time(of: $0.id) < restored } ?? true }) {
                 continue
             }

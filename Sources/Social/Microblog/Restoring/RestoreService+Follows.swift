@@ -22,7 +22,7 @@ extension RestoreService {
         // A restore does not lift a suspension again, so other instances must learn that it is back.
         let suspended = index.read { $0.accounts.values.filter { $0.standing == .suspended } }
         for account in suspended where later.accounts[account.name.key]?.standing == .active {
-            let entry = OutboxEntry(.profile, by: account.name.text, isByServer: true, object: account.id.rawValue)
+            let entry = OutboxEntry(.profile, by: account.name.text, isByServer: true, object: account.id)
             try await database.commit(BlogTransaction([entry.step()], federating: .nothing))
         }
     }

@@ -16,7 +16,7 @@ extension RestoreService {
             var topics: Set<String> = []
             var people: Set<AccountName> = []
             for record in removed.map(\.record) + added {
-                let stored = StoredTuple(id: TupleID(0), tuple: Tuple(record.fields))
+                let stored = StoredTuple(id: .zero, tuple: Tuple(record.fields))
                 if record.space == BlogSpaces.topics, let topic = TopicRight.topic(of: stored) {
                     topics.insert(TopicTable.key(topic))
                 } else if [BlogSpaces.own, BlogSpaces.relations].contains(record.space),
@@ -36,7 +36,7 @@ extension RestoreService {
         var rights = CarriedRights()
         rights.policies = try await policies()
         let programs = programRights(under: rights.policies)
-        try await forEachGrant(programs) { id, _ in rights.grants.append(id.rawValue) }
+        try await forEachGrant(programs) { id, _ in rights.grants.append(id) }
         rights.grants = Set(rights.grants).sorted()
         let whole = kinds(.addedFromLatestState) + kinds(.replacedFromLatestState) + programs.restrictions
         let quotePolicies = ProgramRights.Kind(space: BlogSpaces.relations, template: FactKind.quotePolicy.template())
@@ -57,7 +57,7 @@ extension RestoreService {
         var changes = RightsChanges()
         let (granted, programs) = (Set(later.grants), programRights(under: later.policies))
         try await forEachGrant(programs) { id, record in
-            if !granted.contains(id.rawValue) { changes.removed.append((id, record.heading)) }
+            if !granted.contains(id) { changes.removed.append((id, record.heading)) }
         }
         let quotePolicies = CarriedQuotePolicies(database: database)
         var (present, choices) = (CarriedRecords(), [(id: TupleID, subject: CarriedRights.Record)]())

@@ -169,9 +169,9 @@ package struct RestoreService: BlogService {
     /// A backup does not know its own time. Its last post or entry of the activity log comes closest.
     private func timeOfBackup(restoredAt restored: WallTime) async throws -> WallTime {
         let end = clock.firstID(at: restored)
-        let entry = try await auditLog.entries(limit: 1, before: end).first?.id.rawValue
-        let post = index.read { $0.posts.places.newest(1, above: nil, below: end.rawValue).first?.id }
-        return clock.time(of: TupleID(max(entry ?? 0, post ?? 0)))
+        let entry = try await auditLog.entries(limit: 1, before: end).first?.id
+        let post = index.read { $0.posts.places.newest(1, above: nil, below: end).first?.id }
+        return clock.time(of: max(entry ?? .zero, post ?? .zero))
     }
 
     private struct InvalidState: Error, CustomStringConvertible {
@@ -226,13 +226,13 @@ package struct RestoreService: BlogService {
         of later: LatestState, beside now: LatestState, restoredAt restored: WallTime, _ writer: RestoreWriter
     ) async throws {
         // Ids ascend. A session with a lower id than something in the backup had ended before the backup was made.
-        func isSaved(_ id: UInt64) -> Bool { clock.time(of: TupleID(id)) < restored }
+        func isSaved(_ id: TupleID) -> Bool { clock.time(of: id) < restored }
         let newest = max(
-            now.sessions.values.map(\.id.rawValue).filter(isSaved).max() ?? 0, now.posts.last(where: isSaved) ?? 0)
+            now.sessions.values.map(\.id).filter(isSaved).max() ?? .zero, now.posts.last(where: isSaved) ?? .zero)
         // How long the site was away. Meanwhile, no browser could renew its session.
         let left = SessionRecord.browserLifetime - clock.now.since(later.time)
         for (digest, session) in later.sessions
-        where now.sessions[digest] == nil && session.kind != .key && session.id.rawValue > newest {
+        where now.sessions[digest] == nil && session.kind != .key && session.id > newest {
             let key = session.name.key
             let hasAccount = now.accounts[key]?.standing == .active && later.accounts[key]?.standing == .active
             let isBrowser = session.kind == .browser
@@ -369,6 +369,6 @@ extension LatestState {
             let time = clock.time(of: id)
             return time > later.time && time < restored
         }
-        return !sessions.values.contains { isNewer($0.id) } && !posts.contains { isNewer(TupleID($0)) }
+        return !sessions.values.contains { isNewer($0.id) } && !posts.contains { isNewer($0) }
     }
 }

@@ -49,7 +49,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         }
     }
 
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var kind: Kind
     package var name: AccountName
     /// The reason for a suspension, the role, the device, or the text of the first post.
@@ -81,7 +81,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     static let template = layout.template(last: .map)
 
     var fields: [Value] {
-        let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0.rawValue) })
+        let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0) })
         let entries: KeyValuePairs<String, Value?> = [
             "what": .string(kind.rawValue), "name": .name(name), "detail": .string(Self.shortened(detail)),
             "posts": ids,
@@ -96,7 +96,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         else { return nil }
         self.init(kind, name, detail: entries["detail"]?.text ?? "")
         id = stored.id
-        if case .list(let ids)? = entries["posts"] { posts = ids.compactMap(\.id).map(TupleID.init) }
+        if case .list(let ids)? = entries["posts"] { posts = ids.compactMap(\.tupleID) }
         session = entries["session"]?.text.flatMap { TokenDigest($0) }
         if case .list(let fields)? = entries["password"] { password = fields }
     }

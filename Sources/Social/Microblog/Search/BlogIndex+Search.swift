@@ -35,9 +35,9 @@ extension BlogIndex.State {
 
     /// Returns a test whether a post meets all conditions that are not `isExact`.
     /// - Parameter query: a query from `resolved`.
-    func meets(_ query: PostQuery, for reader: Reader?) -> (UInt64) -> Bool {
+    func meets(_ query: PostQuery, for reader: Reader?) -> (TupleID) -> Bool {
         let (authors, canRead) = (Set(query.authors), canRead(reader))
-        let person = reader.name.flatMap { numbers[$0] }.map(Int.init)
+        let person = reader.name.flatMap { numbers[$0] }
         let rest = query.parts.filter { part in
             if case .from = part.condition { return part.isExcluded }
             return !part.condition.isExact && part.condition != .anywhere
@@ -51,8 +51,8 @@ extension BlogIndex.State {
     }
 
     private func meets(
-        _ condition: PostQuery.Condition, _ id: UInt64, _ reader: AccountName?, _ person: Int?,
-        _ canRead: (UInt64) -> Bool
+        _ condition: PostQuery.Condition, _ id: TupleID, _ reader: AccountName?, _ person: PersonID?,
+        _ canRead: (TupleID) -> Bool
     ) -> Bool {
         switch condition {
         case .words, .phrase, .language, .anywhere: return true
@@ -72,7 +72,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a post replies to or mentions somebody.
-    private func isMeant(_ id: UInt64, for name: AccountName) -> Bool {
+    private func isMeant(_ id: TupleID, for name: AccountName) -> Bool {
         parent(of: id)?.author == name || mentions(of: id).contains(name)
     }
 }

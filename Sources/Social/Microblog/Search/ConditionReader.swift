@@ -83,11 +83,11 @@ struct ConditionReader {
         case .before, .after, .since, .during:
             guard let (start, end) = Self.span(value) else { return nil }
             // The first ids of this time, and of the time after it.
-            let (first, next) = (clock.firstID(at: start).rawValue, clock.firstID(at: end).rawValue)
-            let before = max(first, 1) - 1
+            let (first, next) = (clock.firstID(at: start), clock.firstID(at: end))
+            let before = max(first, .zero.next).previous
             return switch name {
-            case .before: .time(above: 0, below: first)
-            case .after: .time(above: next - 1, below: .max)
+            case .before: .time(above: .zero, below: first)
+            case .after: .time(above: next.previous, below: .max)
             case .since: .time(above: before, below: .max)
             default: .time(above: before, below: next)
             }

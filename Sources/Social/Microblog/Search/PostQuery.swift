@@ -17,7 +17,7 @@ package struct PostQuery: Equatable, Sendable {
         /// The first part of a language code, such as `pt` of `pt-BR`.
         case language(String)
         /// Posts whose ids are between these two.
-        case time(above: UInt64, below: UInt64)
+        case time(above: TupleID, below: TupleID)
         case topic(String)
         /// Posts that the reader wrote, liked, boosted or bookmarked, or that reply to or mention the reader.
         case library

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The posts whose rows in the search file may be outdated. It is a part of the index, so it survives a restart, however far the search is behind.
 ///
 /// The two files reach the disk at different times. So a post stays here until the search file is known to be durable.
@@ -9,8 +11,8 @@ struct SearchBacklog {
         var syncs: Int64 = 0
     }
 
-    private let waiting = StoredIDs()
-    private let taken = StoredIDs()
+    private let waiting = StoredIDs<TupleID>()
+    private let taken = StoredIDs<TupleID>()
     private let storedMark = StoredTotal(Mark())
 
     var mark: Mark { storedMark.value }
@@ -18,7 +20,7 @@ struct SearchBacklog {
     /// The number of posts that wait for the search file to become durable.
     var takenCount: Int { taken.count }
 
-    func note(_ post: UInt64) { if mark.identity != 0 { waiting.set(post, isPresent: true) } }
+    func note(_ post: TupleID) { if mark.identity != 0 { waiting.set(post, isPresent: true) } }
 
     /// Call this after a start or a failure. The rows of the posts that were taken may be lost.
     func resume() -> Mark {
@@ -28,7 +30,7 @@ struct SearchBacklog {
     }
 
     /// The oldest posts that wait, in ascending order.
-    func take(_ limit: Int) -> [UInt64] {
+    func take(_ limit: Int) -> [TupleID] {
         let posts = waiting.lowest(limit)
         for post in posts {
             waiting.set(post, isPresent: false)

@@ -88,10 +88,10 @@ extension SearchIndex {
         _ progress: inout SearchProgress, _ store: any SharedTupleStore, _ index: BlogIndex
     ) async throws {
         let (began, last) = (ContinuousClock.now, progress.reviewed ?? 0)
-        let rows = try await write { try $0.searchedPosts(Self.postsAtOnce, above: last) }.map { UInt64($0) }
-        let posts = index.read { $0.posts.places.oldest(Self.postsAtOnce, above: UInt64(last)) }
+        let rows = try await write { try $0.searchedPosts(Self.postsAtOnce, above: last) }.map { TupleID(UInt64($0)) }
+        let posts = index.read { $0.posts.places.oldest(Self.postsAtOnce, above: TupleID(UInt64(last))) }
         let next = Array(Set(rows + posts).sorted().prefix(Self.postsAtOnce))
-        progress.reviewed = next.count < Self.postsAtOnce ? nil : next.last.map { Int64(clamping: $0) }
+        progress.reviewed = next.count < Self.postsAtOnce ? nil : next.last.map { Int64(clamping: $0.rawValue) }
         if progress.reviewed == nil { progress.isBuilt = true }
         try await update(next, progress, store, index)
         // The pause limits the review to half of a core, and leaves the disk's caches to others now and then.
@@ -101,7 +101,7 @@ extension SearchIndex {
     /// Writes the rows of posts, and the progress together with the last ones. A tuple may be newer than the index. Its post is then noted again.
     /// - Parameter ids: in ascending order.
     private func update(
-        _ ids: [UInt64], _ progress: SearchProgress, _ store: any SharedTupleStore, _ index: BlogIndex
+        _ ids: [TupleID], _ progress: SearchProgress, _ store: any SharedTupleStore, _ index: BlogIndex
     ) async throws {
         var (sources, bytes) = ([Source](), 0)
         for ids in ids.batches(of: Self.postsPerRead) {
@@ -114,11 +114,11 @@ extension SearchIndex {
         try await write(sources, progress, at: index.clock.now)
     }
 
-    private typealias Source = (id: UInt64, post: Post?, facts: SearchRow.Facts?)
+    private typealias Source = (id: TupleID, post: Post?, facts: SearchRow.Facts?)
 
     /// - Parameter bytes: grows by the size of the result.
     private func sources(
-        of ids: [UInt64], _ store: any SharedTupleStore, _ index: BlogIndex, bytes: inout Int
+        of ids: [TupleID], _ store: any SharedTupleStore, _ index: BlogIndex, bytes: inout Int
     ) async throws -> [Source] {
         let facts = index.read { ids.map($0.searchFacts) }
         for case let details? in facts.map({ $0?.details }) {
@@ -126,14 +126,14 @@ extension SearchIndex {
             bytes += details.language?.utf8.count ?? 0
         }
         let known = zip(ids, facts).compactMap { id, facts in facts.map { (id: id, facts: $0) } }
-        var posts: [UInt64: Post] = [:]
+        var posts: [TupleID: Post] = [:]
         for (space, template) in [
             (BlogSpaces.posts, Timeline.everyone.template), (BlogSpaces.limited, LimitedPost.template),
         ] {
             let tuples = known.filter { ($0.facts.limitedTuple == nil) == (space == BlogSpaces.posts) }
             guard !tuples.isEmpty else { continue }
             let found = try await store.find(
-                tuples.map { TupleID($0.facts.limitedTuple ?? $0.id) }, matching: template, in: space,
+                tuples.map { $0.facts.limitedTuple ?? $0.id }, matching: template, in: space,
                 as: .user(BlogSpaces.server))
             for case let stored? in found { bytes += Value.list(stored.tuple.fields).encodedByteCount }
             for (post, stored) in zip(tuples, found) { posts[post.id] = stored.flatMap { Post($0, in: space) } }
@@ -144,7 +144,7 @@ extension SearchIndex {
     private func write(_ sources: [Source], _ progress: SearchProgress?, at now: WallTime) async throws {
         try await write { database in
             let rows = sources.map { id, post, facts in
-                (id: Int64(clamping: id), row: post.flatMap { post in facts.map { SearchRow(post, $0) } })
+                (id: Int64(clamping: id.rawValue), row: post.flatMap { post in facts.map { SearchRow(post, $0) } })
             }
             try database.update(rows, at: now)
             if let progress { try database.save(progress) }

@@ -94,9 +94,9 @@ package final class SearchIndex: Sendable {
 
     /// The newest posts between two ids that match an expression: see `PostQuery.expression`.
     /// - Throws: `notReady` while the index is being built.
-    func search(_ expression: String, above: UInt64, below: UInt64, limit: Int) throws -> [TupleID] {
+    func search(_ expression: String, above: TupleID, below: TupleID, limit: Int) throws -> [TupleID] {
         try read { database in
-            try database.search(expression, above: Int64(clamping: above), below: Int64(clamping: below), limit: limit)
+            try database.search(expression, above: Int64(clamping: above.rawValue), below: Int64(clamping: below.rawValue), limit: limit)
         }.map { TupleID(UInt64($0)) }
     }
 

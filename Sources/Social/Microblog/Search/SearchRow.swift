@@ -5,7 +5,7 @@ struct SearchRow: Equatable, Sendable {
     /// What the author's facts say about a post, and where its tuple is.
     struct Facts: Sendable {
         /// Nil for a public post, whose tuple has the post's id.
-        var limitedTuple: UInt64?
+        var limitedTuple: TupleID?
         /// Nil for a limited post, whose own tuple has the details.
         var details: PostDetails?
         var parentAuthor: AccountName?
@@ -50,7 +50,7 @@ extension SearchRow {
 
 extension BlogIndex.State {
     /// Nil if there is no such post.
-    func searchFacts(of id: UInt64) -> SearchRow.Facts? {
+    func searchFacts(of id: TupleID) -> SearchRow.Facts? {
         guard posts[id] != nil else { return nil }
         let tuple = limited[id]?.tuple
         return SearchRow.Facts(

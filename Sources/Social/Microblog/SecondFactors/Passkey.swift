@@ -95,7 +95,7 @@ package struct PasskeyResponse: Sendable {
         id = Base64URL.encode(bytes("id"))
         self.challenge = challenge
         host = party.host
-        account = UInt64(String(decoding: bytes("user"), as: UTF8.self)).map { TupleID($0) }
+        account = TupleID(String(decoding: bytes("user"), as: UTF8.self))
         self.clientData = clientData
         authenticatorData = data
         (signature, publicKey) = (bytes("signature"), bytes("publicKey"))

@@ -32,7 +32,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
     package static let browserLifetime = TimeSpan.days(30)
 
     init(
-        id: TupleID = TupleID(0), digest: TokenDigest, name: AccountName, kind: Kind, application: String,
+        id: TupleID = TupleID.zero, digest: TokenDigest, name: AccountName, kind: Kind, application: String,
         scopes: Scopes = .all, origin: String = ""
     ) {
         self.id = id

@@ -53,9 +53,9 @@ package struct SitePicture: Sendable {
     package let kind: Kind
     package let record: PictureRecord
 
-    init?(_ record: PictureRecord, id: UInt64) {
+    init?(_ record: PictureRecord, id: TupleID) {
         guard record.owner == Self.owner, let kind = Kind(rawValue: record.description) else { return nil }
-        self.id = TupleID(id)
+        self.id = id
         self.kind = kind
         self.record = record
     }

@@ -6,14 +6,14 @@ extension SiteService {
 
     /// When an admin last changed the site's description; nil: never.
     package var siteChanged: WallTime? {
-        index.read { $0.settings.description.id }.map { clock.time(of: TupleID($0)) }
+        index.read { $0.settings.description.id }.map { clock.time(of: $0) }
     }
 
     /// The admins' privacy text in Markdown, and when they wrote it; nil if the site has the standard text.
     package var privacy: (text: String, changed: WallTime)? {
         let latest = index.read { $0.settings.privacy }
         guard let text = latest.value, let id = latest.id else { return nil }
-        return (text, clock.time(of: TupleID(id)))
+        return (text, clock.time(of: id))
     }
 
     /// Changes the site's description at every server.

@@ -20,15 +20,15 @@ extension SiteService {
         // Read the index once for each week, so that other readers get their turn in between.
         return starts.map { start in
             // The ids just outside the week, at both ends.
-            let first = max(clock.firstID(at: start).rawValue, 1) - 1
-            let next = clock.firstID(at: start + week).rawValue
+            let first = max(clock.firstID(at: start), .zero.next).previous
+            let next = clock.firstID(at: start + week)
             return index.read { state in
                 var activity = WeeklyActivity(start: start)
                 state.everything.forEach(above: first, below: next, newestFirst: false) { _ in
                     activity.posts += 1
                     return true
                 }
-                for person in state.people where person.posts.newest ?? 0 > first && state.isLocalUser(person) {
+                for person in state.people where person.posts.newest ?? .zero > first && state.isLocalUser(person) {
                     person.posts.forEach(above: first, below: next, newestFirst: false) { _ in
                         activity.people += 1
                         return false
@@ -49,12 +49,12 @@ extension SiteService {
 
     /// The numbers of accounts, of posts that everybody may read, and of people who posted within the last 30 days.
     package func counts(now: WallTime) -> (accounts: Int, posts: Int, active: Int) {
-        let monthAgo = clock.firstID(at: now - .days(30)).rawValue
+        let monthAgo = clock.firstID(at: now - .days(30))
         return index.read { state in
             (
                 state.accounts.count,
                 state.people.reduce(0) { state.isLocalUser($1) ? $0 + $1.posts.count - $1.closedPosts : $0 },
-                state.people.count { ($0.posts.newest ?? 0) > monthAgo && state.isLocalUser($0) }
+                state.people.count { ($0.posts.newest ?? .zero) > monthAgo && state.isLocalUser($0) }
             )
         }
     }

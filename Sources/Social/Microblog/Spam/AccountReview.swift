@@ -73,7 +73,7 @@ extension BlogIndex.State {
         let name = AccountName(person.name)
         guard federation.suspensions.reviews[name] == nil, !federation.isLinked(name),
             !federation.rules.allows(person.host),
-            federation.people[name].map({ clock.time(of: TupleID($0.tuple)) >= rules.holdsSince }) ?? true
+            federation.people[name].map({ clock.time(of: $0.tuple) >= rules.holdsSince }) ?? true
         else { return false }
         return rules.hold == .all
             || person.created.map { WallTime(milliseconds: $0) > clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true

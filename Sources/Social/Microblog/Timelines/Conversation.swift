@@ -26,14 +26,14 @@ package struct ConversationPage: Sendable {
 /// The last posts that a user has read in a conversation, or removed with it: `("conversation", name, id, post, post)` in `BlogSpaces.own`.
 struct ConversationMark: Equatable, Sendable {
     var conversation: UInt64
-    var readUpTo: UInt64 = 0
-    var removedUpTo: UInt64 = 0
+    var readUpTo: TupleID = .zero
+    var removedUpTo: TupleID = .zero
 
     init(of conversation: UInt64) { self.conversation = conversation }
 
     init?(_ record: PersonalRecord) {
-        guard record.isWellFormed, let id = record[.number].id, let read = record[.lastRead].id,
-            let removed = record[.lastRemoved].id
+        guard record.isWellFormed, let id = record[.number].id, let read = record[.lastRead].tupleID,
+            let removed = record[.lastRemoved].tupleID
         else { return nil }
         conversation = id
         readUpTo = read
@@ -41,8 +41,8 @@ struct ConversationMark: Equatable, Sendable {
     }
 
     /// Whether a conversation with this last post is unread. After their own post, users can only mark it as unread themselves.
-    func isUnread(_ last: UInt64, isOwn: Bool) -> Bool {
-        last > max(readUpTo, removedUpTo) && (!isOwn || last == readUpTo &+ 1)
+    func isUnread(_ last: TupleID, isOwn: Bool) -> Bool {
+        last > max(readUpTo, removedUpTo) && (!isOwn || last.rawValue == readUpTo.rawValue &+ 1)
     }
 
     func record(by name: AccountName) -> PersonalRecord {
@@ -51,11 +51,11 @@ struct ConversationMark: Equatable, Sendable {
 }
 
 extension BlogIndex.State {
-    mutating func list(direct post: UInt64, for names: [AccountName], isPresent: Bool) {
+    mutating func list(direct post: TupleID, for names: [AccountName], isPresent: Bool) {
         for name in Set(names) {
             let person = number(of: name)
             guard people[person].directs.set(post, isPresent: isPresent) else { continue }
-            facts.names.use(Int32(person), isPresent: isPresent)
+            facts.names.use(person, isPresent: isPresent)
         }
         knownConversations.forget(names)
     }
@@ -64,7 +64,7 @@ extension BlogIndex.State {
     struct Talk {
         var id: UInt64
         var people: [AccountName]
-        var last: UInt64
+        var last: TupleID
         var isUnread: Bool
 
         fileprivate init(_ last: Direct, _ mark: ConversationMark, of name: AccountName) {
@@ -81,10 +81,10 @@ extension BlogIndex.State {
     private static let behindFlood = (posts: 20_000, perSender: 20, period: TimeSpan.days(30))
 
     /// - Parameter id: nil for all conversations.
-    func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
+    func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
         guard let person = person(name) else { return 0 }
         var count = 0
-        var roots: [UInt64: UInt64] = [:]
+        var roots: [TupleID: TupleID] = [:]
         forEachDirect(of: person, between: (newest, nil), upTo: Self.recentDirects, &roots) { direct in
             if id == nil || id == direct.conversation { count += 1 }
             return true
@@ -96,9 +96,9 @@ extension BlogIndex.State {
         guard let person = person(name), !person.directs.isEmpty else { return UnreadConversations() }
         return knownConversations.state(for: name) {
             let marks = conversationMarks(of: person)
-            var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [UInt64: UInt64]())
-            var (counts, rest) = ([Int32: Int](), 2 * Self.recentDirects)
-            func admits(_ sender: Int32) -> Bool {
+            var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [TupleID: TupleID]())
+            var (counts, rest) = ([PersonID: Int](), 2 * Self.recentDirects)
+            func admits(_ sender: PersonID) -> Bool {
                 counts[sender, default: 0] += 1
                 guard rest > Self.recentDirects || rest > 0 && counts[sender] ?? 0 <= Self.behindFlood.perSender else {
                     return false
@@ -115,15 +115,15 @@ extension BlogIndex.State {
             }
             let last = forEachDirect(
                 of: person, between: (nil, nil), upTo: Self.recentDirects, &roots, from: admits, note)
-            guard let last, let newest = person.directs.newest.map({ clock.time(of: TupleID($0)) }) else { return news }
-            let first = clock.firstID(at: newest - Self.behindFlood.period).rawValue
+            guard let last, let newest = person.directs.newest.map({ clock.time(of: $0) }) else { return news }
+            let first = clock.firstID(at: newest - Self.behindFlood.period)
             forEachDirect(of: person, between: (first, last), upTo: Self.behindFlood.posts, &roots, from: admits, note)
             return news
         }
     }
 
     fileprivate struct Direct {
-        var post: UInt64
+        var post: TupleID
         var author: AccountName
         /// Everybody who may read the post, except the person whose list it is on.
         var others: [AccountName]
@@ -138,17 +138,17 @@ extension BlogIndex.State {
     /// - Returns: the last examined post, below which to go on; nil if there are no more, or `visit` returned false.
     @discardableResult
     fileprivate func forEachDirect(
-        of person: BlogIndex.Person, between bounds: (above: UInt64?, below: UInt64?), upTo limit: Int,
-        _ roots: inout [UInt64: UInt64], from admits: (Int32) -> Bool = { _ in true }, _ visit: (Direct) -> Bool
-    ) -> UInt64? {
+        of person: BlogIndex.Person, between bounds: (above: TupleID?, below: TupleID?), upTo limit: Int,
+        _ roots: inout [TupleID: TupleID], from admits: (PersonID) -> Bool = { _ in true }, _ visit: (Direct) -> Bool
+    ) -> TupleID? {
         let isListed = isListed(for: .member(person.name))
-        var (rest, last) = (limit, UInt64?.none)
+        var (rest, last) = (limit, TupleID?.none)
         person.directs.forEach(above: bounds.above, below: bounds.below, newestFirst: true) { post in
             guard rest > 0 else { return false }
             rest = rest - 1
             last = post
             guard let sender = posts[post]?.author, admits(sender), isListed(post) else { return true }
-            let author = people[Int(sender)].name
+            let author = people[sender].name
             let others = (limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
             let conversation = Self.number(ofThread: root(of: post, &roots), among: others)
             if visit(Direct(post: post, author: author, others: others, conversation: conversation)) { return true }
@@ -169,7 +169,7 @@ extension BlogIndex.State {
             }
         ) { first, second in
             // Any program may have written these numbers, so their sum may overflow.
-            first.readUpTo &+ first.removedUpTo < second.readUpTo &+ second.removedUpTo ? second : first
+            first.readUpTo.rawValue &+ first.removedUpTo.rawValue < second.readUpTo.rawValue &+ second.removedUpTo.rawValue ? second : first
         }
     }
 
@@ -179,7 +179,7 @@ extension BlogIndex.State {
     /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
     /// the same for some thousand replies.
     /// - Parameter roots: the roots of posts that were examined before.
-    func root(of post: UInt64, _ roots: inout [UInt64: UInt64]) -> UInt64 {
+    func root(of post: TupleID, _ roots: inout [TupleID: TupleID]) -> TupleID {
         var (path, current) = ([post], post)
         while roots[current] == nil, path.count < Self.longestWalk, let parent = parent(of: current)?.post,
             parent < current
@@ -187,7 +187,7 @@ extension BlogIndex.State {
             current = parent
             path.append(current)
             // Stop at one post in a thousand, chosen by the milliseconds in its id.
-            if path.count > Self.longestWalk / 2, current >> 16 % 1_000 == 0 { break }
+            if path.count > Self.longestWalk / 2, current.milliseconds % 1_000 == 0 { break }
         }
         let root = roots[current] ?? current
         for post in path { roots[post] = root }
@@ -195,9 +195,9 @@ extension BlogIndex.State {
     }
 
     /// The conversation's id, which is the same at every server.
-    private static func number(ofThread root: UInt64, among people: [AccountName]) -> UInt64 {
+    private static func number(ofThread root: TupleID, among people: [AccountName]) -> UInt64 {
         var hash = StableHash()
-        hash.mix(root)
+        hash.mix(root.rawValue)
         for name in people { Array(name.text.utf8).withUnsafeBytes { hash.mix($0) } }
         return hash.value >> 2
     }
@@ -209,10 +209,10 @@ extension BlogIndex {
     /// The number that are examined in one go. Other requests get their turn in between.
     private static let directsAtOnce = 500
 
-    private func forEachDirect(of name: AccountName, above: UInt64? = nil, _ visit: (State.Direct) -> Bool) {
-        var (last, roots) = (UInt64?.none, [UInt64: UInt64]())
-        var counts: [Int32: Int] = [:]
-        func admits(_ sender: Int32) -> Bool {
+    private func forEachDirect(of name: AccountName, above: TupleID? = nil, _ visit: (State.Direct) -> Bool) {
+        var (last, roots) = (TupleID?.none, [TupleID: TupleID]())
+        var counts: [PersonID: Int] = [:]
+        func admits(_ sender: PersonID) -> Bool {
             counts[sender, default: 0] += 1
             return counts[sender] ?? 0 <= Self.searchedDirects
         }
@@ -236,7 +236,7 @@ extension BlogIndex {
         forEachDirect(of: name, above: page.minID ?? page.sinceID) { direct in
             guard seen.insert(direct.conversation).inserted, id == nil || id == direct.conversation else { return true }
             let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
-            guard direct.post > mark.removedUpTo, page.contains(TupleID(direct.post)) else { return true }
+            guard direct.post > mark.removedUpTo, page.contains(direct.post) else { return true }
             talks.append(State.Talk(direct, mark, of: name))
             return page.minID != nil || talks.count < page.limit
         }
@@ -244,9 +244,9 @@ extension BlogIndex {
     }
 
     /// A conversation with all its posts, newest first. It may be one that the user has removed from the list.
-    func conversation(_ id: UInt64, of name: AccountName) -> (talk: State.Talk, posts: [UInt64])? {
+    func conversation(_ id: UInt64, of name: AccountName) -> (talk: State.Talk, posts: [TupleID])? {
         let mark = read { $0.conversationMark(id, of: name) }
-        var (talk, posts): (State.Talk?, [UInt64]) = (nil, [])
+        var (talk, posts): (State.Talk?, [TupleID]) = (nil, [])
         forEachDirect(of: name) { direct in
             guard direct.conversation == id else { return true }
             posts.append(direct.post)
@@ -257,7 +257,7 @@ extension BlogIndex {
     }
 
     /// The conversation with a direct post; nil if the user sees no such post.
-    func conversation(with post: UInt64, of name: AccountName) -> UInt64? {
+    func conversation(with post: TupleID, of name: AccountName) -> UInt64? {
         guard read({ $0.person(name)?.directs.contains(post) ?? false }) else { return nil }
         var conversation: UInt64?
         forEachDirect(of: name) { direct in

@@ -46,7 +46,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
         }
     }
 
-    package var id = TupleID(0)
+    package var id = TupleID.zero
     package var title: String
     package var places: [Place]
     package var action = Action.warn
@@ -122,8 +122,8 @@ extension PostFilter {
             return Word(text, isWhole: word["whole"] == .bool(true), id: id)
         }
         posts = list("posts").prefix(Self.postLimit).compactMap { post in
-            guard let post = post.entries, let id = post["id"]?.id, let number = post["post"]?.id else { return nil }
-            return Post(TupleID(number), id: id)
+            guard let post = post.entries, let id = post["id"]?.id, let number = post["post"]?.tupleID else { return nil }
+            return Post(number, id: id)
         }
         mark = entries["mark"]?.id ?? 0
     }
@@ -132,7 +132,7 @@ extension PostFilter {
         let words = words.map { word in
             Value.map(["id": .id(word.id), "text": .string(word.text), "whole": word.isWhole ? .bool(true) : nil])
         }
-        let posts = posts.map { Value.map(["id": .id($0.id), "post": .id($0.post.rawValue)]) }
+        let posts = posts.map { Value.map(["id": .id($0.id), "post": .id($0.post)]) }
         let map = Value.map([
             "places": .list(places.map { .string($0.rawValue) }), "action": .string(action.rawValue),
             "end": end.map { .time($0) }, "words": words.isEmpty ? nil : .list(words),

@@ -31,8 +31,8 @@ extension TimelineService {
         // Each edit has the version that it ended, and is the beginning of the next one.
         let starts = index.read { state in
             var starts = [id]
-            state.edits(of: id.rawValue).forEach(newestFirst: false) { edit in
-                starts.append(TupleID(edit))
+            state.edits(of: id).forEach(newestFirst: false) { edit in
+                starts.append(edit)
                 return true
             }
             return starts
@@ -45,7 +45,7 @@ extension TimelineService {
         let pictures = Set(post.details.images.map(\.id))
         var (bytes, isComplete) = (0, true)
         for number in starts.indices.dropFirst().reversed() {
-            guard case .edit(_, _, var message, var details)? = index.read({ $0.facts[starts[number].rawValue] }) else {
+            guard case .edit(_, _, var message, var details)? = index.read({ $0.facts[starts[number]] }) else {
                 continue
             }
             if details.hasOversizedField || message.utf8.count > ResponseLimits.messageBytes {

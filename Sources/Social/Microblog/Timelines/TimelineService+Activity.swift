@@ -5,24 +5,24 @@ extension TimelineService {
     package func activity(inNewest count: Int, for reader: Reader?) -> Activity {
         index.read { state in
             let isListed = state.isListed(for: reader)
-            var (topics, people) = (Tally(), Tally())
+            var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
             for id in state.newestLocal(count, for: reader.name) {
                 guard isListed(id), let place = state.posts[id] else { continue }
-                topics.add(place.topic == PostTable.noTopic ? state.topicNumbers(of: id, at: place)[0] : place.topic)
+                topics.add(place.topic == .notPublic ? state.listedTopics(of: id, at: place)[0] : .public(place.topic))
                 people.add(place.author)
             }
             return Activity(
-                topics: topics.counts.map { .init(name: state.topic(numbered: $0.number).name, posts: $0.posts) },
-                users: people.counts.map { .init(name: state.people[Int($0.number)].name.text, posts: $0.posts) })
+                topics: topics.counts.map { .init(name: state.topic($0.number).name, posts: $0.posts) },
+                users: people.counts.map { .init(name: state.people[$0.number].name.text, posts: $0.posts) })
         }
     }
 
     /// Counts by the index's numbers instead of names, which take much longer. Every page counts hundreds of posts.
-    private struct Tally {
-        private(set) var counts: [(number: Int32, posts: Int)] = []
-        private var places: [Int32: Int] = [:]
+    private struct Tally<ID: Hashable> {
+        private(set) var counts: [(number: ID, posts: Int)] = []
+        private var places: [ID: Int] = [:]
 
-        mutating func add(_ number: Int32) {
+        mutating func add(_ number: ID) {
             if let place = places[number] {
                 counts[place].posts += 1
             } else {

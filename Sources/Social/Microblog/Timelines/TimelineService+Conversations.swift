@@ -10,8 +10,8 @@ extension TimelineService {
     }
 
     private func conversations(_ talks: [BlogIndex.State.Talk], for name: AccountName) async throws -> [Conversation] {
-        let posts = try await statuses(talks.map { TupleID($0.last) }, for: .member(name))
-        let byID = Dictionary(posts.map { ($0.id.rawValue, $0) }) { first, _ in first }
+        let posts = try await statuses(talks.map { $0.last }, for: .member(name))
+        let byID = Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
         return index.read { state in
             talks.compactMap { talk in
                 byID[talk.last].map { last in
@@ -24,7 +24,7 @@ extension TimelineService {
 
     /// The conversation that ends with this direct post; nil if it is no direct post, or not for this user.
     package func conversation(withLast post: TupleID, for name: AccountName) async throws -> Conversation? {
-        let talks = index.conversations(of: name, StatusPage(only: post.rawValue))
+        let talks = index.conversations(of: name, StatusPage(only: post))
         return try await conversations(talks, for: name).first
     }
 
@@ -37,7 +37,7 @@ extension TimelineService {
 
     /// The id of the conversation with this direct post; nil if the user sees no such post.
     package func conversation(with post: TupleID, of user: SignedInUser) -> UInt64? {
-        index.conversation(with: post.rawValue, of: user.name)
+        index.conversation(with: post, of: user.name)
     }
 
     /// A conversation with some of its posts. It may be one that the user has removed from the list.
@@ -49,10 +49,10 @@ extension TimelineService {
         guard let (talk, all) = index.conversation(id, of: user.name), let first = all.last,
             let conversation = try await conversations([talk], for: user.name).first
         else { throw Self.noConversation }
-        let wanted = all.drop { post in last.map { post >= $0.rawValue } ?? false }
-        let posts = try await statuses(wanted.prefix(limit).reversed().map(TupleID.init), for: user.reader)
+        let wanted = all.drop { post in last.map { post >= $0 } ?? false }
+        let posts = try await statuses(wanted.prefix(limit).reversed(), for: user.reader)
         return ConversationPage(
-            conversation: conversation, posts: posts, first: TupleID(first), hasEarlier: wanted.count > limit)
+            conversation: conversation, posts: posts, first: first, hasEarlier: wanted.count > limit)
     }
 
     /// The number of conversations with unread posts.
@@ -61,19 +61,19 @@ extension TimelineService {
     }
 
     /// The newest direct post that the user wrote or received, even if a conversation is not on the user's list.
-    package func newestDirect(of user: SignedInUser) -> UInt64? {
+    package func newestDirect(of user: SignedInUser) -> TupleID? {
         index.read { $0.person(user.name)?.directs.newest }
     }
 
     /// The number of direct posts after this one that the user sees.
     /// - Parameter id: the conversation that has them; nil: any.
-    package func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
+    package func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
         index.read { $0.countDirects(newerThan: newest, in: id, for: name) }
     }
 
     /// Whether only the author and the mentioned people may read a post.
     package func isDirect(_ post: TupleID) -> Bool {
-        index.read { $0.limited[post.rawValue]?.visibility == .direct }
+        index.read { $0.limited[post]?.visibility == .direct }
     }
 
     // MARK: - Marks
@@ -91,7 +91,7 @@ extension TimelineService {
     package func mark(conversation id: UInt64, asRead isRead: Bool, as user: SignedInUser) async throws -> Conversation
     {
         let talk = try talk(id, of: user)
-        try await mark(id, as: user) { $0.readUpTo = isRead ? talk.last : talk.last - 1 }
+        try await mark(id, as: user) { $0.readUpTo = isRead ? talk.last : talk.last.previous }
         guard let conversation = try await conversations([try self.talk(id, of: user)], for: user.name).first else {
             throw BlogError.noPost
         }
@@ -128,7 +128,7 @@ extension TimelineService {
     /// Undoes the removal.
     package func restore(conversation id: UInt64, as user: SignedInUser) async throws {
         guard index.conversation(id, of: user.name) != nil else { throw Self.noConversation }
-        try await mark(id, as: user) { $0.removedUpTo = 0 }
+        try await mark(id, as: user) { $0.removedUpTo = .zero }
     }
 
     private func mark(_ id: UInt64, as user: SignedInUser, _ body: (inout ConversationMark) -> Void) async throws {

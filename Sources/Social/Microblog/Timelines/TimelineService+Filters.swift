@@ -10,7 +10,7 @@ extension TimelineService {
     }
 
     package func filter(_ id: TupleID, of name: AccountName) throws -> PostFilter {
-        guard let filter = index.read({ $0.personal[name]?.filters[id.rawValue] }) else { throw BlogError.noRecord }
+        guard let filter = index.read({ $0.personal[name]?.filters[id] }) else { throw BlogError.noRecord }
         return filter
     }
 

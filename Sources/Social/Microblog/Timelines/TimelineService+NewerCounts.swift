@@ -3,7 +3,7 @@ import TupleSpace
 /// The numbers of new posts, as the reader would see them.
 extension TimelineService {
     /// The number of newer posts in a list, up to one page.
-    package func countNewer(than newest: UInt64, in selection: PostSelection, for reader: Reader?) async throws
+    package func countNewer(than newest: TupleID, in selection: PostSelection, for reader: Reader?) async throws
         -> Int
     {
         let page = StatusPage(limit: StatusPage.limits.upperBound, sinceID: newest)
@@ -13,8 +13,8 @@ extension TimelineService {
     }
 
     /// The number of replies below a post, in the whole thread, that others wrote after `newest`, up to one page.
-    package func countAnswers(to post: TupleID, newerThan newest: UInt64, for reader: Reader?) async throws -> Int {
-        let ids = index.read { $0.newAnswers(below: post.rawValue, after: newest, for: reader) }
+    package func countAnswers(to post: TupleID, newerThan newest: TupleID, for reader: Reader?) async throws -> Int {
+        let ids = index.read { $0.newAnswers(below: post, after: newest, for: reader) }
         return ids.isEmpty || !hasFilters(reader.name) ? ids.count : try await inThread(ids, for: reader).count
     }
 

@@ -45,9 +45,9 @@ extension TimelineService {
     }
 
     private func batch(_ ids: [TupleID], isList: Bool, for reader: Reader?) async throws -> [Status] {
-        let boosts = index.read(each: ids) { $0.boosts[$1.rawValue] }
+        let boosts = index.read(each: ids) { $0.boosts[$1] }
         let posts = try await posts(
-            zip(ids, boosts).map { id, boost in boost.map { TupleID($0.post) } ?? id }, for: reader)
+            zip(ids, boosts).map { id, boost in boost.map { $0.post } ?? id }, for: reader)
         // Large details take long, too, and their size is unknown before they are read.
         var began = ContinuousClock.now
         let isCostly = { (place: Int) -> Bool in
@@ -61,10 +61,10 @@ extension TimelineService {
             }
             guard boosts[place] != nil else { return status }
             // A rebuild may have given people other numbers since the boost was read.
-            guard let boost = state.boosts[ids[place].rawValue], state.canRead(ids[place].rawValue, reader) else {
+            guard let boost = state.boosts[ids[place]], state.canRead(ids[place], reader) else {
                 return nil
             }
-            let booster = state.people[Int(boost.by)].name
+            let booster = state.people[boost.by].name
             return Status(
                 id: ids[place], account: state.author(booster), content: .boost(status),
                 isBoostForFollowers: state.isClosedBoost(of: boost.post, by: booster))
@@ -141,11 +141,11 @@ extension TimelineService {
         let kind = mark == .boost ? MarkTable.Kind.boost : .favourite
         return accounts(
             page, where: { $0.isSeen(by: reader) },
-            in: { state -> [(key: AccountName, value: UInt64)]? in
-                state.marks.all(kind, on: id.rawValue).map { (key: state.people[Int($0.person)].name, value: $0.id) }
+            in: { state -> [(key: AccountName, value: TupleID)]? in
+                state.marks.all(kind, on: id).map { (key: state.people[$0.person].name, value: $0.id) }
                     .filter {
                         !state.isSuspended($0.key)
-                            && (kind != .boost || !state.isClosedBoost(of: id.rawValue, by: $0.key))
+                            && (kind != .boost || !state.isClosedBoost(of: id, by: $0.key))
                     }
             })
     }
@@ -187,26 +187,26 @@ extension TimelineService {
     func accounts(
         _ page: StatusPage?,
         where isShown: (BlogIndex.State) -> (AccountName) -> Bool = { _ in { _ in true } },
-        _ names: (BlogIndex.State) -> [AccountName: UInt64]?
+        _ names: (BlogIndex.State) -> [AccountName: TupleID]?
     ) -> AccountList { accounts(page, where: isShown, in: names) }
 
     private func accounts<Names: Collection>(
         _ page: StatusPage?, where isShown: (BlogIndex.State) -> (AccountName) -> Bool,
         in names: (BlogIndex.State) -> Names?
-    ) -> AccountList where Names.Element == (key: AccountName, value: UInt64) {
+    ) -> AccountList where Names.Element == (key: AccountName, value: TupleID) {
         index.read { state in
             guard let names = names(state) else { return AccountList(accounts: []) }
             let (isUpwards, isShown) = (page?.minID != nil, isShown(state))
             var waiting = Heap(
-                names.lazy.filter { page?.contains(TupleID($0.value)) ?? true }.map { name, id in
-                    Listed(rank: isUpwards ? ~id : id, id: id, name: name)
+                names.lazy.filter { page?.contains($0.value) ?? true }.map { name, id in
+                    Listed(rank: isUpwards ? ~id.rawValue : id.rawValue, id: id, name: name)
                 })
             var shown: [Listed] = []
             while shown.count < page?.limit ?? .max, let next = waiting.popMax() {
                 if isShown(next.name) { shown.append(next) }
             }
             if isUpwards { shown.reverse() }
-            let (oldest, least) = (shown.last?.id, isUpwards ? 0 : page?.sinceID ?? 0)
+            let (oldest, least) = (shown.last?.id, isUpwards ? .zero : page?.sinceID ?? .zero)
             let hasOlder = oldest.map { oldest in
                 page != nil && names.contains { $0.value < oldest && $0.value > least && isShown($0.key) }
             }
@@ -220,7 +220,7 @@ extension TimelineService {
     private struct Listed: Comparable {
         /// The first person on the page has the highest rank.
         var rank: UInt64
-        var id: UInt64
+        var id: TupleID
         var name: AccountName
 
         static func < (one: Listed, other: Listed) -> Bool { one.rank < other.rank }
@@ -276,7 +276,7 @@ extension TimelineService {
         guard !ids.isEmpty else { return [] }
         // The tuplespace would refuse the whole request of a visitor to a closed site.
         if reader == nil, index.read({ $0.members.access == .closed }) { return ids.map { _ in nil } }
-        let limited = index.read(each: ids) { $0.limited.tuple(of: $1.rawValue).map { TupleID($0) } }
+        let limited = index.read(each: ids) { $0.limited.tuple(of: $1) }
         let open = zip(ids, limited).compactMap { id, tuple in tuple == nil ? id : nil }
         // Ask once for each space, however many posts there are.
         var openOnes = try await database.store.find(
@@ -298,7 +298,7 @@ extension TimelineService {
         let (readable, hasMoved, isSignedOut) = index.read { state -> ([Post?], Bool, Bool) in
             let isPresent = state.isPresent(for: reader)
             let hasMoved = ids.indices.contains {
-                posts[$0] == nil && state.limited.tuple(of: ids[$0].rawValue) != limited[$0]?.rawValue
+                posts[$0] == nil && state.limited.tuple(of: ids[$0]) != limited[$0]
             }
             let isSignedOut = session.map { state.accounts.sessions[$0] == nil } ?? false
             return (posts.map { post in post.flatMap { isPresent($0) ? $0 : nil } }, hasMoved, isSignedOut)
@@ -313,8 +313,8 @@ extension TimelineService {
 package struct AccountList: Sendable {
     package var accounts: [Account]
     /// The ids at which the pages after and before this one begin.
-    package var oldest: UInt64?
-    package var newest: UInt64?
+    package var oldest: TupleID?
+    package var newest: TupleID?
     /// Whether the list has older entries, which are on the next page.
     package var hasOlder = false
 }
@@ -322,7 +322,7 @@ package struct AccountList: Sendable {
 extension BlogIndex.State {
     func status(_ post: Post, for reader: Reader?) -> Status {
         var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
-        let claims = numbers[post.user].flatMap { self.claims(of: post.id.rawValue, by: $0) }
+        let claims = numbers[post.user].flatMap { self.claims(of: post.id, by: $0) }
         if let details = post.limited?.details ?? claims?.details {
             view.details = details
             view.details.isMembersOnly = post.isMembersOnly
@@ -338,56 +338,56 @@ extension BlogIndex.State {
         view.written = post.limited?.remote?.written
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, posts[parent.post] != nil { view.remote?.answers = nil }
-        view.poll = view.details.poll.map { results(of: $0, in: post.id.rawValue, for: reader.name) }
-        addPermissions(of: post.id.rawValue, below: claims?.parent, for: reader, to: &view)
-        if let quote = claims?.quoted.map({ self.quote(of: $0, in: post.id.rawValue, for: reader) }) {
+        view.poll = view.details.poll.map { results(of: $0, in: post.id, for: reader.name) }
+        addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
+        if let quote = claims?.quoted.map({ self.quote(of: $0, in: post.id, for: reader) }) {
             view.quote = quote
             // The address of a hidden post is of no use.
             if !quote.isReadable {
                 view.message = view.details.message(view.details.ownText(of: post.message, quoting: quote.post))
             }
         }
-        view.card = card(of: post.id.rawValue)
-        view.awaitsCard = awaitsCard(post.id.rawValue)
+        view.card = card(of: post.id)
+        view.awaitsCard = awaitsCard(post.id)
         if let parent = claims?.parent {
             let account = author(parent.author)
             // A post that is hidden from the reader does not reveal its author.
-            let other = parent.author == post.user ? addressee(of: post.id.rawValue) : nil
+            let other = parent.author == post.user ? addressee(of: post.id) : nil
             let addressee = other.flatMap { isKnown(parent: $0.post, to: reader) ? author($0.author).id : nil }
-            view.parent = .init(post: TupleID(parent.post), account: account, addressee: addressee ?? account.id)
+            view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
             view.inheritsTopic = inherits(TopicTable.key(post.topic), from: parent.post)
         }
         view.isParentGone = claims?.parent.map { !isKnown(parent: $0.post, to: reader) } ?? false
-        view.edited = claims?.edited.map(TupleID.init)
-        view.quotes = quoteCount(of: post.id.rawValue, for: reader.name)
-        if marks.contains(post.id.rawValue) {
-            view.replies = answerCount(of: post.id.rawValue, for: reader.name)
+        view.edited = claims?.edited
+        view.quotes = quoteCount(of: post.id, for: reader.name)
+        if marks.contains(post.id) {
+            view.replies = answerCount(of: post.id, for: reader.name)
             view.boosts = max(
-                0, shownCount(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
-            view.favourites = shownCount(.favourite, on: post.id.rawValue)
-            view.isFavourite = reader.name.map { isMarked(post.id.rawValue, .favourite, by: $0) } ?? false
-            view.isBoosted = reader.name.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
+                0, shownCount(.boost, on: post.id) - (federation.closedBoosts[post.id]?.count ?? 0))
+            view.favourites = shownCount(.favourite, on: post.id)
+            view.isFavourite = reader.name.map { isMarked(post.id, .favourite, by: $0) } ?? false
+            view.isBoosted = reader.name.map { isMarked(post.id, .boost, by: $0) } ?? false
         }
-        if let reader, let person = numbers[reader.name].map(Int.init) {
-            view.isBookmarked = hasBookmarked(post.id.rawValue, person: person)
+        if let reader, let person = numbers[reader.name] {
+            view.isBookmarked = hasBookmarked(post.id, person: person)
             view.isAuthorMuted = people[person].muted[post.user] != nil
             if let personal = personal[reader.name] {
-                view.isPinned = post.user == reader.name && personal.pins[post.id.rawValue] != nil
+                view.isPinned = post.user == reader.name && personal.pins[post.id] != nil
                 view.isMuted =
                     !personal.mutedThreads.isEmpty
-                    && personal.mutedThreads[beginning(ofThreadWith: post.id.rawValue)] != nil
+                    && personal.mutedThreads[beginning(ofThreadWith: post.id)] != nil
             }
         }
         view.mentioned = mentionedAccounts(in: post, view.details)
         view.isInPrivateTopic = !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic))
         view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && members.access == .open
         view.emoji = emoji(in: post, view.details)
-        if let origin = post.limited?.remote { addCounts(of: origin, post.id.rawValue, to: &view) }
+        if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
         return Status(id: post.id, account: author(post.user), content: .post(view))
     }
 
     private func addPermissions(
-        of id: UInt64, below parent: (post: UInt64, author: AccountName)?, for reader: Reader?,
+        of id: TupleID, below parent: (post: TupleID, author: AccountName)?, for reader: Reader?,
         to view: inout PostContent
     ) {
         view.quotePolicy = quotePolicy(of: id)
@@ -404,11 +404,11 @@ extension BlogIndex.State {
     }
 
     /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.
-    private func addCounts(of origin: RemoteOrigin, _ id: UInt64, to view: inout PostContent) {
+    private func addCounts(of origin: RemoteOrigin, _ id: TupleID, to view: inout PostContent) {
         func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
             guard here > 0, there > 0 else { return max(here, there) }
             let later = marks.all(kind, on: id).count {
-                !people[Int($0.person)].name.isRemote && clock.time(of: TupleID($0.id)) >= origin.reacted ?? .epoch
+                !people[$0.person].name.isRemote && clock.time(of: $0.id) >= origin.reacted ?? .epoch
             }
             return max(here, there + min(here, later))
         }
@@ -424,27 +424,27 @@ extension BlogIndex.State {
 
 extension TimelineService {
     /// The author of a post, whoever may read it.
-    package func author(of id: TupleID) -> AccountName? { index.read { $0.author(ofPost: id.rawValue) } }
+    package func author(of id: TupleID) -> AccountName? { index.read { $0.author(ofPost: id) } }
 
     package func hasHashtag(_ hashtag: String, _ id: TupleID) -> Bool {
         index.read { state in
             state.spellings(of: TopicTable.key(state.readName(ofTopic: hashtag))).contains {
-                state.isUnder($0, id.rawValue) && !state.onlyInherits($0, id.rawValue)
+                state.isUnder($0, id) && !state.onlyInherits($0, id)
             }
         }
     }
 
-    package func isReplyToOther(_ id: TupleID) -> Bool { index.read { $0.isReplyToOther(id.rawValue) } }
+    package func isReplyToOther(_ id: TupleID) -> Bool { index.read { $0.isReplyToOther(id) } }
 
     /// Whether a post mentions a user who wants to see it.
     package func mentions(_ name: AccountName, in id: TupleID) -> Bool {
-        index.read { $0.mentions(of: id.rawValue).contains(name) && $0.isListed(for: .member(name))(id.rawValue) }
+        index.read { $0.mentions(of: id).contains(name) && $0.isListed(for: .member(name))(id) }
     }
 
     /// Whether a post may be on public timelines, as the reader sees it.
     package func isListed(_ id: TupleID, from origin: PostConditions.Origin = .local, for reader: Reader?) -> Bool {
         index.read { state in
-            let id = id.rawValue
+            let id = id
             let isRemote =
                 origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
             let isLocal = origin != .remote && (state.everything.contains(id) || state.members.posts.contains(id))
@@ -454,6 +454,6 @@ extension TimelineService {
 
     /// Whether a post would be on a user's home timeline.
     package func isAtHome(_ id: TupleID, by author: AccountName, for name: AccountName) -> Bool {
-        index.read { $0.isAtHome(id.rawValue, by: author, of: name) }
+        index.read { $0.isAtHome(id, by: author, of: name) }
     }
 }

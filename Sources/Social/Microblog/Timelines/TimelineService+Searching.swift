@@ -25,9 +25,9 @@ extension TimelineService {
             let expression = query.expression(by: author, completions: words.completions)
         else { return FoundPosts() }
         let (above, below) = query.bounds
-        let first = max(above, bounds.above?.rawValue ?? 0)
+        let first = max(above, bounds.above ?? .zero)
         var found = [TupleID]()
-        var last = min(below, bounds.below?.rawValue ?? .max)
+        var last = min(below, bounds.below ?? .max)
         var isAtEnd = false
         // One more post tells whether there is a further page. Posts that the reader may not see are replaced by further results, because a gap
         // would reveal that they contain the words.
@@ -39,17 +39,17 @@ extension TimelineService {
             found += index.read { state in
                 let (isFound, meets) = (state.isFound(by: reader), state.meets(query, for: reader))
                 return ids.filter { id in
-                    isFound(id.rawValue) && meets(id.rawValue)
-                        && author.map { state.author(ofPost: id.rawValue) == $0 } ?? true
+                    isFound(id) && meets(id)
+                        && author.map { state.author(ofPost: id) == $0 } ?? true
                 }
             }
             isAtEnd = ids.count < batch
-            last = ids.last?.rawValue ?? last
+            last = ids.last ?? last
         }
         let page = found.dropFirst(offset).prefix(limit)
         return FoundPosts(
             statuses: try await statuses(Array(page), for: reader),
-            next: found.count >= wanted ? page.last : isAtEnd ? nil : TupleID(last))
+            next: found.count >= wanted ? page.last : isAtEnd ? nil : last)
     }
 
     /// Why a condition of a search finds nothing: it was mistyped, or nobody has this name. Nil if neither is the case.
@@ -108,8 +108,8 @@ extension TimelineService {
 
 extension PostQuery {
     /// The ids between which the posts must be.
-    fileprivate var bounds: (above: UInt64, below: UInt64) {
-        var (above, below) = (UInt64.min, UInt64.max)
+    fileprivate var bounds: (above: TupleID, below: TupleID) {
+        var (above, below) = (TupleID.zero, TupleID.max)
         for case .time(let start, let end) in parts.filter({ !$0.isExcluded }).map(\.condition) {
             (above, below) = (max(above, start), min(below, end))
         }

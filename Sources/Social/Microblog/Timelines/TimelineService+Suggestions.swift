@@ -70,7 +70,7 @@ extension TimelineService {
     package func popular(limit: Int, offset: Int, for reader: Reader?) async throws -> [Status] {
         guard index.isServing else { throw BlogError.reading }
         let ids = index.read { $0.popular(for: reader) }.dropFirst(offset).prefix(limit)
-        return try await statuses(ids.map(TupleID.init), for: reader).filter { !$0.isHidden(in: .public) }
+        return try await statuses(Array(ids), for: reader).filter { !$0.isHidden(in: .public) }
     }
 }
 
@@ -122,24 +122,24 @@ extension BlogIndex.State {
     }
 
     fileprivate func popularTopics(for reader: Reader?) -> [TopicTable.Topic] {
-        var (people, newest) = ([Int32: Set<Int32>](), [Int32]())
+        var (people, newest) = ([ListedTopic: Set<PersonID>](), [ListedTopic]())
         let isListed = isListed(for: reader)
         for id in newestLocal(Self.lookedAt, for: reader.name) {
             guard isListed(id), let place = posts[id] else { continue }
-            for number in hashtagNumbers(of: id, at: place)
-            where topicRights.isEmpty || shows(id, under: topic(numbered: number).key) {
+            for number in listedHashtags(of: id, at: place)
+            where topicRights.isEmpty || shows(id, under: topic(number).key) {
                 if people[number] == nil { newest.append(number) }
                 people[number, default: []].insert(place.author)
             }
         }
-        return newest.enumerated().map { (place: $0, people: people[$1]?.count ?? 0, topic: topic(numbered: $1)) }
+        return newest.enumerated().map { (place: $0, people: people[$1]?.count ?? 0, topic: topic($1)) }
             // Most posts name no topic. They are in `general`, which is none that people choose.
             .filter { $0.topic.name != Post.noTopic && isVisible($0.topic.key, to: reader.name) }
             .sorted { ($1.people, $0.place) < ($0.people, $1.place) }.map(\.topic)
     }
 
-    fileprivate func popular(for reader: Reader?) -> [UInt64] {
-        var found: [(id: UInt64, count: Int)] = []
+    fileprivate func popular(for reader: Reader?) -> [TupleID] {
+        var found: [(id: TupleID, count: Int)] = []
         let isListed = isListed(for: reader)
         for id in newestLocal(Self.lookedAt, for: reader.name) {
             if isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable {

@@ -26,23 +26,23 @@ extension TimelineService {
     ) async throws -> (ancestors: [Status], descendants: [Status]) {
         let original = try await status(id, for: reader).original.id
         let (above, below) = index.read { state in
-            let (above, below) = state.context(of: original.rawValue, upTo: limit)
+            let (above, below) = state.context(of: original, upTo: limit)
             let isListed = state.isListed(for: reader)
             return (above.filter(isListed), below.filter(isListed))
         }
         // The nearest ancestors come first, in case the thread is cut.
-        let ids = (above.reversed() + below).map { TupleID($0) }
+        let ids = (above.reversed() + below)
         let found = try await statuses(ids, for: reader, upTo: ResponseLimits.threadBytes).filter {
             !$0.isHidden(in: .thread)
         }
         let isAbove = Set(above)
-        let ancestors = found.prefix { isAbove.contains($0.id.rawValue) }
+        let ancestors = found.prefix { isAbove.contains($0.id) }
         return (ancestors.reversed(), Array(found.dropFirst(ancestors.count)))
     }
 
     /// The posts with these ids, without those that the reader's filters hide in threads.
-    func inThread(_ ids: [UInt64], for reader: Reader?) async throws -> [Status] {
-        try await statuses(ids.map(TupleID.init), for: reader).filter { !$0.isHidden(in: .thread) }
+    func inThread(_ ids: [TupleID], for reader: Reader?) async throws -> [Status] {
+        try await statuses(ids, for: reader).filter { !$0.isHidden(in: .thread) }
     }
 
     /// - Parameters:
@@ -56,20 +56,20 @@ extension TimelineService {
     ) async throws -> PostThread {
         let (above, first, answers, newest) = index.read { state in
             let isListed = state.isListed(for: reader)
-            let ancestors = state.ancestors(of: id.rawValue, upTo: BlogIndex.State.longestWalk)
-            var answers = state.answers(to: id.rawValue, before: last?.rawValue, upTo: limits.below, for: reader)
+            let ancestors = state.ancestors(of: id, upTo: BlogIndex.State.longestWalk)
+            var answers = state.answers(to: id, before: last, upTo: limits.below, for: reader)
             if let former {
-                state.addNewAnswers(to: &answers, below: id.rawValue, after: former.rawValue, for: reader)
+                state.addNewAnswers(to: &answers, below: id, after: former, for: reader)
             }
             return (
                 ancestors.suffix(limits.above).filter(isListed),
                 ancestors.dropLast(limits.above).first { state.isPresent($0) && isListed($0) },
-                answers, max(state.newestAnswer(for: reader) ?? 0, answers.ids.last ?? 0, id.rawValue)
+                answers, max(state.newestAnswer(for: reader) ?? .zero, answers.ids.last ?? .zero, id)
             )
         }
         return PostThread(
-            above: try await inThread(above, for: reader), first: first.map(TupleID.init),
-            below: try await inThread(answers.ids, for: reader), cut: Set(answers.cut.map(TupleID.init)),
-            earlier: answers.earlier.map(TupleID.init), newest: TupleID(newest))
+            above: try await inThread(above, for: reader), first: first,
+            below: try await inThread(answers.ids, for: reader), cut: Set(answers.cut),
+            earlier: answers.earlier, newest: newest)
     }
 }

@@ -33,8 +33,8 @@ package enum PostSelection: Sendable {
 /// `oldest` and `newest` are the ids at which the pages before and after this one begin.
 package struct StatusList: Sendable {
     package var statuses: [Status]
-    package var oldest: UInt64?
-    package var newest: UInt64?
+    package var oldest: TupleID?
+    package var newest: TupleID?
     /// Whether there are more posts in the direction of the page, or the search stopped before the end.
     package var hasMore: Bool
     /// Whether the page had as many posts as it may have, before filters applied.
@@ -69,7 +69,7 @@ extension TimelineService {
         let ids =
             selection.isOfMarks
             ? index.read(each: places.ids) { $0.facts.post(marked: $1) }.compactMap { $0 } : places.ids
-        var found = try await statuses(ids.map(TupleID.init), for: reader)
+        var found = try await statuses(ids, for: reader)
         if let place = selection.place { found.removeAll { $0.isHidden(in: place) } }
         return StatusList(
             statuses: found, oldest: places.oldest, newest: places.newest, hasMore: hasMore,
@@ -77,7 +77,7 @@ extension TimelineService {
     }
 
     /// Whether the reader sees an older post in the list. Ask this for pages that were read upwards, whose `hasMore` is about newer posts.
-    package func hasPosts(in selection: PostSelection, before id: UInt64, for reader: Reader?) throws -> Bool {
+    package func hasPosts(in selection: PostSelection, before id: TupleID, for reader: Reader?) throws -> Bool {
         let found = try ids(of: selection, StatusPage(limit: 1, maxID: id), for: reader)
         return found.end != nil || !found.ids.isEmpty
     }
@@ -128,7 +128,7 @@ extension BlogIndex.State {
         case .everything: return everything(for: reader, page)
         case .topic(let topic): return self.topic(topic, for: reader, page)
         case .some(let conditions, let topic): return posts(under: topic, with: conditions, for: reader, page)
-        case .list(let list): return posts(onList: list.rawValue, of: reader.name ?? "", page)
+        case .list(let list): return posts(onList: list, of: reader.name ?? "", page)
         case .by(
             let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,
             let topic):
@@ -139,7 +139,7 @@ extension BlogIndex.State {
             if withoutSensitive { kinds.insert(.sensitive) }
             if withoutDirect { kinds.insert(.direct) }
             return posts(by: author, without: kinds, under: topic, for: reader, page)
-        case .quotes(let post): return quotes(of: post.rawValue, for: reader, page)
+        case .quotes(let post): return quotes(of: post, for: reader, page)
         case .favourites: return page.merge([person(reader.name ?? "")?.favourites ?? .empty])
         case .bookmarks: return page.merge([person(reader.name ?? "")?.bookmarks ?? .empty])
         }

@@ -99,10 +99,10 @@ extension PictureService {
     /// - Returns: the record as it is then; nil if there is none.
     package func processed(_ id: TupleID, within time: Duration) async -> PictureRecord? {
         let end = ContinuousClock.now + time
-        while index.read({ $0.media.pending[id.rawValue] != nil }), .now < end,
+        while index.read({ $0.media.pending[id] != nil }), .now < end,
             await Task.pause(for: .milliseconds(200))
         {}
-        return index.read { $0.media.records[id.rawValue] }
+        return index.read { $0.media.records[id] }
     }
 
     /// - Parameter allowsProcessing: true for a post that can wait.

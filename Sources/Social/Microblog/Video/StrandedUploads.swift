@@ -8,7 +8,7 @@ import TupleSpace
 struct StrandedUploads {
     let pictures: PictureService
     /// For each pending upload, the successive checks in which no server converted anything.
-    private var idleChecks: [UInt64: Int] = [:]
+    private var idleChecks: [TupleID: Int] = [:]
 
     init(pictures: PictureService) { self.pictures = pictures }
 
@@ -22,15 +22,15 @@ struct StrandedUploads {
             isIdle ? Dictionary(uniqueKeysWithValues: pending.map { ($0, idleChecks[$0, default: 0] + 1) }) : [:]
         for (id, checks) in idleChecks where checks >= VideoLimits.strandedMinutes {
             await log.attempt(to: "give up a conversion") { [pictures] in
-                try await pictures.changePending(TupleID(id)) { $0.files?.recording?.state = .failed(.noServer) }
+                try await pictures.changePending(id) { $0.files?.recording?.state = .failed(.noServer) }
             }
         }
     }
 
-    private func isIdle(_ pending: [UInt64]) async throws -> Bool {
+    private func isIdle(_ pending: [TupleID]) async throws -> Bool {
         for id in pending {
             // The linearizable read brings this server up to date, and fails without a leader.
-            _ = try await pictures.stored(TupleID(id), .linearizable)
+            _ = try await pictures.stored(id, .linearizable)
             if try await Claim(.conversion(video: id), of: pictures.database).state() != .free { return false }
         }
         return true

@@ -18,7 +18,7 @@ struct VideoConverter: BlogService {
         await pictures.checkVideo()
         var lastOwner: AccountName?
         // Uploads with HDR that this server leaves to the others.
-        var left: Set<UInt64> = []
+        var left: Set<TupleID> = []
         while !Task.isCancelled {
             await Task.pause(for: .milliseconds(500))
             // The oldest upload comes first, but one user's uploads take turns with those of others.
@@ -27,11 +27,11 @@ struct VideoConverter: BlogService {
             }
             left = pictures.videoCheck.allowsHDR ? [] : left.intersection(pending.map(\.key))
             for (id, owner) in pending where canConvert(id) && !left.contains(id) {
-                if await log.attempt(to: "read a video", { try await lacksHDR(for: TupleID(id)) }) == true {
+                if await log.attempt(to: "read a video", { try await lacksHDR(for: id) }) == true {
                     left.insert(id)
                     continue
                 }
-                let wasFree = await log.attempt(to: "convert a video") { try await convertIfFree(TupleID(id)) }
+                let wasFree = await log.attempt(to: "convert a video") { try await convertIfFree(id) }
                 if wasFree == false { continue }
                 // After a failure, another server gets the next attempt.
                 if wasFree == nil { await Task.pause(for: lease * 2) }
@@ -42,7 +42,7 @@ struct VideoConverter: BlogService {
     }
 
     /// A small server leaves a large video to the servers that accept such files.
-    func canConvert(_ id: UInt64) -> Bool {
+    func canConvert(_ id: TupleID) -> Bool {
         pictures.takesVideo
             && index.read { $0.media.records[id].map { $0.width * $0.height } } ?? 0 <= pictures.videoPixels
     }
@@ -56,7 +56,7 @@ struct VideoConverter: BlogService {
 
     /// - Returns: false if another server has the upload.
     private func convertIfFree(_ id: TupleID) async throws -> Bool {
-        let claim = Claim(.conversion(video: id.rawValue), of: database)
+        let claim = Claim(.conversion(video: id), of: database)
         guard try await claim.state() == .free, try await claim.take(for: lease) else { return false }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await convert(id) }
@@ -69,7 +69,7 @@ struct VideoConverter: BlogService {
 
     /// Renews the claim. It returns if the upload was deleted or finished, or another server has taken it over.
     private func keep(_ claim: Claim, for id: TupleID) async {
-        while await Task.pause(for: lease / 3), index.read({ $0.media.pending[id.rawValue] != nil }) {
+        while await Task.pause(for: lease / 3), index.read({ $0.media.pending[id] != nil }) {
             let isOurs = await log.attempt(to: "renew a claim") {
                 try await claim.renew(for: lease) ? true : try await claim.take(for: lease)
             }

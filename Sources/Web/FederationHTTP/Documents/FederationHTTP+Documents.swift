@@ -140,7 +140,7 @@ extension FederationHTTP {
     }
 
     private func post(_ context: RequestContext) async throws -> Response? {
-        guard let id = UInt64(context.parameter("id")).map(TupleID.init) else { return nil }
+        guard let id = TupleID(context.parameter("id")) else { return nil }
         return try await document(context, withPosts: true) { site in
             // Mastodon fetches each pinned post, and drops the pin if that fails.
             let isClosed = microblog.outbox.isClosedPin(id, for: context.signingHost)
@@ -171,7 +171,7 @@ extension FederationHTTP {
         }
         let closed = microblog.outbox.closedPins(of: name, for: context.signingHost)
         if !closed.isEmpty { try await checkSigner(context, at: site, isRequired: true) }
-        notes += closed.map { .string(site.post($0.rawValue)) }
+        notes += closed.map { .string(site.post($0)) }
         return Self.response(
             OutgoingCollection.json(site.featured(by: name.text), count: notes.count).adding([
                 "orderedItems": .array(notes)
@@ -179,7 +179,7 @@ extension FederationHTTP {
     }
 
     private func approval(_ context: RequestContext) async throws -> Response {
-        guard let site = try await documentSite(withPosts: true), let post = UInt64(context.parameter("id")) else {
+        guard let site = try await documentSite(withPosts: true), let post = TupleID(context.parameter("id")) else {
             throw Self.nothing
         }
         try await checkSigner(context, at: site)
@@ -210,7 +210,7 @@ extension FederationHTTP {
             let count = microblog.accounts.counts(of: name).posts
             return Self.response(OutgoingCollection.json(outbox, count: count, first: "\(outbox)?page=1"))
         }
-        let before = query["before"].flatMap { UInt64($0) }
+        let before = query["before"].flatMap { TupleID($0) }
         let page = StatusPage(limit: Self.pageLimit, maxID: before)
         let list = try await microblog.timelines.statuses(.by(name, withoutBoosts: true), page, for: nil)
         let documents = SiteDocuments(microblog: microblog, site: site)
@@ -229,8 +229,8 @@ extension FederationHTTP {
     private func replies(_ context: RequestContext) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
-        guard let id = UInt64(context.parameter("id")),
-            let answers = try await microblog.outbox.answers(to: TupleID(id), upTo: Self.answerLimit, at: site)
+        guard let id = TupleID(context.parameter("id")),
+            let answers = try await microblog.outbox.answers(to: id, upTo: Self.answerLimit, at: site)
         else { throw Self.nothing }
         let isPage = context.query.contains { $0.name == "page" }
         return Self.response(OutgoingCollection.replies(to: id, answers, asPage: isPage, at: site))

@@ -78,7 +78,7 @@ struct SiteDocuments: Sendable {
         let body = post.body
         let html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
-            id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id).milliseconds,
+            id: id, author: author.name.text, url: url, published: microblog.clock.time(of: id).milliseconds,
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html.markup)
         // Earlier releases kept such posts from remote followers. A mentioned user's instance would show them to its followers.
         if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
@@ -163,12 +163,12 @@ struct SiteDocuments: Sendable {
         switch entry.action {
         case .post, .edit, .refresh, .requestQuote:
             // Programs may write outbox entries about the posts of other users.
-            guard let status = try await microblog.outbox.publicPost(TupleID(entry.object), isSent: true),
+            guard let status = try await microblog.outbox.publicPost(entry.object, isSent: true),
                 status.original.account.name.text == entry.person
             else { return nil }
             let note = try await note(status)
             guard entry.action == .requestQuote else { return OutgoingActivity(entry, .note(note)) }
-            guard let quote = status.original.post.quote, quote.post.rawValue == entry.post, note.quote != nil else {
+            guard let quote = status.original.post.quote, quote.post == entry.post, note.quote != nil else {
                 return nil
             }
             return activity(entry, .note(note), to: federation.person(quote.author)?.id)
@@ -200,7 +200,7 @@ struct SiteDocuments: Sendable {
 
     /// A like, boost or vote, or its undoing.
     private func mark(_ entry: OutboxEntry) async throws -> OutgoingActivity? {
-        let uri = try await microblog.outbox.uri(of: TupleID(entry.post), at: site) ?? site.post(entry.post)
+        let uri = try await microblog.outbox.uri(of: entry.post, at: site) ?? site.post(entry.post)
         guard let post = federation.post(uri: uri) else {
             // The post is gone, but other instances still show the boost. They know it by its own id.
             return [.undoBoost, .undoLike].contains(entry.action) ? OutgoingActivity(entry, .id(uri)) : nil

@@ -66,7 +66,7 @@ struct DeliveryWorker: Sendable {
 
     /// The other instance decides by its own list who reads a followers-only post. So such a post says what that list must be.
     private func followerDigest(for entry: OutboxEntry, to host: String) -> FollowerDigest? {
-        guard [.post, .edit].contains(entry.action), microblog.outbox.reachesRemoteFollowers(TupleID(entry.object))
+        guard [.post, .edit].contains(entry.action), microblog.outbox.reachesRemoteFollowers(entry.object)
         else {
             return nil
         }

@@ -29,7 +29,7 @@ final class MentionSearch: Sendable {
     private let waiting: AsyncStream<Post>
     private let source: AsyncStream<Post>.Continuation
     /// The newest activity that this server has looked at.
-    private let newest: Mutex<UInt64>
+    private let newest: Mutex<TupleID>
     private let inFlight = Mutex(0)
 
     init(microblog: Microblog, client: FederationClient, limits: RequestLimits) {
@@ -38,7 +38,7 @@ final class MentionSearch: Sendable {
         self.limits = limits
         (waiting, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(Self.posts))
         let now = microblog.clock.now
-        newest = Mutex(microblog.clock.firstID(at: now - Self.memory).rawValue)
+        newest = Mutex(microblog.clock.firstID(at: now - Self.memory))
     }
 
     /// Looks for the people whom a post mentions, unless this server has already looked at this activity or a newer
@@ -79,7 +79,7 @@ final class MentionSearch: Sendable {
     }
 
     private func unknownPeople(in post: Post) -> [AccountName] {
-        microblog.outbox.unknownPeople(in: TupleID(post.entry.object)).prefix(DeliveryLimits.mentions).filter { _ in
+        microblog.outbox.unknownPeople(in: post.entry.object).prefix(DeliveryLimits.mentions).filter { _ in
             (try? limits.count(.mention, of: post.entry.person)) != nil
         }
     }

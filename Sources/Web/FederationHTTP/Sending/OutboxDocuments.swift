@@ -11,7 +11,7 @@ actor OutboxDocuments {
     private static let timeout = TimeSpan.seconds(3)
 
     private let documents: SiteDocuments
-    private var made: [UInt64: (document: Task<[UInt8]?, any Error>, end: ContinuousClock.Instant)] = [:]
+    private var made: [TupleID: (document: Task<[UInt8]?, any Error>, end: ContinuousClock.Instant)] = [:]
 
     init(_ documents: SiteDocuments) { self.documents = documents }
 
@@ -34,8 +34,8 @@ actor OutboxDocuments {
     /// Other instances accept a post only once. An actor who is missing from the document would never learn of the
     /// mention.
     private func waitForMentions(in entry: OutboxEntry) async throws {
-        let (outbox, post) = (documents.microblog.outbox, TupleID(entry.object))
-        let end = WallTime(milliseconds: TupleID(entry.id).milliseconds) + Self.timeout
+        let (outbox, post) = (documents.microblog.outbox, entry.object)
+        let end = WallTime(milliseconds: entry.id.milliseconds) + Self.timeout
         guard [.post, .edit].contains(entry.action), entry.to.isEmpty, documents.microblog.clock.now < end,
             try await outbox.publicPost(post, isSent: true) != nil
         else { return }

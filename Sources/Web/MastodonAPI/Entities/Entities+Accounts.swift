@@ -24,7 +24,7 @@ extension Entities {
             preferences: microblog.accounts.preferences(of: account.name),
             descriptions: microblog.pictures.descriptions(ofProfile: account), isSigned: microblog.access.isClosed,
             emoji: microblog.pictures.emoji(of: account))
-        let written = cache.accounts.text(about: account.id.rawValue, at: origin, of: source) {
+        let written = cache.accounts.text(about: account.id, at: origin, of: source) {
             lasting(source).writtenMembers
         }
         var entity = JSON.object([

@@ -11,7 +11,7 @@ extension Entities {
         var notification: JSON = [
             "id": .string(String(numbers.number(of: notice.notification.id))),
             "type": .string(notice.notification.kind.apiName),
-            "created_at": .string(time(TupleID(notice.notification.id))),
+            "created_at": .string(time(notice.notification.id.tuple)),
             "group_key": .string(numbers.name(ofGroup: notice.notification.groupKey())),
             "account": account(notice.account),
         ]
@@ -35,13 +35,13 @@ extension Entities {
     }
 
     /// The member that describes lost follows, as in Mastodon 4.3; no member for other notifications.
-    private func event(_ notice: AccountNotice?, _ id: UInt64) -> JSON {
+    private func event(_ notice: AccountNotice?, _ id: NotificationID) -> JSON {
         guard case .severed(let target, _, let followers, let followed)? = notice else { return [:] }
         let event: JSON = [
-            "id": .string(String(id)), "type": target.contains("@") ? "account_suspension" : "domain_block",
+            "id": .string(id.description), "type": target.contains("@") ? "account_suspension" : "domain_block",
             "purged": false,
             "target_name": .string(target), "followers_count": .count(followers), "following_count": .count(followed),
-            "created_at": .string(time(TupleID(id))),
+            "created_at": .string(time(id.tuple)),
         ]
         return ["event": event]
     }
@@ -85,15 +85,15 @@ extension Entities {
         _ notice: ShownNotificationGroup, _ numbers: NotificationNumbers, _ fallback: NotificationFallback?
     ) -> JSON {
         let members = notice.group.members
-        let last = members.first?.id ?? 0
-        let (newest, oldest) = (numbers.number(of: last), numbers.number(of: members.last?.id ?? 0))
+        let last = members.first?.id ?? .zero
+        let (newest, oldest) = (numbers.number(of: last), numbers.number(of: members.last?.id ?? .zero))
         var group: JSON = [
             "group_key": .string(numbers.name(ofGroup: notice.group.key)), "notifications_count": .count(notice.count),
             "type": .text(members.first?.kind.apiName),
             // This must be a number, because several clients do not read a string here.
             "most_recent_notification_id": .int(Int64(clamping: newest)),
             "page_min_id": .string(String(oldest)), "page_max_id": .string(String(newest)),
-            "latest_page_notification_at": .string(time(TupleID(last))),
+            "latest_page_notification_at": .string(time(last.tuple)),
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
         let accountNotice = members.first.flatMap(microblog.notifications.accountNotice)
@@ -124,10 +124,10 @@ extension Entities {
     }
 
     func notificationRequest(_ request: NotificationRequest) -> JSON {
-        let (newest, oldest) = (request.notifications.first?.id ?? 0, request.notifications.last?.id ?? 0)
+        let (newest, oldest) = (request.notifications.first?.id ?? .zero, request.notifications.last?.id ?? .zero)
         return [
-            "id": .string(request.account.id.description), "created_at": .string(time(TupleID(oldest))),
-            "updated_at": .string(time(TupleID(newest))),
+            "id": .string(request.account.id.description), "created_at": .string(time(oldest.tuple)),
+            "updated_at": .string(time(newest.tuple)),
             "notifications_count": .string(String(request.notifications.count)), "account": account(request.account),
             "last_status": request.lastStatus.map(status) ?? .null,
         ]

@@ -17,7 +17,7 @@ extension Entities {
             id: status.id, post: id, author: author.name, content: post.common, isAnswer: post.parent != nil)
         if status.isBoostForFollowers { source.content.visibility = .private }
         if id == status.id, post.isPlain { source.view = .init(post) }
-        let written = cache.posts.text(about: status.id.rawValue, at: origin, in: source.view, of: source) {
+        let written = cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
             let parts =
                 [common(source), Self.replyPolicy(post.details.replyPolicy)]
                 + (source.view.map { [marks($0), Self.plain] } ?? [])

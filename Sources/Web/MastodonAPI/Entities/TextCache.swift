@@ -1,6 +1,7 @@
 import HTTPServer
 import StarlingCollections
 import Synchronization
+import TupleSpace
 
 /// Caches texts, each with the source from which it was made. A text is used again only for an equal source. So nothing has to be removed after a
 /// change, and no reader gets a text that was made for another one.
@@ -29,7 +30,7 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     ///   - variant: a part of the source that often differs between readers.
     ///   - source: everything on which `make` depends.
     func text(
-        about id: UInt64, at origin: String, in variant: some Hashable = 0, of source: Source, _ make: () -> [UInt8]
+        about id: TupleID, at origin: String, in variant: some Hashable = 0, of source: Source, _ make: () -> [UInt8]
     ) -> [UInt8] {
         var hasher = Hasher()
         hasher.combine(id)

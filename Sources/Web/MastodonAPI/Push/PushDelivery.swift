@@ -61,7 +61,7 @@ package final class PushDelivery: Sendable {
         await withDiscardingTaskGroup { group in
             func push(_ notification: BlogNotification, to name: AccountName) {
                 // Later subscriptions did not ask for this notification.
-                for (id, _) in notifications.pushSubscriptions(of: name) where id.rawValue < notification.id {
+                for (id, _) in notifications.pushSubscriptions(of: name) where id < notification.id.tuple {
                     guard inFlight.withLock({ $0.begin(of: name) }) else { return }
                     group.addTask {
                         await self.follow(.init(notification: notification, user: name, subscription: id))
@@ -95,7 +95,7 @@ package final class PushDelivery: Sendable {
         let number = push.notification.sharedID
         let claim = notifications.claim(toPush: number, to: push.subscription)
         await claim.whenFree(
-            after: await rank(number ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
+            after: await rank(number.rawValue ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
             failed: { [log] in log.warn(of: $0) }
         ) {
             switch await writer.draft(push) {
@@ -149,7 +149,7 @@ package final class PushDelivery: Sendable {
         var due: [PostponedPush] = []
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {
             // Another server is likely to be the first this time. The last one may be behind a closed firewall.
-            let servers = await rank((push.notification ^ push.subscription.rawValue) &+ UInt64(push.attempts))
+            let servers = await rank((push.notification.rawValue ^ push.subscription.rawValue) &+ UInt64(push.attempts))
             if push.due + TimeSpan(times.turn * servers) <= now { due.append(push) }
         }
         return due

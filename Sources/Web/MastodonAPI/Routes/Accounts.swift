@@ -60,7 +60,7 @@ extension MastodonAPI {
             guard let account = try call.parameters.id("account_id").flatMap(microblog.accounts.account) else {
                 throw APIError.noRecord
             }
-            let posts = try call.parameters.ids("status_ids").map(TupleID.init)
+            let posts = try call.parameters.ids("status_ids")
             let rules = try CitedRule.numbers(call.parameters.all("rule_ids"))
             let named = call.parameters["category"] ?? ""
             let category = !rules.isEmpty ? "violation" : named.isEmpty ? "other" : named

@@ -85,7 +85,7 @@ extension MastodonAPI {
     }
 
     private func account(_ id: String) throws(APIError) -> Account {
-        guard let account = UInt64(id).flatMap(microblog.accounts.account) else {
+        guard let account = TupleID(id).flatMap(microblog.accounts.account) else {
             throw .invalid("there is no account '\(id.prefix(32))'")
         }
         return account

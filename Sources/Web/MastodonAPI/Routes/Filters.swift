@@ -88,7 +88,7 @@ extension MastodonAPI {
         }
         on(&routes, .post, "/api/v2/filters/:id/statuses", needs: "write:filters") { call, user in
             guard let id = try call.parameters.id("status_id") else { throw APIError.invalid("'status_id' is missing") }
-            let post = PostFilter.Post(try await microblog.timelines.status(TupleID(id), for: user.reader).id)
+            let post = PostFilter.Post(try await microblog.timelines.status(id, for: user.reader).id)
             _ = try await microblog.timelines.changeFilter(try call.id(), as: user) { filter in
                 guard !filter.posts.contains(where: { $0.post == post.post }) else {
                     throw APIError.invalid("Status has already been taken")

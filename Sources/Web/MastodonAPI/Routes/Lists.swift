@@ -3,6 +3,7 @@ import MicroblogHTTP
 import HTTPMessages
 import Microblog
 import TupleJSON
+import TupleSpace
 
 extension MastodonAPI {
     func addLists(to routes: inout Routes) {
@@ -58,7 +59,7 @@ extension MastodonAPI {
         let ids = call.parameters.all("account_ids")
         guard !ids.isEmpty else { throw APIError.invalid("'account_ids' is missing") }
         return try ids.map { id in
-            guard let account = UInt64(id).flatMap(microblog.accounts.account) else { throw APIError.noRecord }
+            guard let account = TupleID(id).flatMap(microblog.accounts.account) else { throw APIError.noRecord }
             return account.name
         }
     }

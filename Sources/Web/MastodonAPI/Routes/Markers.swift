@@ -3,6 +3,7 @@ import HTTPServer
 import HTTPMessages
 import Microblog
 import TupleJSON
+import TupleSpace
 
 extension MastodonAPI {
     func addMarkers(to routes: inout Routes) {
@@ -16,7 +17,7 @@ extension MastodonAPI {
             for timeline in Marker.Timeline.allCases {
                 guard var last = try call.parameters.id("\(timeline.rawValue)[last_read_id]") else { continue }
                 if timeline == .notifications {
-                    last = await microblog.notifications.numbers(of: user.name).lastID(upTo: last)
+                    last = await microblog.notifications.numbers(of: user.name).lastID(upTo: last.rawValue).tuple
                 }
                 markers.append(try await microblog.notifications.setMarker(timeline, to: last, as: user))
             }
@@ -27,9 +28,9 @@ extension MastodonAPI {
     private func json(_ markers: [Marker], of user: SignedInUser, _ call: Call) async -> JSON {
         var members: [JSON.Member] = []
         for marker in markers {
-            var last = marker.lastRead
+            var last = marker.lastRead.rawValue
             if marker.timeline == .notifications {
-                last = await microblog.notifications.numbers(of: user.name).number(of: last)
+                last = await microblog.notifications.numbers(of: user.name).number(of: NotificationID(marker.lastRead))
             }
             members.append(
                 .init(

@@ -101,8 +101,8 @@ extension MastodonAPI {
         // Pages and clients have an address with a key if they need one. Programs may send a token instead.
         var reader = context.user?.reader
         if reader == nil { reader = try? await microblog.sessions.user(showing: context.applicationToken)?.reader }
-        guard let id = UInt64(context.parameter("id")),
-            let found = try await microblog.pictures.findPicture(TupleID(id), key: key, for: reader)
+        guard let id = TupleID(context.parameter("id")),
+            let found = try await microblog.pictures.findPicture(id, key: key, for: reader)
         else {
             throw APIError(.notFound, "not-found", "there is no such image")
         }

@@ -74,8 +74,8 @@ extension MastodonAPI {
             let shown = page.part(of: found, \.account.id)
             let oldest = shown.last?.account.id
             return call.respond(
-                shown.map(call.entities.notificationRequest), oldest: oldest?.rawValue,
-                newest: shown.first?.account.id.rawValue,
+                shown.map(call.entities.notificationRequest), oldest: oldest,
+                newest: shown.first?.account.id,
                 hasOlder: oldest.map { oldest in found.contains { $0.account.id < oldest } } ?? false)
         }
         on(&routes, .get, "/api/v1/notifications/requests/merged", needs: "read:notifications") { call, _ in
@@ -93,7 +93,7 @@ extension MastodonAPI {
         }
         for (path, isHeard) in [("accept", true), ("dismiss", false)] {
             on(&routes, .post, "/api/v1/notifications/requests/\(path)", needs: "write:notifications") { call, user in
-                let ids = call.parameters.all("id").compactMap { UInt64($0).map(TupleID.init) }
+                let ids = call.parameters.all("id").compactMap { TupleID($0) }
                 try await microblog.notifications.answerRequests(of: ids, isHeard: isHeard, as: user)
                 return call.respond([:])
             }

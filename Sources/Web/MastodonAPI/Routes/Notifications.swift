@@ -52,10 +52,10 @@ extension MastodonAPI {
     }
 
     private func hasNotifications(
-        before id: UInt64?, of user: SignedInUser, _ selection: NotificationSelection
+        before id: NotificationID?, of user: SignedInUser, _ selection: NotificationSelection
     ) async throws -> Bool {
         guard let id else { return false }
-        let page = StatusPage(limit: 1, maxID: id)
+        let page = StatusPage(limit: 1, maxID: id.tuple)
         return try await !microblog.notifications.notifications(of: user, only: selection, page).isEmpty
     }
 

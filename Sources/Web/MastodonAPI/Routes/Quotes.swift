@@ -43,7 +43,7 @@ extension MastodonAPI {
 
     /// The post that a new one quotes.
     func quoted(_ call: Call, by user: SignedInUser) async throws -> QuotedAddress? {
-        guard let id = try call.parameters.id("quoted_status_id").map(TupleID.init) else { return nil }
+        guard let id = try call.parameters.id("quoted_status_id") else { return nil }
         return call.context.origin.address(ofQuoted: try await microblog.posts.quotable(id, by: user))
     }
 }

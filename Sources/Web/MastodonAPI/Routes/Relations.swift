@@ -105,6 +105,6 @@ extension MastodonAPI {
 extension MastodonAPI.Call {
     /// The accounts that the request names, without those that do not exist.
     func accounts(_ name: String, upTo limit: Int) -> [Account] {
-        parameters.all(name).prefix(limit).compactMap { UInt64($0).flatMap(microblog.accounts.account) }
+        parameters.all(name).prefix(limit).compactMap { TupleID($0).flatMap(microblog.accounts.account) }
     }
 }

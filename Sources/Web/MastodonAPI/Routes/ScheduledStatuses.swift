@@ -10,11 +10,11 @@ extension MastodonAPI {
         let path = "/api/v1/scheduled_statuses"
         on(&routes, .get, path, needs: "read:statuses") { call, user in
             let found = microblog.posts.scheduledPosts(try call.parameters.page(), of: user).withinResponseLimits
-            let oldest = found.last?.id.rawValue
+            let oldest = found.last?.id
             let older = oldest.map { microblog.posts.scheduledPosts(StatusPage(limit: 1, maxID: $0), of: user) }
             return call.respond(
                 found.map { call.entities.scheduled($0, of: user.account) }, oldest: oldest,
-                newest: found.first?.id.rawValue, hasOlder: !(older ?? []).isEmpty)
+                newest: found.first?.id, hasOlder: !(older ?? []).isEmpty)
         }
         on(&routes, .get, "\(path)/:id", needs: "read:statuses") { call, user in
             call.respond(

@@ -140,7 +140,7 @@ extension MastodonAPI {
                 author = account.name
             }
             let page = try parameters.page()
-            let bounds = (below: page.maxID.map(TupleID.init), above: (page.minID ?? page.sinceID).map(TupleID.init))
+            let bounds = (below: page.maxID, above: (page.minID ?? page.sinceID))
             results.statuses = try await microblog.timelines.search(
                 query, by: author, within: bounds, limit: limit, offset: offset, for: call.reader
             ).statuses

@@ -20,7 +20,7 @@ extension MastodonAPI {
             call.respond(call.entities.status(try await microblog.timelines.status(try call.id(), for: call.reader)))
         }
         on(&routes, .get, "/api/v1/statuses") { call in
-            let ids = call.parameters.all("id").prefix(40).compactMap { UInt64($0).map(TupleID.init) }
+            let ids = call.parameters.all("id").prefix(40).compactMap { TupleID($0) }
             return call.respond(
                 .array(try await microblog.timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
         }
@@ -147,7 +147,7 @@ extension MastodonAPI {
         let preferences = microblog.accounts.preferences(of: user.name)
         var draft = Draft(
             message: call.context.origin.withLocalNames(parameters.text("status") ?? ""), topic: parameters["topic"],
-            answers: try parameters.id("in_reply_to_id").map(TupleID.init))
+            answers: try parameters.id("in_reply_to_id"))
         draft.addressesParent = false
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {
@@ -208,9 +208,9 @@ extension MastodonAPI {
         let pictures = call.parameters.objects("media_attributes") ?? []
         let named = try call.parameters.ids("media_ids")
         // A client that only describes pictures keeps them.
-        let ids = (named.isEmpty ? pictures.compactMap { $0["id"].flatMap(UInt64.init) } : named).map(TupleID.init)
+        let ids = named.isEmpty ? pictures.compactMap { $0["id"].flatMap(TupleID.init) } : named
         for picture in pictures {
-            guard let id = picture["id"].flatMap(UInt64.init).map(TupleID.init), ids.contains(id) else { continue }
+            guard let id = picture["id"].flatMap(TupleID.init), ids.contains(id) else { continue }
             if let description = picture["description"].map(Parameters.untrimmedText) {
                 _ = try await microblog.pictures.describe(id, description, as: user)
             }

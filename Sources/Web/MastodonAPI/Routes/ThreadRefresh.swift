@@ -31,10 +31,10 @@ struct ThreadRefresh: Equatable {
     /// Nil if this is no id that `id` returns.
     init?(_ id: String) {
         let parts = id.split(separator: "-", omittingEmptySubsequences: false)
-        guard parts.count == 3, let post = UInt64(parts[0]), let known = Int(parts[1]), known >= 0,
+        guard parts.count == 3, let post = TupleID(parts[0]), let known = Int(parts[1]), known >= 0,
             let begin = WallTime(digits: parts[2])
         else { return nil }
-        self.init(of: TupleID(post), known: known, begin: begin)
+        self.init(of: post, known: known, begin: begin)
     }
 
     var id: String { "\(post)-\(known)-\(begin)" }

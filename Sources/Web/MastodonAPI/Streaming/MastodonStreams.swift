@@ -107,8 +107,8 @@ package final class MastodonStreams: Sendable {
             }
         case .fact(.withdrawnQuote(_, let quote, _), _):
             // Apps must no longer show the quoted post, or show it again.
-            guard let author = microblog.timelines.author(of: TupleID(quote)) else { return }
-            await tell("status.update", of: TupleID(quote), by: author, listeners)
+            guard let author = microblog.timelines.author(of: quote) else { return }
+            await tell("status.update", of: quote, by: author, listeners)
         // The user has marked the conversation on another device.
         case .fact(.record(let record), _) where record.kind == .conversation:
             await tellConversation(listeners) { name in

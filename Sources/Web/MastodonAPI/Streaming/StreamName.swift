@@ -35,8 +35,8 @@ enum StreamName: Hashable, Sendable {
         case "list":
             let user = try call.user("read:lists")
             // The text is limited, because leading zeros could make it as long as the client likes.
-            guard let list, list.utf8.count <= 20, let id = UInt64(list) else { throw APIError.noRecord }
-            self = .list(try call.microblog.relationships.list(TupleID(id), of: user.name).id, of: user.name)
+            guard let list, list.utf8.count <= 20, let id = TupleID(list) else { throw APIError.noRecord }
+            self = .list(try call.microblog.relationships.list(id, of: user.name).id, of: user.name)
         case "user":
             let user = try call.user("read:statuses")
             self = .user(user.name, withNotifications: user.session.scopes.allow("read:notifications"))

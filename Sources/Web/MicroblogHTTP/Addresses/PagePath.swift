@@ -58,10 +58,10 @@ package enum PagePath {
         guard let first = parts.first else { return nil }
         switch (first, parts.count) {
         case ("users", 2): return .person(AccountName(parts[1]))
-        case ("posts", 2): return UInt64(parts[1]).map { .post(TupleID($0)) }
+        case ("posts", 2): return TupleID(parts[1]).map { .post($0) }
         case ("topics", 2), ("tags", 2): return .topic(parts[1])
         case (_, 1) where first.hasPrefix("@"): return .person(AccountName(first.dropFirst()))
-        case (_, 2) where first.hasPrefix("@"): return UInt64(parts[1]).map { .post(TupleID($0)) }
+        case (_, 2) where first.hasPrefix("@"): return TupleID(parts[1]).map { .post($0) }
         default: return nil
         }
     }

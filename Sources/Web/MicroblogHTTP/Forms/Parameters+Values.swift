@@ -1,6 +1,7 @@
 import HTTPServer
 import HTTPMessages
 import Microblog
+import TupleSpace
 
 /// The one reader each for numbers, times, languages and texts. They take every form that apps and bots send.
 ///
@@ -20,9 +21,9 @@ extension Parameters {
     package func hint(_ name: String) -> Int? { self[name].flatMap(Self.number) }
 
     /// A list of ids, none of which may be ignored.
-    package func ids(_ name: String) throws(APIError) -> [UInt64] {
+    package func ids(_ name: String) throws(APIError) -> [TupleID] {
         try all(name).filter { !$0.isEmpty }.map { (text) throws(APIError) in
-            guard let id = UInt64(text.trimmed) else { throw Self.refusal(name, "a list of ids", text) }
+            guard let id = TupleID(text.trimmed) else { throw Self.refusal(name, "a list of ids", text) }
             return id
         }
     }

@@ -122,9 +122,9 @@ package struct Parameters: Sendable {
         !["", "0", "false", "f", "off", "no"].contains(text.trimmed.lowercased())
     }
 
-    package func id(_ name: String) throws(APIError) -> UInt64? {
+    package func id(_ name: String) throws(APIError) -> TupleID? {
         guard let text = self[name]?.trimmed, !text.isEmpty else { return nil }
-        guard let id = UInt64(text) else { throw .malformed("'\(name)' is an id, and not '\(text.prefix(64))'") }
+        guard let id = TupleID(text) else { throw .malformed("'\(name)' is an id, and not '\(text.prefix(64))'") }
         return id
     }
 
@@ -149,9 +149,9 @@ package struct Parameters: Sendable {
     }
 
     /// The id at which a page begins. A word counts as 0, as in Mastodon.
-    private func pageBound(_ name: String) -> UInt64? {
+    private func pageBound(_ name: String) -> TupleID? {
         guard let text = self[name], !text.isEmpty else { return nil }
         let digits = text.utf8.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-        return digits.isEmpty ? 0 : UInt64(Substring(digits)) ?? .max
+        return digits.isEmpty ? .zero : TupleID(Substring(digits)) ?? .max
     }
 }

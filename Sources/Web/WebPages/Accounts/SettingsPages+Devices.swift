@@ -13,8 +13,8 @@ extension SettingsPages {
         routes.on(.post, "/account/sessions/:id/end") { context in
             try await pages.answer(context, showing: devicesPage) { user, _ in
                 let say = WebPages.language(context)
-                guard let id = UInt64(context.parameter("id")),
-                    try await microblog.sessions.endSession(TupleID(id), of: user)
+                guard let id = TupleID(context.parameter("id")),
+                    try await microblog.sessions.endSession(id, of: user)
                 else { return say("That device was signed out already.") }
                 return say("That device is signed out.")
             }

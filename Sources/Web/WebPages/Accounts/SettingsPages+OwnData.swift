@@ -74,7 +74,7 @@ extension SettingsPages {
         let origin = context.origin.baseURL
         return SiteLinks(
             person: { origin + PagePath.id(ofPerson: $0) },
-            post: { origin + PagePath.id(ofPost: TupleID(UInt64($0) ?? 0)) },
+            post: { origin + PagePath.id(ofPost: TupleID($0) ?? .zero) },
             topic: { origin + (PagePath.topic($0) ?? PagePath.id(ofTopic: $0)) },
             html: { TextHTML(origin: origin).html(of: $0).markup })
     }

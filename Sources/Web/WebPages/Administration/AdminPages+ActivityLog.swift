@@ -19,7 +19,7 @@ extension AdminPages {
             let person =
                 text.isEmpty ? nil : microblog.accounts.account(named: AccountName(text))?.name ?? AccountName(text)
             let withSignIns = query["sign-ins"] == "yes"
-            let before = query["before"].flatMap(UInt64.init).map(TupleID.init)
+            let before = query["before"].flatMap(TupleID.init)
             let (records, next) = try await records(of: person, withSignIns: withSignIns, before: before)
             let wish = "person=\(PercentCoding.encode(person?.text ?? ""))" + (withSignIns ? "&sign-ins=yes" : "")
             let view = ActivityLogView(

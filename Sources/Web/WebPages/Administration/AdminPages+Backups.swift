@@ -158,7 +158,7 @@ extension AdminPages {
                 case "dismiss":
                     try await microblog.restoring.dismissActions(by: user)
                     return say("Everything stays as it is.")
-                case let id: try await microblog.restoring.doAgain(TupleID(UInt64(id) ?? 0), by: user)
+                case let id: try await microblog.restoring.doAgain(TupleID(id) ?? .zero, by: user)
                 }
                 return say("Done.")
             }

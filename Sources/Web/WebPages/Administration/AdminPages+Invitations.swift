@@ -28,8 +28,8 @@ extension AdminPages {
         }
         routes.on(.post, "/admin/invitations/:id/take-back") { context in
             try await invite(context) { user, _ in
-                guard let id = UInt64(context.parameter("id")) else { throw Self.unknown("id") }
-                try await microblog.accounts.takeBack(invitation: TupleID(id), by: user)
+                guard let id = TupleID(context.parameter("id")) else { throw Self.unknown("id") }
+                try await microblog.accounts.takeBack(invitation: id, by: user)
                 let say = WebPages.language(context)
                 return FlashMessage(say("Revoked. Nobody can sign up with that link any more."))
             }

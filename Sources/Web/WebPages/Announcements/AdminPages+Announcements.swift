@@ -28,11 +28,11 @@ extension AdminPages {
         }
         on("\(path)/edit") { form, user, say in
             try await microblog.announcements.edit(
-                TupleID(try form.id("id") ?? 0), text: form["message"] ?? "", by: .user(user))
+                try form.id("id") ?? .zero, text: form["message"] ?? "", by: .user(user))
             return say("Saved")
         }
         on("\(path)/delete") { form, user, say in
-            try await microblog.announcements.delete(TupleID(try form.id("id") ?? 0), by: .user(user))
+            try await microblog.announcements.delete(try form.id("id") ?? .zero, by: .user(user))
             return say("The announcement is deleted.")
         }
     }

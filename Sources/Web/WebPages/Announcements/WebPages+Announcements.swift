@@ -15,7 +15,7 @@ extension WebPages {
         onPage(&routes, "/announcements", needs: .user) { await announcementsPage($1, $2, .none) }
         routes.on(.post, "/announcements") { context in
             let (form, viewer, user) = try await submitted(context)
-            let id = TupleID(try form.id("id") ?? 0)
+            let id = try form.id("id") ?? .zero
             do {
                 if let name = form["add"] ?? form["remove"] {
                     try await microblog.announcements.react(to: id, with: name, form["add"] != nil, as: user)

@@ -40,10 +40,10 @@ extension SettingsPages {
     private static var newFilter: PostFilter { PostFilter(title: "", places: PostFilter.Place.allCases) }
 
     private func filter(_ context: RequestContext, _ user: SignedInUser) throws -> PostFilter {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such filter")
         }
-        return try microblog.timelines.filter(TupleID(id), of: user.name)
+        return try microblog.timelines.filter(id, of: user.name)
     }
 
     /// Saves a filter, and leads to the list of all filters. If there is a problem, the form is shown again with what the user typed.

@@ -48,10 +48,10 @@ extension ListPages {
     }
 
     func collection(_ context: RequestContext, for reader: Reader?) throws -> ShownCollection {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such collection")
         }
-        return try microblog.relationships.collection(TupleID(id), for: reader)
+        return try microblog.relationships.collection(id, for: reader)
     }
 
     /// Follows everybody in the collection whom the user can follow.

@@ -3,6 +3,7 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
+import TupleSpace
 import WebBasics
 
 /// The page of a list's settings and people, and the page of the lists that somebody is on.
@@ -62,7 +63,7 @@ extension ListPages {
         let (list, say) = (try microblog.relationships.list(try Self.listID(context), of: user.name), viewer.say)
         let query = try context.query(allowing: "q", "before")
         let (path, sought) = ("\(Self.path(of: list))/edit", String((query["q"] ?? "").prefix(100)))
-        let wanted = StatusPage(limit: WebPages.accountsPerPage, maxID: query["before"].flatMap(UInt64.init))
+        let wanted = StatusPage(limit: WebPages.accountsPerPage, maxID: query["before"].flatMap(TupleID.init))
         let found = try microblog.relationships.accounts(onList: list.id, of: user.name, wanted)
         let members = Set(
             try microblog.relationships.accounts(onList: list.id, of: user.name, nil).accounts.map(\.name))

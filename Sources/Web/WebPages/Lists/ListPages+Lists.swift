@@ -38,10 +38,10 @@ extension ListPages {
     static func path(of list: UserList) -> String { "/lists/\(list.id)" }
 
     static func listID(_ context: RequestContext) throws(APIError) -> TupleID {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such list")
         }
-        return TupleID(id)
+        return id
     }
 
     /// - Parameter form: the form that the user sent. The page shows it again if there is a problem with it.

@@ -16,7 +16,7 @@ enum LiveList: Sendable {
 
     /// The address that reports posts newer than `newest`.
     /// - Parameter newest: the newest post on the page, or nil if there is none.
-    func address(from newest: UInt64?) -> String { "/live?\(query)&from=\(newest ?? 0)" }
+    func address(from newest: TupleID?) -> String { "/live?\(query)&from=\(newest ?? .zero)" }
 
     private var query: String {
         switch self {
@@ -58,18 +58,18 @@ enum LiveList: Sendable {
         case ("topic", _): self = .timeline(.topic(value))
         case ("person", _): self = .timeline(.user(AccountName(value)), query["tab"].flatMap(PersonTab.init))
         case ("post", _):
-            guard let id = UInt64(value) else { throw .malformed("'post' is a post's id") }
-            self = .conversation(TupleID(id))
+            guard let id = TupleID(value) else { throw .malformed("'post' is a post's id") }
+            self = .conversation(id)
         default:
-            guard let id = UInt64(value) else {
+            guard let id = TupleID(value) else {
                 throw .malformed("'list' is 'home', 'everyone', 'messages' or the id of a list of people")
             }
-            self = .people(TupleID(id))
+            self = .people(id)
         }
     }
 
     /// Counts the posts that are newer than `newest` and visible to the reader.
-    func countNewer(than newest: UInt64, for reader: Reader?, _ microblog: Microblog) async throws -> Int {
+    func countNewer(than newest: TupleID, for reader: Reader?, _ microblog: Microblog) async throws -> Int {
         if case .home = self, let reader, case let preferences = microblog.accounts.preferences(of: reader.name),
             preferences.narrowsHome
         {

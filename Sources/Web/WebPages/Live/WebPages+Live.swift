@@ -5,6 +5,7 @@ import Microblog
 import StarlingCollections
 import TupleAPI
 import TupleJSON
+import TupleSpace
 
 /// Tells an open page how many new posts, notifications and reports there are. Each event is the current state and not a change. So a browser that
 /// reconnects misses nothing and counts nothing twice, and notifications that were read on another device no longer count here.
@@ -16,7 +17,7 @@ extension WebPages {
     private func live(_ context: RequestContext) async throws -> Response {
         let query = try context.query(allowing: "list", "topic", "person", "tab", "post", "messages", "from")
         let list = try LiveList(query)
-        guard let newest = UInt64(query["from"] ?? "0") else { throw APIError.malformed("'from' is a post's id") }
+        guard let newest = TupleID(query["from"] ?? "0") else { throw APIError.malformed("'from' is a post's id") }
         let user = try await viewer(context).user
         if user == nil, case .people = list { throw BlogError(.signedOut, "You are signed out.") }
         if user == nil, case .home = list { throw BlogError(.signedOut, "You are signed out.") }
@@ -120,7 +121,7 @@ extension WebPages {
     }
 
     /// Counts the posts that are newer than the newest on the page, the unread notifications and conversations, and for moderators the open reports.
-    private func news(_ list: LiveList?, after newest: UInt64, for user: SignedInUser?) async throws -> JSON {
+    private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
         if let list {
             news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, microblog))))

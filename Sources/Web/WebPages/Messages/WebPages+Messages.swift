@@ -94,7 +94,7 @@ extension WebPages {
     private func conversations(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
+        let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let wanted = StatusPage(limit: GatewayLimits.postsPerPage, maxID: before)
         let newest = microblog.timelines.newestDirect(of: user)
         let found = try await microblog.timelines.conversations(wanted, of: user)
@@ -113,7 +113,7 @@ extension WebPages {
     private func conversation(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init).map(TupleID.init)
+        let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let id = try Self.conversationID(context)
         let found = try await microblog.timelines.conversation(
             id, before: before, upTo: GatewayLimits.postsPerPage, of: user)
@@ -140,7 +140,7 @@ extension WebPages {
         }
         view.earlierURL = found.hasEarlier ? found.posts.first.map { "\(path)?before=\($0.id)" } : nil
         if before == nil {
-            view.stream = LiveList.messages(id).address(from: conversation.last.id.rawValue)
+            view.stream = LiveList.messages(id).address(from: conversation.last.id)
             view.notice = Self.noticeOfOtherAdmins(for: people, say)
             let reachable = people.filter {
                 $0.remote == nil || viewer.isFederated && microblog.accounts.holdsHandle($0)

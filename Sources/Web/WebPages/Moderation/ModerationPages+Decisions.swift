@@ -72,10 +72,10 @@ extension ModerationPages {
     }
 
     static func recordID(_ context: RequestContext) throws(APIError) -> TupleID {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is nothing at this address")
         }
-        return TupleID(id)
+        return id
     }
 
     /// - Parameter isReported: whether the decision also resolves the reports about the person. Then Undo reopens them.
@@ -88,7 +88,7 @@ extension ModerationPages {
         let name = account?.name ?? asked
         let wasInForce = kind == .limit ? microblog.decisions.isLimited(name) : account?.standing == .suspended
         if let lifted = try form.id("lifted") {
-            try await microblog.decisions.reimpose(TupleID(lifted), on: name, by: .user(user))
+            try await microblog.decisions.reimpose(lifted, on: name, by: .user(user))
         } else {
             var measure = try Measure(kind, text: form["reason"] ?? "", form)
             if isReported {

@@ -11,7 +11,7 @@ import WebBasics
 extension ModerationPages {
     func addModeration(to routes: inout Routes) {
         pages.onPage(&routes, "/moderation", needs: .moderator) { context, viewer, user in
-            let after = try context.query(allowing: "after")["after"].flatMap(UInt64.init).map(TupleID.init)
+            let after = try context.query(allowing: "after")["after"].flatMap(TupleID.init)
             return try await moderationPage(viewer, user, .none, after: after)
         }
         routes.on(.post, "/moderation/reports/:id/resolve") { context in
@@ -89,10 +89,10 @@ extension ModerationPages {
     }
 
     private static func reportID(_ context: RequestContext) throws(APIError) -> TupleID {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such report")
         }
-        return TupleID(id)
+        return id
     }
 
     private func moderate(
@@ -133,9 +133,9 @@ extension ModerationPages {
         -> Response
     {
         let (query, say) = (try context.query(allowing: "before", "person"), viewer.say)
-        let (before, name) = (query["before"].flatMap(UInt64.init) ?? .max, query["person"] ?? "")
+        let (before, name) = (query["before"].flatMap(TupleID.init) ?? .max, query["person"] ?? "")
         let found = try await microblog.moderation.allReports(isResolved: true, for: user).filter {
-            $0.id.rawValue < before && (name.isEmpty || $0.name.text == name)
+            $0.id < before && (name.isEmpty || $0.name.text == name)
         }
         let shown = found.prefix(Self.shownResolvedReports)
         var view = await moderationView(.resolved, viewer, user, .none)

@@ -59,7 +59,7 @@ extension ModerationPages {
     }
 
     private static func address(ofPeople query: [String: String], _ more: String = "") -> String {
-        let before = query["before"].flatMap(UInt64.init).map { "&before=\($0)" } ?? ""
+        let before = query["before"].flatMap(TupleID.init).map { "&before=\($0)" } ?? ""
         return "\(AdminPage.people.rawValue)?q=\(PercentCoding.encode(query["q"] ?? ""))\(before)\(more)"
     }
 
@@ -69,7 +69,7 @@ extension ModerationPages {
         let say = viewer.say
         let text = query["q"] ?? ""
         let isAdmin = user.role == .admin
-        let before = query["before"].flatMap(UInt64.init).map(TupleID.init)
+        let before = query["before"].flatMap(TupleID.init)
         let found = microblog.accounts.people(like: text, limit: Self.peoplePerPage, before: before)
         let next = found.count < Self.peoplePerPage ? nil : found.last?.id
         let view = AdminPeopleView(

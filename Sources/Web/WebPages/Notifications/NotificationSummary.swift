@@ -36,7 +36,7 @@ struct NotificationSummary: Encodable, Sendable {
         let say = viewer.say
         let kind = group.latest.kind
         let post = group.status?.original.post
-        let time = microblog.clock.time(of: TupleID(group.latest.id))
+        let time = microblog.clock.time(of: group.latest.id.tuple)
         iso = Timestamp.iso8601(time)
         relative = say.time(time, now: microblog.clock.now)
         icon = kind.icon

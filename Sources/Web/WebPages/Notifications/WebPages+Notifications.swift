@@ -28,8 +28,8 @@ extension WebPages {
         }
         routes.on(.post, "/notifications/clear") { context in
             let (form, viewer, user) = try await submitted(context)
-            if let former = form["former"].flatMap(UInt64.init) {
-                try await microblog.notifications.clearNotifications(of: user, upTo: former)
+            if let former = form["former"].flatMap(TupleID.init) {
+                try await microblog.notifications.clearNotifications(of: user, upTo: NotificationID(former))
                 return .redirect("/notifications")
             }
             let former = try await microblog.notifications.clearNotifications(of: user)
@@ -61,7 +61,7 @@ extension WebPages {
         selection.kinds.formIntersection(all.kinds)
         let found = try await service.notificationGroups(
             of: user, only: selection, together: NotificationKind.grouped, wanted)
-        let lastRead = service.markers(of: user)[.notifications]?.lastRead ?? 0
+        let lastRead = NotificationID(service.markers(of: user)[.notifications]?.lastRead ?? .zero)
         let back = tab.rawValue + (wanted.maxID.map { "?before=\($0)" } ?? "")
         var rows = try await rows(found.groups, lastRead: lastRead, back: back, viewer)
         try await addReply(to: &rows, of: found.groups, back: back, context, viewer)
@@ -72,7 +72,7 @@ extension WebPages {
         others.kinds.subtract(tab.selection.kinds)
         if isFirstPage, let newest, newest > lastRead, service.unreadNotifications(of: user, only: others, upTo: 1) == 0
         {
-            _ = try? await service.setMarker(.notifications, to: newest, as: user)
+            _ = try? await service.setMarker(.notifications, to: newest.tuple, as: user)
         }
         let requests = microblog.relationships.requestCount(to: user.name)
         let held = isFirstPage ? try await peopleWithHeldNotifications(for: user, viewer) : []
@@ -93,15 +93,15 @@ extension WebPages {
     }
 
     /// Returns nil if there are no older notifications. The size of a page does not tell, because filters may have hidden some groups.
-    private func address(of tab: NotificationTab, before id: UInt64?, for user: SignedInUser) async throws -> String? {
+    private func address(of tab: NotificationTab, before id: NotificationID?, for user: SignedInUser) async throws -> String? {
         guard let id else { return nil }
         let older = try await microblog.notifications.notifications(
-            of: user, only: tab.selection, StatusPage(limit: 1, maxID: id))
+            of: user, only: tab.selection, StatusPage(limit: 1, maxID: id.tuple))
         return older.isEmpty ? nil : "\(tab.rawValue)?before=\(id)"
     }
 
     private func rows(
-        _ groups: [ShownNotificationGroup], lastRead: UInt64, back: String,
+        _ groups: [ShownNotificationGroup], lastRead: NotificationID, back: String,
         _ viewer: Viewer
     ) async throws -> [NotificationsView.Row] {
         let parents = try await excerptedParents(

@@ -70,12 +70,12 @@ struct EnteredPost: Sendable {
         )
         message = PostRules.plain(message: value("message"))
         parts = (2...Self.threadLength).compactMap { Part($0, form) }
-        answers = UInt64(value("answers")).map(TupleID.init)
+        answers = TupleID(value("answers"))
         let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
         visibility = audience.visibility
         isMembersOnly = audience.isMembersOnly
         language = value("language").isEmpty ? nil : value("language")
-        quotes = UInt64(value("quote")).map(TupleID.init)
+        quotes = TupleID(value("quote"))
         quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy
         replyPolicy = QuotePolicy(rawValue: value("replies")) ?? .everybody
         isMarkdown = value("markdown") == "yes"

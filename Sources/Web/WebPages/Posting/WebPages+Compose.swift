@@ -33,7 +33,7 @@ extension WebPages {
             form.poll = PollFormView(PollDraft(Parameters(context.query)), viewer.say)
             var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(PostAudience.init(value:)))
             var (isPrivate, staysHere) = (false, false)
-            if let id = query["answers"].flatMap(UInt64.init).map(TupleID.init) {
+            if let id = query["answers"].flatMap(TupleID.init) {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
                 do {
@@ -47,7 +47,7 @@ extension WebPages {
                     continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }
-            let quotes = query["quote"].flatMap(UInt64.init).map(TupleID.init)
+            let quotes = query["quote"].flatMap(TupleID.init)
             if let user = viewer.user, let quoted = try await quoted(quotes, by: user) {
                 form.quoted = quotedView(quoted, viewer)
                 heading = viewer.say("Quote this post")

@@ -96,7 +96,7 @@ extension WebPages {
         // An edit may have a full set of old files and one of new files. The microblog then names the limit.
         for text in form.all("media\(suffix)").prefix(2 * BlogLimits.picturesPerPost) {
             do {
-                var picture = try await picture(TupleID(UInt64(text) ?? 0), of: user, waiting: Self.conversionWait)
+                var picture = try await picture(TupleID(text) ?? .zero, of: user, waiting: Self.conversionWait)
                 if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {
                     if isConfirmed { _ = try await microblog.pictures.describe(picture.image.id, typed, as: user) }
                     picture.image.description = typed

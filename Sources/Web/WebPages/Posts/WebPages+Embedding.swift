@@ -23,7 +23,7 @@ extension WebPages {
 
     private func embedded(_ context: RequestContext) async throws -> Response {
         let say = Self.language(context)
-        let id = UInt64(context.parameter("id")).map(TupleID.init)
+        let id = TupleID(context.parameter("id"))
         let status = try await microblog.timelines.statuses([id].compactMap { $0 }, for: nil).first
         let viewer = Viewer(hasAccounts: true, say: say)
         let view = EmbedView(

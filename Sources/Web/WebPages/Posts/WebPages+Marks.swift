@@ -48,10 +48,10 @@ extension WebPages {
     }
 
     static func postID(_ context: RequestContext) throws(APIError) -> TupleID {
-        guard let id = UInt64(context.parameter("id")) else {
+        guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such post")
         }
-        return TupleID(id)
+        return id
     }
 
     /// The id of the post on its page, for buttons in its menu.

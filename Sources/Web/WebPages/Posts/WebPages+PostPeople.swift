@@ -33,7 +33,7 @@ extension WebPages {
     }
 
     private func people(_ kind: PostPeople, _ context: RequestContext) async throws -> Response {
-        let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
+        let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
         let status = try await microblog.timelines.status(try Self.postID(context), for: reader)

@@ -42,7 +42,7 @@ extension WebPages {
 
     private func thread(_ context: RequestContext) async throws -> Response {
         let query = try context.query(allowing: "before", "since")
-        func postID(_ name: String) -> TupleID? { query[name].flatMap(UInt64.init).map(TupleID.init) }
+        func postID(_ name: String) -> TupleID? { query[name].flatMap(TupleID.init) }
         let (before, since) = (postID("before"), postID("since"))
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
@@ -84,7 +84,7 @@ extension WebPages {
             form: replyForm(to: status, back: Self.address(context), viewer),
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
-            stream: LiveList.conversation(id).address(from: thread.newest.rawValue),
+            stream: LiveList.conversation(id).address(from: thread.newest),
             renewedURL: "\(path)?\(part)since=\(since ?? thread.newest)")
         return self.page(page, template: "thread")
     }

@@ -82,12 +82,12 @@ extension WebPages {
     ) async throws -> Response {
         let say = viewer.say
         let wanted = StatusPage(
-            limit: Self.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(UInt64.init))
+            limit: Self.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(TupleID.init))
         var (frame, head) = await settingsPages.settings(.hidden, viewer, .none)
         frame.path = list.rawValue
         var view = HiddenView(frame: frame, settings: head, tabs: HiddenList.tabs(list, viewer), hint: list.hint(say))
         let back = Self.address(context)
-        let next: (count: Int, oldest: UInt64?)
+        let next: (count: Int, oldest: TupleID?)
         switch list {
         case .muted, .blocked:
             let found =

@@ -4,6 +4,7 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
+import TupleSpace
 
 /// Buttons that change what a user has to do with a person or a topic: follow, mute, block.
 extension WebPages {
@@ -113,7 +114,7 @@ extension WebPages {
         _ body: (SignedInUser, Account, Parameters, Language) async throws -> FlashMessage
     ) async throws -> Response {
         let form = try await Parameters.read(context)
-        let posts = (form["posts"] ?? "").split(separator: "-").compactMap { UInt64($0) }
+        let posts = (form["posts"] ?? "").split(separator: "-").compactMap { TupleID($0) }
         return try await pressed(context, form, at: posts.last.map { "post-\($0)" }) { user, form, say in
             var notice = try await body(user, try somebody(context), form, say)
             // Undo leads back to the post.

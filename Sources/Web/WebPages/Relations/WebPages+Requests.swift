@@ -3,6 +3,7 @@ import HTTPMessages
 import Localization
 import Microblog
 import MicroblogHTTP
+import TupleSpace
 import WebBasics
 
 /// The two buttons that accept or reject somebody who wants to follow the viewer.
@@ -78,7 +79,7 @@ extension WebPages {
     private func requests(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
+        let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let (say, path) = (viewer.say, Self.requestsPath)
         let wanted = StatusPage(limit: Self.accountsPerPage, maxID: before)
         let found = microblog.relationships.requests(to: user.name, wanted)

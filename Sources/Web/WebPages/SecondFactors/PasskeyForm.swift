@@ -46,7 +46,7 @@ extension RelyingParty {
         let options: JSON = [
             "rp": ["id": .string(host), "name": .string(site)],
             "user": [
-                "id": .string(Base64URL.encode(String(account.id.rawValue).utf8)), "name": name, "displayName": name,
+                "id": .string(Base64URL.encode(account.id.description.utf8)), "name": name, "displayName": name,
             ],
             "pubKeyCredParams": .array(Passkey.algorithms.map { ["type": "public-key", "alg": .int($0)] }),
             "excludeCredentials": Self.descriptors(passkeys),

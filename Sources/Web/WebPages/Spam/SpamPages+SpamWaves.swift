@@ -42,7 +42,7 @@ extension SpamPages {
             }
         }
         onWave(&routes, "delete") { form, viewer, user in
-            let (say, ids) = (viewer.say, form.all("post").compactMap { UInt64($0).map { TupleID($0) } })
+            let (say, ids) = (viewer.say, form.all("post").compactMap { TupleID($0) })
             if form["confirmed"] == nil, !ids.isEmpty {
                 throw await confirmation(
                     say("Delete posts"), of: "delete", form, viewer,

@@ -1,4 +1,6 @@
 import HTMLTemplates
+import Microblog
+import TupleSpace
 
 struct TimelineView: FramedView {
     struct Entry: Encodable, Sendable {
@@ -71,8 +73,8 @@ struct TimelineView: FramedView {
 
 extension TimelineView {
     /// The address of the page that begins with an entry.
-    static func address(_ path: String, from newest: UInt64?) -> String? {
-        newest.map { $0 < .max ? "\(path)?before=\($0 + 1)" : path }
+    static func address(_ path: String, from newest: TupleID?) -> String? {
+        newest.map { $0 < .max ? "\(path)?before=\($0.next)" : path }
     }
 }
 

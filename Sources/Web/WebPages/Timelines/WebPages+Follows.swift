@@ -3,6 +3,7 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
+import TupleSpace
 
 /// The two lists of people on a user's pages. The raw value is the end of the list's address.
 enum Follows: String, CaseIterable, Sendable {
@@ -23,7 +24,7 @@ extension WebPages {
     }
 
     private func follows(_ kind: Follows, _ context: RequestContext) async throws -> Response {
-        let before = try context.query(allowing: "before")["before"].flatMap(UInt64.init)
+        let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
         guard let account = microblog.accounts.account(named: AccountName(context.parameter("user"))),

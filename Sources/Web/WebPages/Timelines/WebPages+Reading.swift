@@ -32,9 +32,9 @@ extension WebPages {
         guard query["before"] == nil || query["after"] == nil else {
             throw APIError.malformed("either 'before' or 'after' can be given, not both")
         }
-        func id(_ name: String) throws(APIError) -> UInt64? {
+        func id(_ name: String) throws(APIError) -> TupleID? {
             guard let text = query[name] else { return nil }
-            guard let id = UInt64(text) else { throw .malformed("'\(name)' is a post's id") }
+            guard let id = TupleID(text) else { throw .malformed("'\(name)' is a post's id") }
             return id
         }
         return StatusPage(limit: GatewayLimits.postsPerPage, maxID: try id("before"), minID: try id("after"))
@@ -74,9 +74,9 @@ extension WebPages {
             : say("Nothing yet. Look at older posts.")
         view.scopes = listTabs(of: user, at: "/home", say)
         let marker = microblog.notifications.markers(of: user)[.home]?.lastRead
-        view.marker = String(marker ?? 0)
+        view.marker = (marker ?? .zero).description
         if view.newerURL == nil {
-            if let marker, let oldest = view.oldest, marker < oldest {
+            if let marker, let oldest = view.oldest, marker.rawValue < oldest {
                 view.markerURL = TimelineView.address("/home", from: marker)
             }
             view.form = PostFormView(back: "/home", viewer: viewer)
@@ -130,7 +130,7 @@ extension WebPages {
             newerURL: isNewest ? nil : found.newest.map { "\(path)?after=\($0)" } ?? path,
             olderURL: found.hasMore || wanted.minID != nil ? found.oldest.map { "\(path)?before=\($0)" } : nil)
         view.pageURL = TimelineView.address(path, from: found.newest)
-        view.oldest = found.hasMore ? found.oldest : nil
+        view.oldest = found.hasMore ? found.oldest?.rawValue : nil
         if isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
         return view
     }

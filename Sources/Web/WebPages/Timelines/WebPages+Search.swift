@@ -49,7 +49,7 @@ extension WebPages {
         }
         let hasProblem = !view.hints.isEmpty
         describe(query, in: &view, for: reader, say)
-        let before = fields["before"].flatMap(UInt64.init).map(TupleID.init)
+        let before = fields["before"].flatMap(TupleID.init)
         // A condition is about posts, so it finds neither people nor topics.
         if query.isPlain, before == nil { findNames(text, only: fields["only"], in: &view, context, viewer) }
         if fields["only"] == nil {

@@ -210,8 +210,8 @@ struct TimelinePage {
     var isNewest: Bool
     var hasOlder: Bool
     var hasNewer: Bool
-    var newest: UInt64?
-    var oldest: UInt64?
+    var newest: TupleID?
+    var oldest: TupleID?
 
     init(
         _ selection: PostSelection, _ wanted: StatusPage, _ microblog: Microblog, _ reader: Reader?

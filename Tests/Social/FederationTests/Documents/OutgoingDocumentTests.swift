@@ -1,6 +1,8 @@
 import RichText
+import TestIDs
 import Testing
 import TupleJSON
+import TupleSpace
 
 @testable import Federation
 
@@ -20,7 +22,7 @@ struct OutgoingDocumentTests {
         return note
     }
 
-    private func sent(_ action: OutboxEntry.Action, _ object: OutgoingActivity.Object, post: UInt64 = 0) -> JSON {
+    private func sent(_ action: OutboxEntry.Action, _ object: OutgoingActivity.Object, post: TupleID = 0) -> JSON {
         var entry = OutboxEntry(action, by: "ada", isByServer: true, id: 9 << 16, object: 8)
         (entry.post, entry.uri) = (post, "https://b.example/f/1")
         return OutgoingActivity(entry, object).json(at: site)

@@ -1,7 +1,9 @@
 import Foundation
 import Sodium
+import TestIDs
 import Testing
 import TupleJSON
+import TupleSpace
 
 @testable import Federation
 

@@ -1,6 +1,8 @@
 @testable import Federation
 import Foundation
+import TestIDs
 import Testing
+import TupleSpace
 
 @Suite("The forms in which real instances send activities")
 struct PeerVariantTests {

@@ -1,4 +1,6 @@
+import TestIDs
 import TupleJSON
+import TupleSpace
 
 @testable import Federation
 
@@ -60,7 +62,7 @@ struct TestState: KnownState {
     /// The full names of remote users whom a local user follows.
     var followed: Set<String> = []
     /// Follows of remote users, by the names of the local and the remote user, with the ids of their tuples.
-    var asked: [[String]: UInt64] = [:]
+    var asked: [[String]: TupleID] = [:]
     /// Remote users who may read the posts that are not for all.
     var readers: Set<String> = []
     var aliases: [String: [String]] = [:]
@@ -74,7 +76,7 @@ struct TestState: KnownState {
     func isBlocked(_ name: String, _ other: String) -> Bool { blocks.contains([name, other].sorted()) }
     func isFollowed(_ name: String) -> Bool { followed.contains(name) }
     func hasAsked(_ name: String, toFollow other: String) -> Bool { asked[[name, other]] != nil }
-    func follow(of other: String, by name: String) -> UInt64? { asked[[name, other]] }
-    func mayRead(_ post: UInt64, _ name: String) -> Bool { readers.contains(name) }
+    func follow(of other: String, by name: String) -> TupleID? { asked[[name, other]] }
+    func mayRead(_ post: TupleID, _ name: String) -> Bool { readers.contains(name) }
     func aliases(of name: String) -> [String] { aliases[name] ?? [] }
 }

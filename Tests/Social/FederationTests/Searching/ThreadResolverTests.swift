@@ -1,5 +1,7 @@
+import TestIDs
 import Testing
 import TupleJSON
+import TupleSpace
 
 @testable import Federation
 

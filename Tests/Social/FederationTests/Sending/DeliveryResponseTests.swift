@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -14,18 +15,18 @@ struct DeliveryResponseTests {
         func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool { host == "b" }
     }
 
-    private func id(_ number: Int) -> UInt64 { Self.start << 16 + UInt64(number) }
+    private func id(_ number: Int) -> TupleID { TupleID(Self.start << 16 + UInt64(number)) }
 
     /// - Parameter person: nil for a post.
     private func entry(_ number: Int, _ action: OutboxEntry.Action = .accept, to person: String?) -> OutboxEntry {
         var entry = OutboxEntry(
-            person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: UInt64(number))
+            person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: TupleID(UInt64(number)))
         entry.to = [person].compactMap { $0 }
         return entry
     }
 
     private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64 = start) -> [Int] {
-        scheduler.begin(at: time, Everybody()).map { Int($0.entry.id - id(0)) }
+        scheduler.begin(at: time, Everybody()).map { id(0).distance(to: $0.entry.id) }
     }
 
     /// - Parameter status: 0 if the instance is unreachable.

@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -22,17 +23,17 @@ struct DeliverySchedulerTests {
         }
     }
 
-    private func id(_ number: Int, at time: UInt64 = start) -> UInt64 { time << 16 + UInt64(number) }
+    private func id(_ number: Int, at time: UInt64 = start) -> TupleID { TupleID(time << 16 + UInt64(number)) }
 
     private func entry(_ number: Int, _ action: OutboxEntry.Action = .post, of object: Int? = nil) -> OutboxEntry {
-        OutboxEntry(action, by: "ada", isByServer: true, id: id(number), object: UInt64(object ?? number))
+        OutboxEntry(action, by: "ada", isByServer: true, id: id(number), object: TupleID(UInt64(object ?? number)))
     }
 
     /// The numbers of the activities that begin, by instance.
     private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64, _ to: Everybody) -> [String: [Int]] {
         var begun: [String: [Int]] = [:]
         for task in scheduler.begin(at: time, to) {
-            let number = Int(task.entry.id - id(0))
+            let number = id(0).distance(to: task.entry.id)
             if case .refresh = task { begun[task.host, default: []].append(-number) }
             if case .deliver = task { begun[task.host, default: []].append(number) }
         }

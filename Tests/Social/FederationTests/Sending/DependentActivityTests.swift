@@ -1,4 +1,6 @@
+import TestIDs
 import Testing
+import TupleSpace
 
 @testable import Federation
 
@@ -11,13 +13,13 @@ struct DependentActivityTests {
         func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool { true }
         func prerequisites(of entry: OutboxEntry) -> [Matter] {
             guard entry.action == .post else { return [entry.matter] }
-            return (2...length).contains(entry.object) ? [.object(entry.object - 1)] : []
+            return (2...length).contains(entry.object.rawValue) ? [.object(entry.object - 1)] : []
         }
     }
 
     /// The times at which the parts of a thread, and then one other post, are delivered.
     private func times(ofThreadOf length: UInt64, down: Range<UInt64> = 0..<0) -> [UInt64: UInt64] {
-        let entries = (1...length + 1).map { OutboxEntry(.post, by: "ada", isByServer: true, id: $0, object: $0) }
+        let entries = (1...length + 1).map { OutboxEntry(.post, by: "ada", isByServer: true, id: TupleID($0), object: TupleID($0)) }
         return times(of: entries, Thread(length: length), down: down)
     }
 
@@ -26,7 +28,7 @@ struct DependentActivityTests {
         var (scheduler, times) = (DeliveryScheduler(entries, [], []), [UInt64: UInt64]())
         for now in stride(from: UInt64(1_000), to: 180_000, by: 50) {
             for task in scheduler.begin(at: now, thread) {
-                if !down.contains(now) { #expect(times.updateValue(now, forKey: task.entry.id) == nil) }
+                if !down.contains(now) { #expect(times.updateValue(now, forKey: task.entry.id.rawValue) == nil) }
                 scheduler.finish(task, .answered(status: down.contains(now) ? 503 : 202), at: now)
             }
         }
@@ -59,7 +61,7 @@ struct DependentActivityTests {
         ] as [[OutboxEntry.Action]])
     func sequences(actions: [OutboxEntry.Action]) throws {
         let entries = zip(UInt64(1)..., actions).map { id, action in
-            var entry = OutboxEntry(action, by: "ada", isByServer: true, id: id, object: id)
+            var entry = OutboxEntry(action, by: "ada", isByServer: true, id: TupleID(id), object: TupleID(id))
             entry.to = ["bea@b.example"]
             return entry
         }

@@ -1,7 +1,9 @@
 import Foundation
 import RichText
+import TestIDs
 import Testing
 import TupleJSON
+import TupleSpace
 
 @testable import Federation
 

@@ -1,3 +1,4 @@
+import TestIDs
 import TupleSpace
 
 @testable import Federation
@@ -16,7 +17,7 @@ extension FederatedGateway {
         }
         run(always([post])) { [self] reply in
             guard case .statement(_, let results) = reply, case .written(let id, _)? = results.last else { return }
-            run(always([OutboxEntry(.post, by: site.person, object: id.rawValue).step()]))
+            run(always([OutboxEntry(.post, by: site.person, object: id).step()]))
         }
     }
 
@@ -74,7 +75,7 @@ extension FederatedGateway {
 
     func boost(_ number: Int) {
         var entry = OutboxEntry(.boost, by: site.person)
-        entry.post = UInt64(number)
+        entry.post = TupleID(UInt64(number))
         let boost = SiteTuples.boost(number)
         run(
             always([
@@ -86,7 +87,7 @@ extension FederatedGateway {
 
     func undoBoost(_ number: Int) {
         var entry = OutboxEntry(.undoBoost, by: site.person)
-        entry.post = UInt64(number)
+        entry.post = TupleID(UInt64(number))
         run(
             always([
                 .take(space: SiteTuples.boosts, .init(SiteTuples.boost(number))), entry.step(object: .id(ofStep: 1)),

@@ -1,4 +1,5 @@
 import Sodium
+import TestIDs
 import TupleJSON
 import TupleSpace
 

@@ -1,3 +1,4 @@
+import TestIDs
 import TupleSpace
 
 @testable import Federation
@@ -93,7 +94,7 @@ final class FederatedGateway {
         let settled = tuples(FederationSpaces.hosts, SettledRecord.template).first.flatMap {
             SettledRecord($0.tuple.fields)
         }
-        let newest = tuples(FederationSpaces.out, OutboxEntry.template).last?.id.rawValue ?? 0
+        let newest = tuples(FederationSpaces.out, OutboxEntry.template).last?.id ?? 0
         let isDue = settled.map { $0.nextTry != 0 && $0.nextTry <= now } ?? false
         return newest > settled?.entry ?? 0 || isDue || !tuples(FederationSpaces.hosts, HeardRecord.template).isEmpty
     }

@@ -1,4 +1,5 @@
 import RichText
+import TestIDs
 import TupleJSON
 import TupleSpace
 
@@ -24,8 +25,8 @@ final class FederatedSender: Recipients {
     private let claim: Claim
     private unowned let gateway: FederatedGateway
     private var scheduler: DeliveryScheduler
-    private var known: Set<UInt64>
-    private var newest: UInt64
+    private var known: Set<TupleID>
+    private var newest: TupleID
     private var tasks: [Int: (task: DeliveryScheduler.DeliveryTask, deadline: UInt64)] = [:]
     private var isWriting = false
     private var lastRecord: UInt64
@@ -60,20 +61,20 @@ final class FederatedSender: Recipients {
         }
     }
 
-    private func isForAll(_ post: UInt64) -> Bool {
+    private func isForAll(_ post: TupleID) -> Bool {
         guard let number = number(of: post) else { return true }
         return gateway.tuples(SiteTuples.audiences, Template([.literal(.id(number)), .any])).isEmpty
     }
 
     private func isFollowed(before entry: OutboxEntry) -> Bool {
         let follow = SiteTuples.follow(site.other.fullName, site.person)
-        return gateway.tuples(SiteTuples.relations, follow).first.map { $0.id.rawValue < entry.id } ?? false
+        return gateway.tuples(SiteTuples.relations, follow).first.map { $0.id < entry.id } ?? false
     }
 
-    private func number(of post: UInt64) -> UInt64? { self.post(post)?.tuple.fields[1].id }
+    private func number(of post: TupleID) -> UInt64? { self.post(post)?.tuple.fields[1].id }
 
-    private func post(_ id: UInt64) -> StoredTuple? {
-        gateway.tuples("blog", Template([.any, .any, .any])).first { $0.id.rawValue == id }
+    private func post(_ id: TupleID) -> StoredTuple? {
+        gateway.tuples("blog", Template([.any, .any, .any])).first { $0.id == id }
     }
 
     // MARK: - Work
@@ -95,8 +96,8 @@ final class FederatedSender: Recipients {
             scheduler.add(entry)
             known.insert(entry.id)
         }
-        newest = max(newest, entries.last?.id.rawValue ?? 0)
-        for entry in known.subtracting(entries.map(\.id.rawValue)).sorted() {
+        newest = max(newest, entries.last?.id ?? 0)
+        for entry in known.subtracting(entries.map(\.id)).sorted() {
             scheduler.remove(entry)
             known.remove(entry)
         }
@@ -125,7 +126,7 @@ final class FederatedSender: Recipients {
         case .delete:
             guard post(entry.object)?.tuple.fields[2].text != "live" else { return nil }
             object = .none
-        case .boost, .undoBoost: object = .id(FederatedWorld.boosted(Int(entry.post)))
+        case .boost, .undoBoost: object = .id(FederatedWorld.boosted(Int(entry.post.rawValue)))
         default: object = .id(person)
         }
         var activity = OutgoingActivity(entry, object)
@@ -133,7 +134,7 @@ final class FederatedSender: Recipients {
         return activity.json(at: site.address).bytes
     }
 
-    private func note(_ id: UInt64) -> OutgoingNote? {
+    private func note(_ id: TupleID) -> OutgoingNote? {
         guard let post = post(id), let number = post.tuple.fields[1].id, post.tuple.fields[2].text == "live" else {
             return nil
         }

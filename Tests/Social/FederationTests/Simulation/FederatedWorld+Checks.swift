@@ -1,3 +1,4 @@
+import TestIDs
 import TupleJSON
 import TupleSpace
 
@@ -44,7 +45,7 @@ extension FederatedWorld {
     /// Each post for all must have arrived once, in order. Those for followers must have arrived if the other person followed from before the post until
     /// now, and must not have if that person did not follow.
     private func postDifference(_ site: FederatedSite, _ other: FederatedSite) -> String? {
-        let (posts, received, follower) = (site.posts, other.received, site.follower ?? .max)
+        let (posts, received, follower) = (site.posts, other.received, site.follower ?? TupleID(.max))
         let arrived = Set(received)
         if arrived.count != received.count { return "posts arrived twice: \(received)" }
         let extra = arrived.subtracting(posts.lazy.filter { $0.audience != "unfollowed" }.map(\.number))
@@ -76,11 +77,11 @@ extension FederatedWorld {
 
 extension FederatedSite {
     /// The person's posts that exist, oldest first.
-    var posts: [(number: Int, id: UInt64, audience: String)] {
+    var posts: [(number: Int, id: TupleID, audience: String)] {
         let audiences = all(SiteTuples.audiences, Template([.any, .any])).map(\.tuple.fields)
         return all("blog", Template([.any, .any, .literal(.string("live"))])).map { post in
             let audience = audiences.first { $0[0] == post.tuple.fields[1] }?[1].text
-            return (Int(post.tuple.fields[1].id ?? 0), post.id.rawValue, audience ?? "all")
+            return (Int(post.tuple.fields[1].id ?? 0), post.id, audience ?? "all")
         }
     }
 
@@ -90,27 +91,27 @@ extension FederatedSite {
     }
 
     /// The id of the tuple that says that the other person follows the local one.
-    var follower: UInt64? { all(SiteTuples.relations, SiteTuples.follow(other.fullName, person)).first?.id.rawValue }
+    var follower: TupleID? { all(SiteTuples.relations, SiteTuples.follow(other.fullName, person)).first?.id }
 
     /// The ids of the tuples that say that the local user has asked to follow the other one, and that the other side
     /// has agreed.
-    var follow: (asked: UInt64?, agreed: UInt64?) {
+    var follow: (asked: TupleID?, agreed: TupleID?) {
         let agreed = all(FederationSpaces.people, RemoteFollow.template(of: other.fullName, by: person)).first
         return (
-            all(SiteTuples.relations, SiteTuples.follow(person, other.fullName)).first?.id.rawValue, agreed?.id.rawValue
+            all(SiteTuples.relations, SiteTuples.follow(person, other.fullName)).first?.id, agreed?.id
         )
     }
 
-    var boosts: [(number: Int, id: UInt64)] {
-        all(SiteTuples.boosts, SiteTuples.boost()).map { (Int($0.tuple.fields[1].id ?? 0), $0.id.rawValue) }
+    var boosts: [(number: Int, id: TupleID)] {
+        all(SiteTuples.boosts, SiteTuples.boost()).map { (Int($0.tuple.fields[1].id ?? 0), $0.id) }
     }
 
     /// The other person's boosts, as far as this site knows them.
-    var boosted: [(number: Int, id: UInt64)] {
+    var boosted: [(number: Int, id: TupleID)] {
         let posts = all("limited", Template([.any, .any, .any]))
         return all(SiteTuples.relations, SiteTuples.boosted(by: other.fullName)).map { boost in
-            let post = posts.first { $0.id.rawValue == boost.tuple.fields[2].id }?.tuple.fields[1].text
-            return (Int(post?.split(separator: "/").last ?? "") ?? 0, boost.id.rawValue)
+            let post = posts.first { $0.id == boost.tuple.fields[2].tupleID }?.tuple.fields[1].text
+            return (Int(post?.split(separator: "/").last ?? "") ?? 0, boost.id)
         }
     }
 }

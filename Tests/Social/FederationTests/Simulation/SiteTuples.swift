@@ -24,7 +24,7 @@ enum SiteTuples {
         Template([.literal(.string("boost")), number.map { .literal(.id(UInt64($0))) } ?? .any])
     }
 
-    static func boosted(by person: String, _ post: UInt64? = nil) -> Template {
+    static func boosted(by person: String, _ post: TupleID? = nil) -> Template {
         Template(["boosted", person].map { .literal(.string($0)) } + [post.map { .literal(.id($0)) } ?? .any])
     }
 

@@ -56,7 +56,7 @@ struct MemberShareTests {
             let (blog, user) = (test.microblog, try await test.signIn(deleter))
             let post = try await blog.posts.post(.init(message: "hello"), as: bob)
             let edit = Fact.edit(
-                by: "bob", post: post.rawValue, message: String(repeating: "x", count: 30_000), PostDetails())
+                by: "bob", post: post, message: String(repeating: "x", count: 30_000), PostDetails())
             for _ in 0..<40 { _ = try await test.raw("bob").write(Tuple(edit.fields), to: edit.space, key: nil) }
             let before = try await memory(test).total
             try await blog.posts.delete(post, canUndo: true, as: user)

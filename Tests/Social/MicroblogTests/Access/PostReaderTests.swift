@@ -12,7 +12,7 @@ struct PostReaderTests {
         let status = try await test.microblog.posts.publish(draft, as: try await test.signIn("bob"))
         let others: [AccountName] = ["alice", "carol", "mallory"]
         let readers = others.filter { name in
-            test.microblog.index.read { $0.canRead(status.id.rawValue, .member(name)) }
+            test.microblog.index.read { $0.canRead(status.id, .member(name)) }
         }
         return (readers, status.original.post)
     }

@@ -1,4 +1,5 @@
 import Federation
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -25,15 +26,15 @@ struct ApprovalTests {
             let reply = try await site.post("Yes", answers: post)
             try await set(.follow(by: "bob", "alice"), to: false, site)
 
-            let sealed = try #require(site.blog.index.read { $0.details(of: reply.rawValue) })
+            let sealed = try #require(site.blog.index.read { $0.details(of: reply) })
             let forged = try await PostStore(store: site.test.raw("mallory")).post(
                 user: "mallory", topic: "general", message: "No"
-            ).id.rawValue
+            ).id
             try await set(.details(by: "mallory", post: forged, sealed), site)
             try await set(
                 try #require(
-                    Fact([.string("reply"), .name("mallory"), .id(forged), .id(post.rawValue), .name("alice")])), site)
-            #expect(site.blog.index.read { $0.parent(of: forged)?.post } == post.rawValue)
+                    Fact([.string("reply"), .name("mallory"), .id(forged), .id(post), .name("alice")])), site)
+            #expect(site.blog.index.read { $0.parent(of: forged)?.post } == post)
             #expect(try await site.blog.timelines.context(of: post, for: nil).descendants.map(\.id) == [reply])
         }
     }
@@ -55,8 +56,8 @@ struct ApprovalTests {
             }
             await site.receive(.response(.quote, to: try site.known(id), approval: "https://b.example/ok"))
             #expect(try await state() == .accepted)
-            try await set(.quote(by: "bob", post: id.rawValue, of: posts[0].rawValue), to: false, site)
-            try await set(.quote(by: "bob", post: id.rawValue, of: posts[1].rawValue), site)
+            try await set(.quote(by: "bob", post: id, of: posts[0]), to: false, site)
+            try await set(.quote(by: "bob", post: id, of: posts[1]), site)
             #expect(try await state() == .pending)
         }
     }

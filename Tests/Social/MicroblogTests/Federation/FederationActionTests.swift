@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -11,7 +12,7 @@ struct FederationActionTests {
             let post = try await site.post("hello")
             try await site.blog.posts.edit(post, "hello again", PostDetails(), as: site.bob)
             let told = try await site.takeEntries()
-            #expect(told.map(\.action) == [.post, .edit] && told.allSatisfy { $0.object == post.rawValue })
+            #expect(told.map(\.action) == [.post, .edit] && told.allSatisfy { $0.object == post })
             #expect(told.allSatisfy { $0.person == "bob" && !$0.isByServer })
             try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
             let server = site.blog.database.server
@@ -20,7 +21,7 @@ struct FederationActionTests {
             #expect(try await site.takeEntries().isEmpty)
             try await site.blog.posts.delete(post, as: site.bob)
             let deletion = try #require(try await site.takeEntries().first)
-            #expect(deletion.action == .delete && deletion.object == post.rawValue && deletion.person == "bob")
+            #expect(deletion.action == .delete && deletion.object == post && deletion.person == "bob")
         }
     }
 
@@ -75,7 +76,7 @@ struct FederationActionTests {
             for isSet in [true, false] { try await posts.mark(own, .favourite, isSet, as: alice) }
             #expect(try await site.takeEntries().isEmpty, "a like of a post here")
             for mark in [Mark.favourite, .boost] {
-                for isSet in [true, false] { try await posts.mark(TupleID(answer.id), mark, isSet, as: alice) }
+                for isSet in [true, false] { try await posts.mark(answer.id, mark, isSet, as: alice) }
             }
             let entries = try await site.takeEntries()
             #expect(entries.map(\.action) == [.like, .undoLike, .boost, .undoBoost])
@@ -101,7 +102,7 @@ struct FederationActionTests {
             try await site.blog.accounts.deleteAccounts(["bob"], by: site.alice, password: TestMicroblog.password)
             let entries = try await site.takeEntries()
             #expect(entries.map(\.action) == [.profile, .profile, .profile, .deleteAccount])
-            #expect(entries.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id.rawValue })
+            #expect(entries.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id })
             // The follow is gone, and that instance still learns why.
             #expect(!site.isLinked("bea@b.example"))
             let last = try #require(entries.last)

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -29,7 +30,7 @@ struct FederationAudienceTests {
             let entries = try await site.takeEntries().filter { $0.action != .accept }
             #expect(entries.map(\.action) == [.post, .edit])
             #expect(entries.allSatisfy { site.outbox.hosts(for: $0) == ["bea.example"] })
-            #expect(site.federation.mayRead(secret.rawValue, "bea@bea.example"))
+            #expect(site.federation.mayRead(secret, "bea@bea.example"))
             #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
             try await site.blog.posts.delete(secret, as: site.bob)
             #expect(try await site.takeEntries().map(site.outbox.hosts) == [["bea.example"]])
@@ -59,10 +60,10 @@ struct FederationAudienceTests {
             let gone = ["former", "removed", "blocked", "hostile", "waiting", "other"]
             for name in gone {
                 #expect(!site.outbox.isRecipient("\(name).example", of: entry), "\(name)")
-                #expect(!federation.mayRead(secret.rawValue, "\(name)@\(name).example"), "\(name)")
+                #expect(!federation.mayRead(secret, "\(name)@\(name).example"), "\(name)")
             }
-            #expect(federation.mayRead(secret.rawValue, "bea@bea.example"))
-            #expect(federation.mayRead(secret.rawValue, "named@named.example"))
+            #expect(federation.mayRead(secret, "bea@bea.example"))
+            #expect(federation.mayRead(secret, "named@named.example"))
             // It is sent in full, and nobody can fetch it.
             #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
             #expect(try await site.outbox.publicPost(secret, isSent: true)?.original.post.visibility == .private)
@@ -123,8 +124,8 @@ struct FederationAudienceTests {
             let secret = try await site.post("@Bea@B.example @evw@e.example hello", .direct)
             let entry = try #require(try await site.takeEntries().first)
             #expect(
-                site.outbox.hosts(for: entry) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
-            #expect(!federation.mayRead(secret.rawValue, "fan@fan.example"))
+                site.outbox.hosts(for: entry) == ["b.example"] && federation.mayRead(secret, "bea@b.example"))
+            #expect(!federation.mayRead(secret, "fan@fan.example"))
             #expect(site.outbox.unknownPeople(in: secret) == ["evw@e.example"])
             // The name was wrong. Its owner must not get the post, even if the search for them ends only now.
             try await site.blog.posts.edit(secret, "@bea@b.example @eve@e.example hello", PostDetails(), as: site.bob)
@@ -132,15 +133,15 @@ struct FederationAudienceTests {
             #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
             try await federation.remember(Site.person("evw", at: "e.example"), resending: entry)
             for wrong in try await site.takeEntries() { #expect(site.outbox.hosts(for: wrong).isEmpty) }
-            #expect(!federation.mayRead(secret.rawValue, "evw@e.example"))
+            #expect(!federation.mayRead(secret, "evw@e.example"))
             try await federation.remember(Site.person("eve", at: "e.example"), resending: edit)
             let more = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: more) == ["e.example"])
             #expect(site.outbox.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
-            #expect(federation.mayRead(secret.rawValue, "eve@e.example"))
+            #expect(federation.mayRead(secret, "eve@e.example"))
 
             // Programs can write outbox entries about posts of others.
-            var forged = OutboxEntry(.post, by: "mallory", id: more.id + 1, object: secret.rawValue)
+            var forged = OutboxEntry(.post, by: "mallory", id: more.id + 1, object: secret)
             #expect(site.outbox.hosts(for: forged).isEmpty)
             (forged.isByServer, forged.to) = (true, ["fan@fan.example"])
             #expect(site.outbox.hosts(for: forged).isEmpty)
@@ -245,7 +246,7 @@ struct FederationAudienceTests {
             let note = try Site.note(
                 "for friends", to: ["https://b.example/bea/followers", "\(Site.address)/users/bob"])
             await site.receive(.post(note, answers: nil))
-            let post = TupleID(try #require(site.federation.post(uri: note.id)).id)
+            let post = try #require(site.federation.post(uri: note.id)).id
             #expect(try await site.blog.timelines.status(post, for: "bob").original.post.visibility == .private)
             for isApproving in [false, true] {
                 try await approve(isApproving, site, as: site.bob)

@@ -1,6 +1,7 @@
 import Federation
 @testable import Microblog
 import Synchronization
+import TestIDs
 import Testing
 import TupleJSON
 import TupleSpace
@@ -110,13 +111,13 @@ struct FederationFindingTests {
 struct RemotePostTableTests {
     @Test("a table of hashes finds the same as a dictionary", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
-        var (random, table, model) = (SeededGenerator(state: seed), RemotePostTable(), [UInt64: RemoteOrigin]())
+        var (random, table, model) = (SeededGenerator(state: seed), RemotePostTable(), [TupleID: RemoteOrigin]())
         func uri(_ number: UInt64) -> String { "https://b.example/p/\(number)" }
         for _ in 0..<5_000 {
-            let post = UInt64.random(in: 1...800, using: &random)
+            let post = TupleID.random(in: 1...800, using: &random)
             if Bool.random(using: &random) {
-                var origin = RemoteOrigin(uri: uri(post), url: "https://b.example/@bea/\(post)")
-                if post.isMultiple(of: 3) { origin.answers = uri(post % 10) }
+                var origin = RemoteOrigin(uri: uri(post.rawValue), url: "https://b.example/@bea/\(post)")
+                if post.rawValue.isMultiple(of: 3) { origin.answers = uri(post.rawValue % 10) }
                 table.add(post, origin, bytes: 100)
                 model[post] = origin
             } else {
@@ -128,13 +129,13 @@ struct RemotePostTableTests {
         one.add(1, RemoteOrigin(uri: uri(1)), bytes: 100)
         #expect(one.memory > 100 && table.memory == one.memory * model.count)
         #expect(table.count == model.count && table.oldest(1_000, above: 0) == model.keys.sorted())
-        for post in UInt64(1)...800 {
+        for post in TupleID(1)...800 {
             let isPresent = model[post] != nil
-            #expect((table[post] != nil) == isPresent && (table.post(uri: uri(post)) == post) == isPresent)
+            #expect((table[post] != nil) == isPresent && (table.post(uri: uri(post.rawValue)) == post) == isPresent)
             #expect((table.post(at: "https://b.example/@bea/\(post)") == post) == isPresent)
             #expect(table.isAnswer(post) == (model[post]?.answers != nil))
-            let answers = model.filter { $0.value.answers == uri(post) }.keys.sorted()
-            #expect(table.answers(to: uri(post)) == answers)
+            let answers = model.filter { $0.value.answers == uri(post.rawValue) }.keys.sorted()
+            #expect(table.answers(to: uri(post.rawValue)) == answers)
         }
     }
 

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -135,7 +136,7 @@ struct FederationFollowTests {
             let (relationships, answered) = (site.blog.relationships, try site.known(try await site.post("hello")))
             await site.receive(.follow("bob"))
             await site.receive(.post(try Site.note("hi"), answers: answered))
-            let reply = TupleID(try #require(site.federation.post(uri: "https://b.example/p/1")).id)
+            let reply = try #require(site.federation.post(uri: "https://b.example/p/1")).id
             try await relationships.relate("bea@b.example", .follow, true, as: site.bob)
             _ = try await site.takeEntries()
             for host in ["nothing", "blog.example"] {

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -51,7 +52,7 @@ struct FederationLoadTests {
             for note in [try Site.note("old"), edited, try Site.note("old")] {
                 #expect(await site.receive(.post(note, answers: answered)) == .done)
             }
-            let post = TupleID(try #require(site.federation.post(uri: edited.id)).id)
+            let post = try #require(site.federation.post(uri: edited.id)).id
             #expect(try await site.blog.timelines.status(post, for: "bob").original.post.message == "new")
         }
     }

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -77,7 +78,7 @@ struct FederationMovingTests {
             let post = try await site.post("Welcome, @alice")
             for number in 1...1_100 { await site.receive(.follow("alice"), by: Site.person("fan\(number)")) }
             let list = try #require(site.blog.index.read { $0.person("alice")?.notifications })
-            #expect(list.contains { $0.isMention(in: post.rawValue) })
+            #expect(list.contains { $0.isMention(in: post) })
             #expect((BlogLimits.followNotifications..<600).contains(list.count { $0.kind == .follow }))
             #expect(try await site.notifications(of: site.alice).first?.account.name == "fan1100@b.example")
         }

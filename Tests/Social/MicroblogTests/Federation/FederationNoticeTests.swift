@@ -41,7 +41,7 @@ struct FederationNoticeTests {
         try await FederatedMicroblog.use { site in
             let post = try await site.post("hello")
             try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
-            let deletion = OutboxEntry(.delete, by: "bob", isByServer: true, object: post.rawValue)
+            let deletion = OutboxEntry(.delete, by: "bob", isByServer: true, object: post)
             if isSent { try await site.blog.database.commit(BlogTransaction([deletion.step()])) }
             try await site.blog.posts.restore(post, as: site.bob)
             #expect(try await notices(site, of: site.bob) == (isSent ? 1 : 0))

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -122,7 +123,7 @@ struct FederationReadingTests {
                     try await eventually("this server knows both") {
                         thread.allSatisfy { site.federation.post(uri: $0) != nil }
                     }
-                    let ids = thread.compactMap { site.federation.post(uri: $0).map { TupleID($0.id) } }
+                    let ids = thread.compactMap { site.federation.post(uri: $0).map { $0.id } }
                     try await eventually("the answer is below its post") {
                         try await site.blog.timelines.context(of: ids[0], for: "bob").descendants.map(\.id) == [ids[1]]
                     }
@@ -178,7 +179,7 @@ struct FederationReadingTests {
             let answered = try site.known(try await site.post("hello"))
             let note = try Site.note("spam")
             await site.receive(.post(note, answers: answered))
-            let post = TupleID(try #require(site.federation.post(uri: note.id)).id)
+            let post = try #require(site.federation.post(uri: note.id)).id
             try await site.blog.posts.delete(post, as: site.alice)
             await site.test.store.pass(milliseconds: FederationLimits.markMilliseconds + FederationLimits.day)
             #expect(try await site.inbox.store([FetchedNote(note, by: Site.person("bea"))]) == [nil])
@@ -199,17 +200,17 @@ struct FederationReadingTests {
             for mark in [Mark.favourite, .bookmark] {
                 try await site.blog.posts.mark(posts[2], mark, true, as: site.bob)
             }
-            func isPresent(_ post: TupleID) -> Bool { site.blog.index.read { $0.posts[post.rawValue] != nil } }
+            func isPresent(_ post: TupleID) -> Bool { site.blog.index.read { $0.posts[post] != nil } }
             await site.receive(.boost(try #require(site.federation.post(uri: "https://b.example/p/4"))))
             try await site.prune(afterDays: 13)
             #expect(posts.allSatisfy(isPresent))
             try await site.prune(afterDays: 15)
             #expect(!isPresent(posts[3]))
-            #expect(try await site.blog.database.facts(about: posts[3].rawValue).isEmpty)
+            #expect(try await site.blog.database.facts(about: posts[3]).isEmpty)
             await site.test.store.pass(milliseconds: 400 * FederationLimits.day)
             try await site.prune(afterDays: 400)
             #expect(posts.prefix(3).allSatisfy(isPresent))
-            #expect(try await site.blog.database.facts(about: posts[2].rawValue).count == 2)
+            #expect(try await site.blog.database.facts(about: posts[2]).count == 2)
         }
     }
 
@@ -228,7 +229,7 @@ struct FederationReadingTests {
                     .init(quota: .max, count: limit, bytes: .max), at: site.blog.clock.now)
                 try await eventually("\(limit) are left") {
                     site.blog.index.read { state in
-                        posts.indices.filter { state.posts[posts[$0].rawValue] != nil } == left
+                        posts.indices.filter { state.posts[posts[$0]] != nil } == left
                     }
                 }
             }
@@ -255,7 +256,7 @@ extension FederatedMicroblog {
     func deliver(_ note: Note) async throws -> TupleID {
         let answered = note.inReplyTo.flatMap { federation.post(uri: $0) }
         #expect(await receive(.post(note, answers: answered), id: "\(note.id)#create") == .done)
-        return TupleID(try #require(federation.post(uri: note.id)).id)
+        return try #require(federation.post(uri: note.id)).id
     }
 
     func home(of name: AccountName) async throws -> [TupleID] {

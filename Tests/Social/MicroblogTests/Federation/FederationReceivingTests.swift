@@ -22,7 +22,7 @@ struct FederationReceivingTests {
             let bea = try #require(notices.first?.account)
             #expect(bea.name == "bea@b.example" && bea.displayName == "Bea" && bea.shortName == "bea")
             #expect(bea.remoteAvatar?.hasPrefix("/proxy/") == true && bea.remotePage == "https://b.example/@bea")
-            #expect(site.blog.accounts.account(bea.id.rawValue) == bea)
+            #expect(site.blog.accounts.account(bea.id) == bea)
             #expect(site.blog.accounts.account(named: "Bea@B.example") == bea)
             #expect(site.blog.accounts.counts(of: "bob").followers == 1 && site.isLinked("bea@b.example"))
             #expect(site.federation.isLinked(host: "b.example") && !site.federation.isLinked(host: "c.example"))
@@ -88,7 +88,7 @@ struct FederationReceivingTests {
             let everything = try await blog.timelines.statuses(.everything, StatusPage(), for: "bob").statuses
             #expect(everything.map(\.id) == [post])
             #expect(blog.site.counts(now: blog.clock.now).posts == 1)
-            #expect(try await blog.restoring.latestState().posts == [post.rawValue])
+            #expect(try await blog.restoring.latestState().posts == [post])
 
             let later = try Site.note("changed", updated: "2030-01-01T00:00:00Z")
             await site.receive(.edit(later))
@@ -114,7 +114,7 @@ struct FederationReceivingTests {
             let note = try Site.note("a secret", to: ["https://blog.example/users/alice"] + others)
             #expect(note.audience == (others.isEmpty ? .direct : .private))
             await site.receive(.post(note, answers: try site.known(post)))
-            let reply = TupleID(try #require(site.federation.post(uri: note.id)).id)
+            let reply = try #require(site.federation.post(uri: note.id)).id
             // The author of the parent post is not addressed, and mallory's program claims to follow bea.
             let follow = Fact.follow(by: "mallory", "bea@b.example")
             _ = try await site.test.raw("mallory").write(Tuple(follow.fields), to: follow.space, key: nil)
@@ -160,7 +160,7 @@ struct FederationReceivingTests {
             #expect(!known.isForAll)
             await site.receive(.post(try Site.note("hi"), answers: known))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
-            let status = try await site.blog.timelines.status(TupleID(reply.id), for: "carol")
+            let status = try await site.blog.timelines.status(reply.id, for: "carol")
             #expect(status.original.post.topic == Post.noTopic && status.original.post.parent == nil)
         }
     }
@@ -217,7 +217,7 @@ struct FederationReceivingTests {
             (note.warning, note.language) = (String(repeating: "w\u{202E}", count: length), "no such language")
             #expect(await site.receive(.post(note, answers: post)) == .done)
             let known = try #require(site.federation.post(uri: note.id))
-            let status = try await site.blog.timelines.status(TupleID(known.id), for: nil).original.post
+            let status = try await site.blog.timelines.status(known.id, for: nil).original.post
             #expect(status.pictures.count == 16 && status.pictures.allSatisfy { $0.address.hasPrefix("/proxy/") })
             #expect(status.message.utf8.count <= FederationLimits.postBytes)
             // The link leads to the last picture, and to the rest of the text.

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -24,11 +25,11 @@ struct FederationReportTests {
             // This goes only to the instance that it names.
             await site.receive(.follow("bob"))
             let secret = KnownPost(
-                id: try await site.post("for us, @cy@c.example", .direct).rawValue, author: "bob", isForAll: false)
+                id: try await site.post("for us, @cy@c.example", .direct), author: "bob", isForAll: false)
             await site.receive(report(["bob", "nobody"], [post, secret]))
             let first = try #require(try await reports(site).first)
             #expect(first.server == "b.example" && first.name == "bob" && first.comment == "rude")
-            #expect(first.posts == [TupleID(post.id)])
+            #expect(first.posts == [post.id])
             #expect(try await site.notifications(of: site.alice).map(\.notification.kind) == [.report])
             // The same instance again, about the same post.
             await site.receive(report(["bob"], [post], "again"))
@@ -67,7 +68,7 @@ struct FederationReportTests {
             #expect(site.blog.moderation.instanceToNotify(about: "alice") == nil)
             func tell(_ isForwarded: Bool) async throws -> [OutboxEntry] {
                 let id = try await site.blog.moderation.report(
-                    "bea@b.example", [TupleID(reply.id)], category: "spam", comment: "ads", isForwarded: isForwarded,
+                    "bea@b.example", [reply.id], category: "spam", comment: "ads", isForwarded: isForwarded,
                     as: site.bob)
                 #expect(try await reports(site).map(\.id) == [id])
                 return try await site.takeEntries()

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -20,7 +21,7 @@ struct FederationSendingTests {
             await site.receive(.post(note, answers: try site.known(first)), by: people[2])
             try await federation.remember(people[3])
             let answered = try #require(federation.post(uri: note.id))
-            _ = try await site.post("@Dan@D.example @eve@e.example", answers: TupleID(answered.id))
+            _ = try await site.post("@Dan@D.example @eve@e.example", answers: answered.id)
             let entries = try await site.takeEntries().filter { $0.action == .post }
             #expect(entries.map { site.outbox.hosts(for: $0) } == [[], ["b.example", "c.example", "d.example"]])
             for host in ["b.example", "c.example", "d.example"] {
@@ -28,7 +29,7 @@ struct FederationSendingTests {
             }
             // Both people share an inbox.
             #expect(site.outbox.addressees(of: entries[1], at: "b.example").count == 1)
-            let post = TupleID(entries[1].object)
+            let post = entries[1].object
             #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)
             #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
@@ -69,7 +70,7 @@ struct FederationSendingTests {
                 Issue.record("\(heard)")
                 return
             }
-            #expect(entry.object == post.rawValue && site.outbox.hosts(for: entry) == ["b.example"])
+            #expect(entry.object == post && site.outbox.hosts(for: entry) == ["b.example"])
             #expect(deletion.action == .deleting && id == deletion.id)
             let status = try #require(try await site.outbox.publicPost(post, isSent: true))
             #expect(status.original.post.message == "after")
@@ -83,7 +84,7 @@ struct FederationSendingTests {
             let (bob, entry) = (site.test.raw("bob"), Tuple(OutboxEntry(.post, by: "bob", object: 1).fields))
             for _ in 1...400 { _ = try await bob.write(entry, to: FederationSpaces.out, key: nil) }
             let (post, began) = (try await site.post("hello"), ContinuousClock.now)
-            for await one in news { if case .written(let entry) = one, entry.object == post.rawValue { break } }
+            for await one in news { if case .written(let entry) = one, entry.object == post { break } }
             #expect(ContinuousClock.now - began < .seconds(60))
         }
     }

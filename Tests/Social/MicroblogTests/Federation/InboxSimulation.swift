@@ -299,7 +299,7 @@ final class InboxSimulation {
     }
 
     private func check(_ server: Microblog) async throws {
-        let liked = localPost.rawValue
+        let liked = localPost
         let likes = server.index.read { $0.marks.count(.favourite, on: liked) }
         try expect(likes, actors.compactMap(\.like).count, "likes")
         for remote in actors {
@@ -308,14 +308,14 @@ final class InboxSimulation {
             try expect(holder?.name.text, remote.key.text, "the key of \(remote.id)")
         }
         for user in users {
-            var wanted: [UInt64] = []
+            var wanted: [TupleID] = []
             for remote in actors {
                 try checkRelationship(of: user.name, to: remote, at: server)
                 let readable = try checkNotes(of: remote, for: user.name, at: server)
                 if remote.followedBy.contains(user.name), !remote.mutedBy.contains(user.name) { wanted += readable }
             }
             let home = try await server.timelines.statuses(.home, StatusPage(limit: 80), for: user.reader).statuses
-            let found = home.map(\.id.rawValue).filter { $0 != liked }
+            let found = home.map(\.id).filter { $0 != liked }
             try expect(found.sorted(), wanted.sorted(), "the home timeline of \(user.name)")
         }
     }
@@ -330,8 +330,8 @@ final class InboxSimulation {
     }
 
     /// - Returns: the ids of the actor's posts that the user can read.
-    private func checkNotes(of remote: ModelActor, for name: AccountName, at server: Microblog) throws -> [UInt64] {
-        var readable: [UInt64] = []
+    private func checkNotes(of remote: ModelActor, for name: AccountName, at server: Microblog) throws -> [TupleID] {
+        var readable: [TupleID] = []
         for note in remote.notes {
             let stored = server.federation.post(uri: note.id)
             try expect(stored != nil, note.isStored, "\(note.id) is stored")

@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -31,7 +32,7 @@ struct RemoteIdentityTests {
             let home = try await site.home(of: "bob")
             #expect(
                 home.count == 1
-                    && site.blog.index.read { state in !home.contains { state.canRead($0.rawValue, "alice") } })
+                    && site.blog.index.read { state in !home.contains { state.canRead($0, "alice") } })
             _ = try await site.post("hello")
             #expect(site.outbox.hosts(for: try #require(try await site.takeEntries().last)) == ["b.example"])
             #expect(try await site.blog.exports.export(of: site.bob).following == ["trixie@b.example"])
@@ -50,7 +51,7 @@ struct RemoteIdentityTests {
             #expect(!site.blog.relationships.relationship(of: "bob", to: key).isFollowedBy)
             let entries = try await site.takeEntries()
             for (post, id) in [(old, "bea"), (new, "other")] {
-                let entry = try #require(entries.first { $0.object == post.rawValue })
+                let entry = try #require(entries.first { $0.object == post })
                 #expect(site.outbox.addressees(of: entry, at: "b.example").map(\.id) == ["https://b.example/\(id)"])
                 let mentioned = try await site.blog.timelines.status(post, for: "bob").original.post.mentioned
                 #expect(mentioned.map(\.remoteID) == ["https://b.example/\(id)"])

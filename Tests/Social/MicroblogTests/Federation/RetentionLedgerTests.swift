@@ -1,4 +1,5 @@
 import Federation
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -12,17 +13,17 @@ struct RetentionLedgerTests {
 
     /// Posts in a dictionary. Counts how often one is looked at.
     private final class Posts: RetentionSource, RetentionAccess {
-        private(set) var all: [UInt64: Post] = [:]
-        private var replies: [UInt64: Set<UInt64>] = [:]
+        private(set) var all: [TupleID: Post] = [:]
+        private var replies: [TupleID: Set<TupleID>] = [:]
         /// All ids are below this one.
-        private var end: UInt64 = 0
+        private var end: TupleID = 0
         let ledger = RetentionLedger()
         /// The steps after which a sweep is interrupted.
         var stepsLeft = Int.max
         var accounts: [AccountName] = []
         var lookedAt = 0
 
-        subscript(id: UInt64) -> Post? {
+        subscript(id: TupleID) -> Post? {
             get { all[id] }
             set {
                 all[id] = newValue
@@ -32,11 +33,11 @@ struct RetentionLedgerTests {
             }
         }
 
-        func remotePosts(_ limit: Int, below id: UInt64) -> [UInt64] {
+        func remotePosts(_ limit: Int, below id: TupleID) -> [TupleID] {
             Array((0..<min(id, end)).reversed().lazy.filter { self.all[$0] != nil }.prefix(limit))
         }
 
-        func retention(of id: UInt64) -> (post: Post, replies: [UInt64])? {
+        func retention(of id: TupleID) -> (post: Post, replies: [TupleID])? {
             lookedAt += 1
             return all[id].map { ($0, replies[id]?.sorted() ?? []) }
         }
@@ -57,7 +58,7 @@ struct RetentionLedgerTests {
     @Test("a flood from many domains displaces no message, and leaves room for followed accounts")
     func flood() throws {
         let posts = Posts()
-        for id in UInt64(1)...1_000 {
+        for id in TupleID(1)...1_000 {
             let claim = RetentionPlan.Claim(host: "\(id).example", isAddressed: true, isFollowed: id == 1_000)
             posts[id] = Post(tuple: id, bytes: 100, active: 0, claim: claim)
         }
@@ -68,7 +69,7 @@ struct RetentionLedgerTests {
     @Test("a chosen post keeps 20 ancestors")
     func ancestors() throws {
         let posts = Posts()
-        for id in UInt64(1)...30 {
+        for id in TupleID(1)...30 {
             posts[id] = Post(tuple: id, bytes: 100, active: 0, parent: id - 1, claim: .init(host: "b.example"))
         }
         posts[29]?.claim.choosers = ["bob"]
@@ -82,9 +83,9 @@ struct RetentionLedgerTests {
     func cost(quota: Int) throws {
         let (posts, limits) = (Posts(), RetentionPlan.Limits(quota: quota, count: .max, bytes: .max))
         let (swept, now) = (20 * Self.day, 21 * Self.day)
-        for id in UInt64(1)...5_000 {
+        for id in TupleID(1)...5_000 {
             // The first 4,000 were kept beyond their time. One of the others expires each millisecond.
-            let active = WallTime(milliseconds: id <= 4_000 ? 0 : now - FederationLimits.postMilliseconds + id - 4_000)
+            let active = WallTime(milliseconds: id <= 4_000 ? 0 : now - FederationLimits.postMilliseconds + id.rawValue - 4_000)
             posts[id] = Post(
                 tuple: id, bytes: 100, active: active, claim: .init(host: "b.example", isAddressed: id <= 4_000))
         }
@@ -99,7 +100,7 @@ struct RetentionLedgerTests {
     @Test("decides the same as a plan that is made from all posts", arguments: UInt64(1)...12)
     func model(seed: UInt64) throws {
         var (random, posts) = (SeededGenerator(state: seed), Posts())
-        var (now, swept, tuple) = (100 * Self.day, UInt64(0), UInt64(1_000))
+        var (now, swept, tuple) = (100 * Self.day, UInt64(0), TupleID(1_000))
         var limits = Self.roomy
         func chance(_ one: Int) -> Bool { Int.random(in: 0..<one, using: &random) == 0 }
         for _ in 0..<100 {
@@ -107,12 +108,12 @@ struct RetentionLedgerTests {
             if chance(8) { limits.quota = [.max, 40_000, 8_000, 2_000][.random(in: 0..<4, using: &random)] }
             if chance(8) { (limits.count, limits.bytes) = chance(2) ? (20, .max) : (.max, 9_000) }
             for _ in 0..<Int.random(in: 0..<12, using: &random) {
-                let id = UInt64.random(in: 1...120, using: &random)
-                tuple += 1
+                let id = TupleID.random(in: 1...120, using: &random)
+                tuple = tuple.next
                 var post =
-                    posts[id] ?? Post(tuple: tuple, bytes: 100, active: WallTime(milliseconds: now), claim: .init(host: "\(id % 3).example"))
+                    posts[id] ?? Post(tuple: tuple, bytes: 100, active: WallTime(milliseconds: now), claim: .init(host: "\(id.rawValue % 3).example"))
                 if chance(6) { (post.active, post.bytes) = (WallTime(milliseconds: now), .random(in: 50...300, using: &random)) }
-                if chance(2) { post.parent = id - min(id, .random(in: 1...3, using: &random)) }
+                if chance(2) { post.parent = id - min(id.rawValue, .random(in: 1...3, using: &random)) }
                 if chance(3) { post.claim.isAddressed.toggle() }
                 if chance(4) { post.claim.isFollowed.toggle() }
                 if chance(4) { post.claim.choosers = ["ann", "bob", "cy"].filter { _ in chance(2) } }
@@ -141,7 +142,7 @@ struct RetentionLedgerTests {
         let (blog, isSet) = (site.blog, Bool.random(using: &random))
         let post = posts[.random(in: 0..<posts.count, using: &random)]
         let other = posts[.random(in: 0..<posts.count, using: &random)]
-        let author = blog.index.read { $0.author(ofPost: post.rawValue) } ?? "bob"
+        let author = blog.index.read { $0.author(ofPost: post) } ?? "bob"
         func state(_ fact: Fact) async throws {
             let step: Transaction.Step =
                 isSet ? .write(fact.fields, to: fact.space) : .takeIfAny(space: fact.space, .init(fact.template))
@@ -155,19 +156,19 @@ struct RetentionLedgerTests {
             note.isRelayed = .random(using: &random)
             posts += try await site.inbox.store([note]).compactMap { $0 }
         case 2: posts.append(try await site.post("local", answers: isSet ? post : nil))
-        case 3: try await state(.favourite(by: "bob", post: post.rawValue, author: author))
-        case 4: try await state(.boost(by: "fan@b.example", post: post.rawValue, author: author))
-        case 5: try await state(.bookmark(by: "alice", post: post.rawValue))
+        case 3: try await state(.favourite(by: "bob", post: post, author: author))
+        case 4: try await state(.boost(by: "fan@b.example", post: post, author: author))
+        case 5: try await state(.bookmark(by: "alice", post: post))
         case 6, 7:
-            let name = blog.index.read { $0.author(ofPost: other.rawValue) } ?? "bob"
-            try await state(.reply(by: author, post: post.rawValue, to: other.rawValue, author: name))
-        case 8, 9: try await state(.quote(by: author, post: post.rawValue, of: other.rawValue))
-        case 10: try await state(.record(PersonalRecord(.pin, by: author, [.id(post.rawValue)])))
+            let name = blog.index.read { $0.author(ofPost: other) } ?? "bob"
+            try await state(.reply(by: author, post: post, to: other, author: name))
+        case 8, 9: try await state(.quote(by: author, post: post, of: other))
+        case 10: try await state(.record(PersonalRecord(.pin, by: author, [.id(post)])))
         case 11: try await state(.follow(by: "alice", "bea@b.example"))
         default:
-            let tuple = blog.index.read { $0.limited[post.rawValue]?.tuple }
+            let tuple = blog.index.read { $0.limited[post]?.tuple }
             let space = tuple == nil ? BlogSpaces.posts : BlogSpaces.limited
-            _ = try await blog.database.server.take(tuple.map { TupleID($0) } ?? post, from: space)
+            _ = try await blog.database.server.take(tuple ?? post, from: space)
         }
         try await blog.database.catchUp(.local)
     }
@@ -175,7 +176,7 @@ struct RetentionLedgerTests {
     @Test("all posts are looked at after an account is deleted, because messages to it may no longer stay")
     func deletedReader() throws {
         let posts = Posts()
-        for id in UInt64(1)...100 {
+        for id in TupleID(1)...100 {
             posts[id] = Post(tuple: id, bytes: 100, active: 0, claim: .init(host: "b.example"))
         }
         let sweeps: [(accounts: [AccountName], lookedAt: Int)] = [
@@ -195,7 +196,7 @@ struct RetentionLedgerTests {
             let other = Microblog(store: site.test.store)
             try await site.test.following(other) {
                 var random = SeededGenerator(state: seed)
-                var (posts, known) = ([try await site.post("first")], [UInt64: Post]())
+                var (posts, known) = ([try await site.post("first")], [TupleID: Post]())
                 var changeCount = 0
                 _ = IndexedRemotePosts(index: other.index)
                 for _ in 0..<300 {
@@ -204,7 +205,7 @@ struct RetentionLedgerTests {
                     other.index.change { state in
                         let changed = state.ledger.changed.lowest(.max)
                         for post in changed { state.ledger.changed.set(post, isPresent: false) }
-                        for id in posts.map(\.rawValue) where state.retention(of: id)?.post != known[id] {
+                        for id in posts where state.retention(of: id)?.post != known[id] {
                             #expect(changed.contains(id), "\(String(describing: known[id])) has changed")
                             known[id] = state.retention(of: id)?.post
                             changeCount += 1

@@ -1,8 +1,11 @@
+import TestIDs
+import TupleSpace
+
 @testable import Microblog
 
 /// The rules for keeping remote posts in their simplest form, which looks at all posts each time.
 struct RetentionModel {
-    private typealias Item = (id: UInt64, post: RetentionPlan.Post, hash: UInt64)
+    private typealias Item = (id: TupleID, post: RetentionPlan.Post, hash: UInt64)
 
     private struct Quota {
         var free: Int
@@ -19,7 +22,7 @@ struct RetentionModel {
     private(set) var plan = RetentionPlan()
 
     init(
-        _ posts: [UInt64: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime,
+        _ posts: [TupleID: RetentionPlan.Post], _ limits: RetentionPlan.Limits, swept: WallTime, now: WallTime,
         fingerprint: (RetentionPlan.Post) -> UInt64
     ) {
         var (followed, strangers) = (Quota(free: limits.quota / 2), Quota(free: limits.quota / 2))
@@ -50,10 +53,10 @@ struct RetentionModel {
 
     /// Passes each reply's time and choosers on to its ancestors.
     private static func withThreads(
-        _ posts: [UInt64: RetentionPlan.Post], _ fingerprint: (RetentionPlan.Post) -> UInt64
+        _ posts: [TupleID: RetentionPlan.Post], _ fingerprint: (RetentionPlan.Post) -> UInt64
     ) -> [Item] {
-        var times: [UInt64: WallTime] = [:]
-        var chosen: [UInt64: (by: [AccountName], distance: Int)] = [:]
+        var times: [TupleID: WallTime] = [:]
+        var chosen: [TupleID: (by: [AccountName], distance: Int)] = [:]
         return posts.sorted { $0.key > $1.key }.map { id, original in
             var post = original
             let choice = post.claim.choosers.isEmpty ? chosen[id] : (by: post.claim.choosers, distance: 0)
@@ -76,7 +79,7 @@ struct RetentionModel {
         let ranked = items.reversed().map { item in
             let claim = item.post.claim
             newer[claim.host, default: 0] += item.post.bytes
-            return (rank: (claim.isFollowed ? 0 : 1, newer[claim.host] ?? 0, ~item.post.tuple), item: item)
+            return (rank: (claim.isFollowed ? 0 : 1, newer[claim.host] ?? 0, ~item.post.tuple.rawValue), item: item)
         }
         for (_, item) in ranked.sorted(by: { $0.rank > $1.rank }) {
             guard count > limits.count - limits.count / 100 || bytes > limits.bytes - limits.bytes / 100 else { return }

@@ -2,6 +2,7 @@ import Federation
 @testable import Microblog
 import RichText
 import StarlingCollections
+import TestIDs
 import Testing
 import TupleJSON
 import TupleSpace
@@ -17,7 +18,7 @@ struct RichPostRuleTests {
             details.language = "de"
             let tuple = Post.tuple(user: "mallory", topic: "money", message: "bank")
             let id = try await test.raw("mallory").write(tuple, to: BlogSpaces.posts, key: nil).id
-            let fact = Fact.details(by: "mallory", post: id.rawValue, details)
+            let fact = Fact.details(by: "mallory", post: id, details)
             _ = try await test.raw("mallory").write(Tuple(fact.fields), to: fact.space, key: nil)
             _ = try await test.microblog.database.catchUp(.linearizable)
             let post = try await test.microblog.timelines.status(id, for: "bob").original.post
@@ -64,7 +65,7 @@ struct RichPostRuleTests {
             _ = try await site.takeEntries()
             var details = PostDetails()
             details.poll = try Poll(options: ["yes", "no"], lasting: 300, from: site.blog.clock.now - 3_900_000)
-            let fact = Fact.details(by: "bob", post: post.rawValue, details)
+            let fact = Fact.details(by: "bob", post: post, details)
             _ = try await site.test.raw("bob").write(Tuple(fact.fields), to: fact.space, key: nil)
             try await eventually("the totals are in the outbox") { try await site.takeEntries().count == 1 }
 

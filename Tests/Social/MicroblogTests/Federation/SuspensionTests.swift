@@ -44,7 +44,7 @@ struct SuspensionTests {
             let notices = try await site.notifications(of: site.bob).map {
                 site.blog.notifications.accountNotice($0.notification)
             }
-            let rule = try #require(try await site.federationAdmin.rule(for: target)).id.rawValue
+            let rule = try #require(try await site.federationAdmin.rule(for: target)).id
             #expect(notices == [.severed(target: target, rule: rule, followers: 1, followed: 1)])
             let rejections = try await site.takeEntries().filter { $0.action == .reject }.map(site.outbox.hosts)
             #expect(rejections == (target == "b.example" ? [] : [["b.example"]]))
@@ -90,7 +90,7 @@ struct SuspensionTests {
             try await site.letFollow(Site.person("bea"), as: site.bob)
             await site.receive(
                 .post(try Site.note("insult", id: "https://b.example/p/9"), answers: try site.known(post)), by: troll)
-            let insult = TupleID(try #require(site.federation.post(uri: "https://b.example/p/9")).id)
+            let insult = try #require(site.federation.post(uri: "https://b.example/p/9")).id
             try await site.blog.posts.mark(insult, .boost, true, as: site.bob)
             let mention = try await site.deliver(try Site.note("hi", to: ["as:Public", troll.id]))
             #expect(try await site.home(of: "bob").contains(mention))

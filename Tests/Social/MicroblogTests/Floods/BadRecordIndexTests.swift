@@ -1,4 +1,5 @@
 import ByteCoding
+import TestIDs
 import Testing
 
 @testable import Microblog
@@ -56,7 +57,7 @@ struct BadRecordIndexTests {
                     fields[column] = value
                     let event = index.event(fields, in: space)
                     index.apply([event, event.turned(into: .replace), event.turned(into: .take)])
-                    #expect(index.state.facts[event.tuple.id.rawValue] == nil)
+                    #expect(index.state.facts[event.tuple.id] == nil)
                 }
             }
         }

@@ -1,3 +1,4 @@
+import TestIDs
 import TupleSpace
 
 @testable import Microblog
@@ -5,7 +6,7 @@ import TupleSpace
 /// An index that gets its events directly, so that no limit of the servers applies. Earlier releases had none.
 struct FedIndex {
     var state = BlogIndex.State()
-    private var lastID: UInt64 = 1_700_000_000_000 << 16
+    private var lastID: TupleID = 1_700_000_000_000 << 16
 
     init(_ names: [AccountName] = ["ann", "bob", "carol"]) {
         for name in names {
@@ -16,8 +17,8 @@ struct FedIndex {
 
     /// The write of a new tuple, not yet applied.
     mutating func event(_ fields: [Value], in space: String) -> Event {
-        lastID += 1
-        let stored = StoredTuple(id: TupleID(lastID), tuple: Tuple(fields))
+        lastID = lastID.next
+        let stored = StoredTuple(id: lastID, tuple: Tuple(fields))
         return Event(position: Position(index: 0, ordinal: 0), kind: .write, space: space, tuple: stored, caller: "")
     }
 
@@ -30,27 +31,27 @@ struct FedIndex {
     }
 
     @discardableResult
-    mutating func write(_ fields: [Value], to space: String) -> UInt64 {
+    mutating func write(_ fields: [Value], to space: String) -> TupleID {
         apply([event(fields, in: space)])
         return lastID
     }
 
     @discardableResult
-    mutating func write(_ fact: Fact) -> UInt64 { write(fact.fields, to: fact.space) }
+    mutating func write(_ fact: Fact) -> TupleID { write(fact.fields, to: fact.space) }
 
     @discardableResult
-    mutating func post(_ message: String, by name: AccountName) -> UInt64 {
+    mutating func post(_ message: String, by name: AccountName) -> TupleID {
         write([.name(name), .string("tea"), .string(message)], to: BlogSpaces.posts)
     }
 
     @discardableResult
-    mutating func message(to reader: AccountName, from name: AccountName) -> UInt64 {
+    mutating func message(to reader: AccountName, from name: AccountName) -> TupleID {
         let map = Value.map(["visibility": .string("direct"), "audience": .list([.name(reader)])])
         return write(
             [.name(name), .string("tea"), .string("@\(reader)"), LimitedPost.ownID, map], to: BlogSpaces.limited)
     }
 
-    func notifications(of name: AccountName) -> [UInt64] { state.person(name)?.notifications.map(\.id) ?? [] }
+    func notifications(of name: AccountName) -> [TupleID] { state.person(name)?.notifications.map(\.id.tuple) ?? [] }
 
     /// The searches and visited rows that a transaction costs.
     mutating func work(for events: [Event]) -> Int {

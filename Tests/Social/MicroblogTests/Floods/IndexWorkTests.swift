@@ -1,5 +1,6 @@
 import StarlingCollections
 import Synchronization
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -12,7 +13,7 @@ struct IndexWorkTests {
         var index = FedIndex()
         let post = index.event([.string("bob"), .string("tea"), .string("@ann")], in: BlogSpaces.posts)
         index.apply([post])
-        let id = post.tuple.id.rawValue
+        let id = post.tuple.id
         var (number, deepest) = (UInt64(1), id)
         func records() -> [Event] {
             if !areEqual { number += 1 }
@@ -47,7 +48,7 @@ struct IndexWorkTests {
             for _ in 0..<quotes { index.write(.quote(by: "carol", post: index.post("look", by: "carol"), of: post)) }
             let edit = Fact.edit(by: "bob", post: post, message: "hi", PostDetails())
             let events = (0..<count).map { _ in index.event(edit.fields, in: edit.space) }
-            defer { #expect(index.notifications(of: "carol").last == events.last?.tuple.id.rawValue) }
+            defer { #expect(index.notifications(of: "carol").last == events.last?.tuple.id) }
             return index.work(for: events)
         }
         let one = work(forEdits: 1, afterQuotes: BlogLimits.notifiedQuotes)

@@ -38,9 +38,9 @@ struct NotificationFloodTests {
         let like = Fact.favourite(by: "bob", post: index.post("hello", by: "ann"), author: "ann")
         let events = (0..<10).map { _ in index.event(like.fields, in: like.space) }
         let news = index.apply(events).count { if case .notified = $0 { true } else { false } }
-        #expect(news == 1 && index.notifications(of: "ann") == [events[9].tuple.id.rawValue])
+        #expect(news == 1 && index.notifications(of: "ann") == [events[9].tuple.id])
         index.apply([events[9].turned(into: .take)])
-        #expect(index.notifications(of: "ann") == [events[8].tuple.id.rawValue])
+        #expect(index.notifications(of: "ann") == [events[8].tuple.id])
     }
 
     @Test("of direct messages hides no other conversation")

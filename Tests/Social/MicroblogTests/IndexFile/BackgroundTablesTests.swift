@@ -1,6 +1,7 @@
 import Blobs
 import Federation
 import InputFiles
+import TestIDs
 import Testing
 import Threads
 import TupleSpace
@@ -59,9 +60,9 @@ struct BackgroundTablesTests {
             let (index, blob) = (process.blog.index, BlobID(of: gif))
             #expect(!process.hasBuilt && index.referredBlobs == [blob])
             #expect(IndexedBlobs(index: index).summary(ofFolder: blob.folder) == BlobSummary(of: [blob]))
-            #expect(index.write { $0.searchBacklog.mark == mark && $0.searchBacklog.take(9) == [gone.rawValue] })
-            #expect(index.read { $0.localPosts.ids.lowest(9) } == [stays.rawValue])
-            #expect(index.read { $0.localPosts.removals.oldest(9, above: 0) } == [gone.rawValue])
+            #expect(index.write { $0.searchBacklog.mark == mark && $0.searchBacklog.take(9) == [gone] })
+            #expect(index.read { $0.localPosts.ids.lowest(9) } == [stays])
+            #expect(index.read { $0.localPosts.removals.oldest(9, above: 0) } == [gone])
             await process.stop()
             #expect(!IndexedBlobs(index: index).isUnused(BlobID(of: [1])), "an index that has stopped proves nothing")
         }
@@ -72,7 +73,7 @@ struct BackgroundTablesTests {
         let blobs = (0..<2_001).compactMap { BlobID(bytes: [7] + BlobID(of: Array("\($0)".utf8)).bytes.dropFirst()) }
         let index = BlogIndex()
         index.write { state in
-            for (id, blob) in zip(UInt64(1)..., blobs + [BlobID.range(ofFolder: 8).lowerBound]) {
+            for (id, blob) in zip(TupleID(1)..., blobs + [BlobID.range(ofFolder: 8).lowerBound]) {
                 let files = PictureRecord.Files(full: blob, byteCount: 1)
                 state.media.set(id, .init(owner: "bob", type: "", description: "", width: 1, height: 1, files: files))
             }

@@ -36,7 +36,7 @@ struct IndexFileTests {
         let answer = try await blog.posts.post(reply, as: alice)
         let plain = try await site.post("plain \(number)")
         try await blog.posts.edit(plain, "edited \(number) @alice", PostDetails(), as: bob)
-        let quote = Fact.quote(by: "bob", post: plain.rawValue, of: answer.rawValue)
+        let quote = Fact.quote(by: "bob", post: plain, of: answer)
         _ = try await site.test.raw("bob").write(Tuple(quote.fields), to: quote.space, key: nil)
         var closed: [TupleID] = []
         for visibility in [Visibility.unlisted, .private, .direct] {
@@ -148,7 +148,7 @@ struct IndexFileTests {
             try await blog.accounts.deleteAccount(of: mallory, password: TestMicroblog.password)
             _ = try await process.crash()
             #expect(try found(on: process.disk) == [])
-            #expect(process.blog.index.read { $0.posts[own.rawValue] != nil })
+            #expect(process.blog.index.read { $0.posts[own] != nil })
         }
     }
 
@@ -181,7 +181,7 @@ struct IndexFileTests {
                 isResumed: mismatch != .skipped)
             try await process.start()
             #expect(process.hasBuilt && process.log[0].contains(mismatch.rawValue), "\(process.log)")
-            #expect(process.blog.index.read { $0.posts[gone.rawValue] == nil && $0.posts[post.rawValue] != nil })
+            #expect(process.blog.index.read { $0.posts[gone] == nil && $0.posts[post] != nil })
             #expect(try process.disk.list("data").allSatisfy { $0.hasPrefix("index-2.sqlite") })
             await process.stop()
         }
@@ -192,11 +192,11 @@ struct IndexFileTests {
         try await TestMicroblog.use { test in
             let post = try await test.microblog.posts.post(Draft(message: "hi"), as: try await test.signIn("bob"))
             var process = try await IndexProcess(test.store).start()
-            process.blog.index.write { $0.posts[post.rawValue] = nil }
+            process.blog.index.write { $0.posts[post] = nil }
             let remains = wasDown ? try await process.crash() : nil
             try await test.microblog.site.rebuildIndex()
             if let remains { process = try await IndexProcess(test.store, after: remains).start() }
-            try await eventually("the mistake is gone") { process.blog.index.read { $0.posts[post.rawValue] != nil } }
+            try await eventually("the mistake is gone") { process.blog.index.read { $0.posts[post] != nil } }
             try await eventually("the old file is gone") {
                 try process.disk.list("data").allSatisfy { $0.hasPrefix("index-2.sqlite") }
             }
@@ -218,7 +218,7 @@ struct IndexFileTests {
             #expect(process.blog.index.view == .starting)
             store.counter.trouble.withLock { $0.code = nil }
             _ = try await starting.value
-            #expect(process.blog.index.read { $0.posts[post.rawValue] != nil })
+            #expect(process.blog.index.read { $0.posts[post] != nil })
             #expect(store.loads == 0 && process.log.last?.hasPrefix("opened the index") == true)
             await process.stop()
         }

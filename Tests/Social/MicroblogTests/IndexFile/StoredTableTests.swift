@@ -2,8 +2,10 @@ import FileSystems
 import Foundation
 import Simulation
 import Synchronization
+import TestIDs
 import Testing
 import Timeouts
+import TupleSpace
 
 @testable import Microblog
 
@@ -27,7 +29,7 @@ struct StoredTableTests {
 
     private struct Tables {
         let wide = StoredTable<Wide>()
-        let texts = StoredValues<String>()
+        let texts = StoredValues<UInt64, String>()
         let lists = StoredLists()
         let total = StoredTotal(0)
     }
@@ -154,15 +156,15 @@ struct StoredTableTests {
         for (id, text) in zip(UInt64(0)..., texts) { first.tables.texts[id] = text }
         #expect(first.tables.texts[0] == texts.first)
         first.tables.texts[3] = nil
-        for id in UInt64(1)...1_000 { first.tables.lists.set(id, in: id % 2, isPresent: true) }
-        first.tables.lists.set(1_000, in: 0, isPresent: false)
+        for id in UInt64(1)...1_000 { first.tables.lists.set(TupleID(id), in: id % 2, isPresent: true) }
+        first.tables.lists.set(1_000, in: UInt64(0), isPresent: false)
         first.tables.total.value = 7
         try first.save()
         let second = try Process(disk)
         #expect((0..<8).map { second.tables.texts[$0] } == texts.enumerated().map { $0 == 3 ? nil : $1 } + [nil])
-        let even = second.tables.lists.list(0)
+        let even = second.tables.lists.list(UInt64(0))
         #expect(even.count == 499 && even.newest == 998 && even.contains(2) && !even.contains(3))
-        #expect(second.tables.lists[2] == nil && second.tables.total.value == 7)
+        #expect(second.tables.lists[UInt64(2)] == nil && second.tables.total.value == 7)
     }
 
     @Test("end the process instead of missing a row, and remove the file", arguments: ["rot", "error", "lost write"])

@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -38,7 +39,7 @@ struct FeaturedTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let post = try await blog.posts.post(.init(message: "by bob"), as: bob)
             let mallory = test.raw("mallory")
-            for number in [post.rawValue] + Array(1...20) {
+            for number in [post] + Array(1...20) {
                 _ = try await mallory.write(
                     Tuple(PersonalRecord(.pin, by: "mallory", [.id(number)]).fields), to: BlogSpaces.relations, key: nil
                 )

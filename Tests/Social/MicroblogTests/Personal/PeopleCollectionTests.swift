@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -55,9 +56,9 @@ struct PeopleCollectionTests {
             #expect(try names(id, for: nil, blog) == people.filter { $0 != people[3] } + ["carol"])
 
             // A program has written the tuple again.
-            let same = PersonalRecord(.collected, by: "bob", [.id(id.rawValue), .name("carol")])
+            let same = PersonalRecord(.collected, by: "bob", [.id(id), .name("carol")])
             let double = try await test.raw("bob").write(Tuple(same.fields), to: same.kind.space, key: nil).id
-            try await eventually("the tuple is known") { blog.index.read { $0.facts[double.rawValue] != nil } }
+            try await eventually("the tuple is known") { blog.index.read { $0.facts[double] != nil } }
             try await blog.relationships.remove(entry, fromCollection: id, as: try await test.signIn("carol"))
             #expect(try !names(id, for: nil, blog).contains("carol"))
         }

@@ -1,3 +1,4 @@
+import TestIDs
 import Testing
 import TupleSpace
 import Waiting
@@ -112,7 +113,7 @@ struct PostFilterTests {
             _ = try await blog.timelines.add(filter, as: bob)
             for _ in 0..<8 { _ = try await blog.posts.post(.init(message: "football"), as: carol) }
             let new = try await blog.posts.post(.init(message: "the news"), as: carol)
-            let page = StatusPage(limit: 3, minID: read.rawValue)
+            let page = StatusPage(limit: 3, minID: read)
             #expect(try await blog.timelines.statuses(.everything, page, for: "bob").statuses.map(\.id) == [new])
             #expect(
                 try await blog.timelines.statuses(.everything, StatusPage(), for: "bob").statuses.map(\.id) == [
@@ -159,7 +160,7 @@ struct PostFilterTests {
             #expect(match.filter.id == filter.id && match.words == ["tea"])
             // A whole page of hidden posts does not end the list.
             #expect(
-                try await blog.timelines.statuses(.everything, StatusPage(limit: 1, maxID: coffee.rawValue), for: "bob")
+                try await blog.timelines.statuses(.everything, StatusPage(limit: 1, maxID: coffee), for: "bob")
                     .statuses
                     .isEmpty)
             _ = try await blog.posts.post(.init(message: "more tea"), as: carol)

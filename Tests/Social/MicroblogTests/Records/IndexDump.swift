@@ -1,3 +1,6 @@
+import TestIDs
+import TupleSpace
+
 @testable import Microblog
 
 extension BlogIndex.State {

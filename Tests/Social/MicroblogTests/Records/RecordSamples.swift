@@ -1,3 +1,4 @@
+import TestIDs
 import TupleSpace
 
 @testable import Microblog
@@ -6,7 +7,7 @@ import TupleSpace
 struct RecordSamples {
     let owner: AccountName
     let other: AccountName
-    let post: UInt64
+    let post: TupleID
     let author: AccountName
     /// A small number that varies the content.
     let number: UInt64
@@ -17,18 +18,18 @@ struct RecordSamples {
             case .boost: .boost(by: owner, post: post, author: author)
             case .favourite: .favourite(by: owner, post: post, author: author)
             case .follow: .follow(by: owner, other)
-            case .reply: .reply(by: owner, post: post, to: number, author: other)
+            case .reply: .reply(by: owner, post: post, to: TupleID(number), author: other)
             case .details: .details(by: owner, post: post, PostDetails())
             case .edit: .edit(by: owner, post: post, message: "before \(number)", PostDetails())
-            case .quote: .quote(by: owner, post: post, of: number)
+            case .quote: .quote(by: owner, post: post, of: TupleID(number))
             case .quotePolicy: .quotePolicy(by: owner, post: post, .nobody)
-            case .withdrawnQuote: .withdrawnQuote(by: owner, post: post, of: number)
+            case .withdrawnQuote: .withdrawnQuote(by: owner, post: post, of: TupleID(number))
             case .bookmark: .bookmark(by: owner, post: post)
             case .mute: .mute(by: owner, other)
             case .block: .block(by: owner, other)
             case .topic: .followedTopic(by: owner, "tea\(number)")
-            case .cleared: .cleared(by: owner, upTo: post)
-            case .dismissed: .dismissed(by: owner, post)
+            case .cleared: .cleared(by: owner, upTo: NotificationID(post))
+            case .dismissed: .dismissed(by: owner, NotificationID(post))
             }
         return fact.fields
     }
@@ -64,7 +65,7 @@ struct RecordSamples {
             case .autoDeletion: [.map(["days": .id(300 + number)])]
             case .announcementRead: [id]
             case .announcementReaction: [id, .string("👍")]
-            case .conversation: [id, .id(post), .id(0)]
+            case .conversation: [id, .id(post), .int(0)]
             }
         return PersonalRecord(kind, by: owner, values).fields
     }

@@ -1,6 +1,7 @@
 import Federation
 import Foundation
 import Repository
+import TestIDs
 import Testing
 import TupleSpace
 

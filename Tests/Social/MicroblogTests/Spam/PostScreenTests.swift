@@ -1,5 +1,6 @@
 import ByteCoding
 import Synchronization
+import TestIDs
 import Testing
 
 @testable import Microblog

@@ -1,4 +1,5 @@
 import Federation
+import TestIDs
 import Testing
 import TupleSpace
 

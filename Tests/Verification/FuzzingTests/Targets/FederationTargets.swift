@@ -243,13 +243,13 @@ private struct MadeUpState: KnownState {
     func isLocalUser(_ name: String) -> Bool { chance("here", name) }
     func post(uri: String) -> KnownPost? {
         guard chance("post", uri) else { return nil }
-        return KnownPost(id: 1, author: chance("author", uri) ? "ada" : "bea@b.example", isForAll: chance("all", uri))
+        return KnownPost(id: TupleID(1), author: chance("author", uri) ? "ada" : "bea@b.example", isForAll: chance("all", uri))
     }
     func isBlocked(host: String) -> Bool { !chance("host", host) }
     func isBlocked(_ name: String, _ other: String) -> Bool { !chance(name, other) }
     func isFollowed(_ name: String) -> Bool { chance("followed", name) }
     func hasAsked(_ name: String, toFollow other: String) -> Bool { chance("asked", name, other) }
-    func mayRead(_ post: UInt64, _ name: String) -> Bool { chance("reads", name) }
+    func mayRead(_ post: TupleID, _ name: String) -> Bool { chance("reads", name) }
     func aliases(of name: String) -> [String] { chance("aliases", name) ? ["https://b.example/bea"] : [] }
     var ownAddress: SiteAddress? { SiteAddress("https://a.example") }
 }

@@ -55,7 +55,7 @@ struct ClaimKey: Sendable {
         Self(.push, ["subscription": subscription, "notification": notification])
     }
 
-    static func conversion(video: UInt64) -> Self {
+    static func conversion(video: TupleID) -> Self {
         Self(kind: .conversion, fields: [.string("\(ClaimKind.conversion.rawValue)\(video)")])
     }
 }

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The layouts of the cases of `Fact`. `IndexLoader` reads the commonest ones from their bytes, for fast restarts.
 enum FactKind: String, OwnedKind {
     case boost, favourite, follow, reply, details, edit, quote

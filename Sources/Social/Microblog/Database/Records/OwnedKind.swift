@@ -45,7 +45,7 @@ struct OwnedLayout: Sendable {
 
     /// Finds all tuples about a post: its likes, replies, edits, votes, bookmarks and pins, also of kinds that this release does not know.
     static func templates(about post: TupleID) -> [(template: Template, space: String)] {
-        let id = Value.id(post.rawValue)
+        let id = Value.id(post)
         return [
             (Template([.any, .any, .literal(id), .any]), BlogSpaces.relations),
             (Template([.any, .any, .literal(id), .any, .any]), BlogSpaces.relations),

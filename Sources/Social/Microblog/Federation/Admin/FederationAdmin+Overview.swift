@@ -96,11 +96,11 @@ extension FederationAdmin {
     /// The number of activities that the sender has not looked at yet, or that an unreachable instance still has to
     /// receive.
     private func pendingEntries(_ silent: [HostRecord]) async throws -> Int {
-        let settled = try await outbox.settledRecord()?.entry ?? 0
+        let settled = try await outbox.settledRecord()?.entry ?? .zero
         let sent = silent.map(\.sent).min().map { min($0, settled) } ?? settled
         var pages = PageReader(
             OutboxEntry.template, from: FederationSpaces.out, of: server,
-            first: Page(limit: Limits.pageTuples, after: TupleID(sent)), consistency: .local)
+            first: Page(limit: Limits.pageTuples, after: sent), consistency: .local)
         var count = 0
         while count < Self.countedEntries, let tuples = try await pages.next() {
             count += tuples.count { OutboxEntry($0) != nil }

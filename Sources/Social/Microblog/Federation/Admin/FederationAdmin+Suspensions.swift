@@ -72,7 +72,7 @@ extension FederationAdmin {
 private struct Loss: Hashable {
     var user: AccountName
     var target: String
-    var rule: UInt64
+    var rule: TupleID
 }
 
 extension BlogIndex.State {
@@ -82,7 +82,7 @@ extension BlogIndex.State {
         for name in names where federation.isLinked(name) {
             guard let block = federation.people[name]?.account.remote.flatMap(federation.rules.block) else { continue }
             func loss(of user: AccountName) -> Loss {
-                Loss(user: user, target: block.rule.host, rule: block.id.rawValue)
+                Loss(user: user, target: block.rule.host, rule: block.id)
             }
             for user in federation.followed[name] ?? [] where followers[user]?[name] != nil {
                 losses[loss(of: user), default: (0, 0)].followers += 1

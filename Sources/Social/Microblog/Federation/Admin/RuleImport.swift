@@ -166,7 +166,7 @@ extension FederationAdmin {
         name: AccountName, follows: Int
     )] {
         var after = known
-        for rule in new { after.change(rule, 0, isPresent: true, upTo: .max) }
+        for rule in new { after.change(rule, .zero, isPresent: true, upTo: .max) }
         return try await follows(endedBy: after, insteadOf: known)
     }
 

@@ -27,12 +27,12 @@ package struct BlocklistPlan: Sendable {
             }
             guard old?.rule != new else { continue }
             changes.append((old?.rule, new))
-            if let old { result.change(old.rule, old.id.rawValue, isPresent: false, upTo: .max) }
+            if let old { result.change(old.rule, old.id, isPresent: false, upTo: .max) }
             guard let new else {
                 removed.add(host)
                 continue
             }
-            result.change(new, 0, isPresent: true, upTo: .max)
+            result.change(new, .zero, isPresent: true, upTo: .max)
             // A new comment is not worth an admin's attention.
             if let old = old?.rule, old.covers(new), new.covers(old) { continue }
             if new.kind == .block { blocked.add(host) } else { restricted.add(host) }

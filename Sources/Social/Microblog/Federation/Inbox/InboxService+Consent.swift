@@ -5,7 +5,7 @@ import TupleSpace
 extension InboxService {
     // MARK: - The consent of local authors
 
-    private func isAllowed(_ interaction: Interaction, _ uri: String, about post: UInt64, by name: AccountName) -> Bool
+    private func isAllowed(_ interaction: Interaction, _ uri: String, about post: TupleID, by name: AccountName) -> Bool
     {
         index.read { state in
             guard state.remoteUserMayRead(post, name) else { return false }

@@ -6,7 +6,7 @@ extension InboxService {
     /// There are no steps unless the activity creates, edits or deletes a public reply to a public local post.
     func steps(toForward activity: VerifiedActivity) -> [Transaction.Step] {
         guard let body = activity.signedBody else { return [] }
-        let parent: UInt64?
+        let parent: TupleID?
         var uri: String?
         switch activity.kind {
         case .post(let note, let answered) where note.isForAll: (parent, uri) = (answered?.id, note.id)
@@ -31,7 +31,7 @@ extension InboxService {
         return [entry.step()]
     }
 
-    private func parent(ofPublicReply uri: String) -> UInt64? {
+    private func parent(ofPublicReply uri: String) -> TupleID? {
         index.read { state in
             state.federation.post(uri: uri).flatMap { state.isForAll($0) ? state.parent(of: $0)?.post : nil }
         }

@@ -21,7 +21,7 @@ extension InboxService {
     /// - Parameter notes: the one that was pinned first comes first.
     package func store(pinned notes: [FetchedNote], by person: RemotePerson) async throws {
         let name = AccountName(federation.identify(person).name)
-        var new = try await store(notes).compactMap { $0?.rawValue }
+        var new = try await store(notes).compactMap { $0 }
         // Posts for followers cannot be fetched.
         let old = index.read { state in
             (state.personal[name]?.pins ?? [:]).keys.filter { state.isForAll($0) || !state.isPresent($0) }
@@ -41,9 +41,9 @@ extension InboxService {
         try await database.commit(BlogTransaction(steps, federating: .nothing))
     }
 
-    private static func recentChange(ofPin post: UInt64) -> [UInt8] { SHA256.hash("pin \(post)") }
+    private static func recentChange(ofPin post: TupleID) -> [UInt8] { SHA256.hash("pin \(post)") }
 
-    private static func steps(toPin post: UInt64, _ isSet: Bool, by name: AccountName) -> [Transaction.Step] {
+    private static func steps(toPin post: TupleID, _ isSet: Bool, by name: AccountName) -> [Transaction.Step] {
         let pin = PersonalRecord.pin(by: name, post: .id(post))
         return [.takeIfAny(space: pin.kind.space, .init(pin.template))] + (isSet ? [pin.written] : [])
     }

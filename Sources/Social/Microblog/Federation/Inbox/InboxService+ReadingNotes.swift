@@ -32,7 +32,7 @@ extension InboxService {
         let site = index.read(\.federation.site)
         let readers = readers(of: note, by: name, at: site)
         let people = readers.people
-        var limited = LimitedPost(tuple: TupleID(0))
+        var limited = LimitedPost(tuple: .zero)
         // Never guess that a post is for more people than those whom it addresses.
         limited.visibility = note.audience.flatMap { Visibility(rawValue: $0.rawValue) } ?? .direct
         if limited.visibility.isClosed {
@@ -50,7 +50,7 @@ extension InboxService {
         remote.count(note, at: clock.now)
         limited.remote = remote
         let topic = index.read { $0.topic(ofAnswerTo: answered?.id) }
-        var post = Post(id: TupleID(0), user: name, topic: topic, message: "")
+        var post = Post(id: .zero, user: name, topic: topic, message: "")
         post.limited = limited
         // The authors of the parent and of the quoted post are notified anyway.
         let notified = [answered?.author, quotedPost(in: note, by: name)?.author]
@@ -78,11 +78,11 @@ extension InboxService {
 
 extension BlogIndex.State {
     /// A remote reply has the topic of its parent, unless only some people may post there.
-    fileprivate func topic(ofAnswerTo post: UInt64?) -> String {
+    fileprivate func topic(ofAnswerTo post: TupleID?) -> String {
         guard let post, let header = posts[post] else { return Post.noTopic }
         // The reply may have other readers.
         if limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
-        if header.topic != PostTable.noTopic {
+        if header.topic != .notPublic {
             let key = topics.key(of: header.topic)
             return topicRights[key]?.isRestricted ?? false ? Post.noTopic : topics.name(of: header.topic)
         }

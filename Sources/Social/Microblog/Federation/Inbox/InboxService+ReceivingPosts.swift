@@ -24,9 +24,9 @@ extension InboxService {
     }
 
     /// Treats a post as new that was fetched before its instance delivered it.
-    private func deliver(_ id: UInt64, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
+    private func deliver(_ id: TupleID, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
     {
-        let tuple = index.read { state -> UInt64? in
+        let tuple = index.read { state -> TupleID? in
             guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
             return post.tuple
         }
@@ -53,7 +53,7 @@ extension InboxService {
     /// - Returns: false if the post is not known here, or has not changed.
     func edit(_ note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction) async throws -> Bool {
         let name = AccountName(author.name)
-        let known = index.read { state -> (id: UInt64, tuple: UInt64, parent: KnownPost?)? in
+        let known = index.read { state -> (id: TupleID, tuple: TupleID, parent: KnownPost?)? in
             guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
                 let tuple = state.limited[id]?.tuple
             else { return nil }
@@ -129,20 +129,20 @@ extension InboxService {
 
     /// A quote ends if a new version of its note names another post or another approval. A local post needs no approval here.
     private func unlinkQuote(of post: Post, unlessIn note: Note, _ transaction: inout BlogTransaction) {
-        guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id.rawValue) }),
+        guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id) }),
             // A withdrawn quote keeps its place, so that readers learn why it is empty.
             note.quote != nil && old.quote != note.quote
-                || index.read({ $0.refusal(ofQuotesOf: quoted)(post.id.rawValue) }) == nil,
+                || index.read({ $0.refusal(ofQuotesOf: quoted)(post.id) }) == nil,
             old.quote != note.quote
                 || old.quoteApproval != note.quoteApproval && index.read({ $0.federation.posts[quoted] != nil })
         else { return }
-        let fact = Fact.quote(by: post.user, post: post.id.rawValue, of: quoted)
+        let fact = Fact.quote(by: post.user, post: post.id, of: quoted)
         transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
     }
 
     /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
     func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
-        let known = index.read { state -> (id: UInt64, tuple: UInt64)? in
+        let known = index.read { state -> (id: TupleID, tuple: TupleID)? in
             guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }
             return state.limited[id].map { (id, $0.tuple) }
         }
@@ -166,7 +166,7 @@ extension Post {
             details.remote = content
         }
         return .edit(
-            by: user, post: id.rawValue, message: FormattedText(message).shortened(toBytes: 8 << 10).text, details)
+            by: user, post: id, message: FormattedText(message).shortened(toBytes: 8 << 10).text, details)
     }
 
     /// Whether readers would see a difference to another version of a remote post.

@@ -33,7 +33,7 @@ extension InboxService {
             switch try await presence(of: note.id) {
             case .stored(let id):
                 if note.updated != nil { try await refresh(fetched) }
-                return TupleID(id)
+                return id
             case .gone: return nil
             case .unknown: break
             }
@@ -60,7 +60,7 @@ extension InboxService {
                 try await database.catchUp(.local)
             }
         }
-        return index.read { $0.federation.post(uri: note.id) }.map { TupleID($0) }
+        return index.read { $0.federation.post(uri: note.id) }
     }
 
     /// Updates a stored post from a copy that was just fetched.
@@ -85,7 +85,7 @@ extension InboxService {
     // MARK: - Stored posts
 
     enum Presence {
-        case stored(UInt64)
+        case stored(TupleID)
         /// The post was stored within the last days, and was deleted.
         case gone
         case unknown
@@ -140,13 +140,13 @@ extension InboxService {
         let (now, published) = (clock.now, note.published.map(WallTime.init(milliseconds:)))
         // Ids that were made for a thread can be some milliseconds ahead of the tuples' own.
         let second: UInt64 = 1_000 << 16
-        let isParentAhead = parent.map { ($0.id & 0x8000) != 0 && $0.id + second > clock.firstID(at: now).rawValue }
-        var id: UInt64?
+        let isParentAhead = parent.map { $0.id.isSynthetic && TupleID($0.id.rawValue + second) > clock.firstID(at: now) }
+        var id: TupleID?
         if isFetched || !answers.isEmpty || isParentAhead ?? false {
             let time = isFetched ? min(published ?? now, now) : now
             id = madeID(at: time, above: parent?.id, below: answers.first?.id)
         }
-        let shown = id.map { clock.time(of: TupleID($0)) } ?? now
+        let shown = id.map { clock.time(of: $0) } ?? now
         let distance = published?.distance(to: shown) ?? .zero
         if distance > Self.noticedDifference, let written = published, written <= now {
             post.limited?.remote?.written = written
@@ -154,7 +154,7 @@ extension InboxService {
         post.limited?.isBackfilled = isFetched
         post.limited?.remote?.isRelayed = isRelayed
         if let id {
-            post.id = TupleID(id)
+            post.id = id
             transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
         }
         let written = transaction.add(.write(post.fields, to: BlogSpaces.limited))
@@ -205,7 +205,7 @@ extension InboxService {
     /// one.
     private func answers(
         to uri: String, _ transaction: inout BlogTransaction
-    ) async throws(Failure) -> [(id: UInt64, author: AccountName)] {
+    ) async throws(Failure) -> [(id: TupleID, author: AccountName)] {
         let template = Self.announcement(of: uri)
         let found = try await server.read(
             template, from: FederationSpaces.marks, timeout: .none, consistency: .local
@@ -233,13 +233,12 @@ extension InboxService {
 
     /// An id for a post that is older than its tuple: above that of the parent post, and below those of the replies.
     ///
-    /// The upper 48 bits of an id are a time. No tuple's own id reaches the next bit: see `PostService.write`. The others are random, so that nobody
-    /// can occupy the ids of a moment.
-    private func madeID(at time: WallTime, above parent: UInt64?, below answer: UInt64?) -> UInt64 {
-        var moment = clock.firstID(at: time).rawValue >> 16
-        if let answer { moment = min(moment, max(answer >> 16, 1) - 1) }
-        if let parent { moment = max(moment, (parent >> 16) + 1) }
-        return max(moment, 1) << 16 | 0x8000 | UInt64.random(in: 0..<0x8000)
+    /// Its discriminator is random, so that nobody can occupy the ids of a moment.
+    private func madeID(at time: WallTime, above parent: TupleID?, below answer: TupleID?) -> TupleID {
+        var moment = clock.firstID(at: time).milliseconds
+        if let answer { moment = min(moment, max(answer.milliseconds, 1) - 1) }
+        if let parent { moment = max(moment, parent.milliseconds + 1) }
+        return TupleID(syntheticAt: TupleID(max(moment, 1) << 16), discriminator: .random(in: 0 ... .max))
     }
 
     // MARK: - Facts
@@ -254,13 +253,13 @@ extension InboxService {
 
 extension BlogDatabase {
     /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
-    func remotePost(in tuple: UInt64) async throws(Failure) -> (post: Post, fields: [Value])? {
+    func remotePost(in tuple: TupleID) async throws(Failure) -> (post: Post, fields: [Value])? {
         try await limitedPosts(in: [tuple]).first
     }
 
-    func limitedPosts(in tuples: [UInt64]) async throws(Failure) -> [(post: Post, fields: [Value])] {
+    func limitedPosts(in tuples: [TupleID]) async throws(Failure) -> [(post: Post, fields: [Value])] {
         let found = try await store.find(
-            tuples.map { TupleID($0) }, matching: LimitedPost.template, in: BlogSpaces.limited,
+            tuples, matching: LimitedPost.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server))
         return found.compactMap { stored in
             guard let stored, let post = Post(stored, in: BlogSpaces.limited) else { return nil }
@@ -271,7 +270,7 @@ extension BlogDatabase {
     /// The ids by which other instances know the remote posts among these. The index has only hashes of them.
     func addresses(ofRemotePosts posts: [TupleID]) async throws(Failure) -> [String] {
         let tuples = index.read { state in
-            posts.compactMap { state.federation.posts[$0.rawValue] == nil ? nil : state.limited[$0.rawValue]?.tuple }
+            posts.compactMap { state.federation.posts[$0] == nil ? nil : state.limited[$0]?.tuple }
         }
         return try await limitedPosts(in: tuples).compactMap { $0.post.limited?.remote?.uri }
     }

@@ -11,20 +11,20 @@ extension FederationMaintenance {
         // Each member gets one turn, in random order, so that nobody waits behind another one's records.
         let byOwner = Dictionary(grouping: index.read(\.requests.accepting), by: \.value.by).values
         for (id, record) in byOwner.shuffled().prefix(10).compactMap({ $0.min { $0.key < $1.key } }) {
-            try await log.leftOut.skipIfRefused(record.kind.rawValue, of: record.by, id: TupleID(id), from: .job) {
+            try await log.leftOut.skipIfRefused(record.kind.rawValue, of: record.by, id: id, from: .job) {
                 try await acceptFollowers(by: record, id)
             }
         }
     }
 
-    private func acceptFollowers(by record: PersonalRecord, _ id: UInt64) async throws {
-        guard record.isWellFormed, let start = record[.after].id else {
-            return log.leftOut.report(record.fields, in: record.kind.space, id: TupleID(id), from: .job)
+    private func acceptFollowers(by record: PersonalRecord, _ id: TupleID) async throws {
+        guard record.isWellFormed, let start = record[.after].tupleID else {
+            return log.leftOut.report(record.fields, in: record.kind.space, id: id, from: .job)
         }
         let known = Transaction.TemplateExpression(record.template)
         let template = FactKind.follow.template(about: .name(record.by))
         // Later follows were accepted at once.
-        let page = Page(limit: Self.acceptedAtOnce, after: TupleID(start), before: TupleID(id))
+        let page = Page(limit: Self.acceptedAtOnce, after: start, before: id)
         let (follows, next, _) = try await server.readAll(
             template, from: BlogSpaces.relations, page: page, consistency: .local)
         var steps: [Transaction.Step] = []
@@ -40,7 +40,7 @@ extension FederationMaintenance {
             let link = RemoteFollow.template(of: record.by.text, by: follower.text)
             let stored = try await server.read(
                 link, from: FederationSpaces.people, timeout: .none, consistency: .local)
-            var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
+            var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id)
             accept.to = [follower.text]
             accept.uri = stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id
             steps.append(accept.step())

@@ -15,17 +15,17 @@ extension FederationMaintenance {
             return
         }
         try await database.confirmView()
-        var last: UInt64 = 0
+        var last: TupleID = .zero
         while case let posts = index.read({ $0.federation.posts.oldest(100, above: last) }), let newest = posts.last {
             var tuples = index.read { state in
-                posts.compactMap { state.limited[$0].map { (TupleID($0.tuple), BlogSpaces.limited) } }
+                posts.compactMap { state.limited[$0].map { ($0.tuple, BlogSpaces.limited) } }
             }
             for post in posts { tuples += try await database.facts(about: post).map { ($0.id, $0.space) } }
             try await removeLeases(of: tuples)
             last = newest
         }
         try await removeLeases(
-            of: index.read(\.federation.people).values.map { (TupleID($0.tuple), FederationSpaces.people) })
+            of: index.read(\.federation.people).values.map { ($0.tuple, FederationSpaces.people) })
         try await database.commitUnlessChanged(
             BlogTransaction([.absent(space: space, .init(mark)), .write(Self.leasesRemoved, to: space, lease: lease)]))
     }

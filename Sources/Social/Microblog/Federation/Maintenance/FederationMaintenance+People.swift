@@ -11,7 +11,7 @@ extension FederationMaintenance {
         for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
             index.read { state in
                 for known in batch where !named.contains(known.account.name) && !state.isNeeded(known.account) {
-                    let seen = max(clock.time(of: TupleID(known.tuple)), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
+                    let seen = max(clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
                     loose.append((known, state.hasReacted(known.account.name), seen))
                 }
             }
@@ -62,7 +62,7 @@ extension FederationMaintenance {
 
 extension BlogIndex.State {
     private func blocksAnybody(_ name: AccountName) -> Bool {
-        numbers[name].map { !people[Int($0)].blocked.isEmpty } ?? false
+        numbers[name].map { !people[$0].blocked.isEmpty } ?? false
     }
 
     fileprivate func isNeeded(_ account: Account) -> Bool {
@@ -73,6 +73,6 @@ extension BlogIndex.State {
 
     /// Whether somebody has liked or boosted a post.
     func hasReacted(_ name: AccountName) -> Bool {
-        numbers[name].map { !people[Int($0)].favourites.isEmpty || !people[Int($0)].boosts.isEmpty } ?? false
+        numbers[name].map { !people[$0].favourites.isEmpty || !people[$0].boosts.isEmpty } ?? false
     }
 }

@@ -33,7 +33,7 @@ extension FederationMaintenance {
         federation.memory.quotaHolders.withLock { $0 = largest.map { ($0.key, $0.value) } }
         try await report(plan.totals.overQuota, at: now)
         try await plan.doomed.sorted { $0.key < $1.key }.forEachConcurrently { post, fingerprint in
-            try await log.leftOut.skipIfRefused("remote post", of: nil, id: TupleID(post), from: .job) {
+            try await log.leftOut.skipIfRefused("remote post", of: nil, id: post, from: .job) {
                 try await delete(post, fingerprint)
             }
         }
@@ -61,7 +61,7 @@ extension FederationMaintenance {
 
     /// Deletes a post, unless somebody has reacted to it since the plan was made.
     /// - Parameter fingerprint: see `RetentionPlan.doomed`.
-    private func delete(_ id: UInt64, _ fingerprint: UInt64) async throws {
+    private func delete(_ id: TupleID, _ fingerprint: UInt64) async throws {
         let facts = try await database.facts(about: id)
         try await database.confirmView()
         let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap(\.owner)

@@ -35,20 +35,20 @@ struct IndexedRemotePosts: RetentionAccess {
 }
 
 extension BlogIndex.State: RetentionSource {
-    func remotePosts(_ limit: Int, below id: UInt64) -> [UInt64] { federation.posts.newest(limit, below: id) }
+    func remotePosts(_ limit: Int, below id: TupleID) -> [TupleID] { federation.posts.newest(limit, below: id) }
 
-    func retention(of id: UInt64) -> (post: RetentionPlan.Post, replies: [UInt64])? { retention(of: id, chosenBy: []) }
+    func retention(of id: TupleID) -> (post: RetentionPlan.Post, replies: [TupleID])? { retention(of: id, chosenBy: []) }
 
     /// Whatever this reads must be noted in `RetentionLedger.changed` when it changes. `RetentionLedgerTests` checks that.
     /// - Parameter readers: further users who count as choosers.
-    func retention(of id: UInt64, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [UInt64])? {
+    func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [TupleID])? {
         guard let row = federation.posts[id], let limited = limited[id], let author = author(ofPost: id) else {
             return nil
         }
         let (boosts, parent) = (marks.all(.boost, on: id), parent(of: id))
         let markers = (boosts + marks.all(.favourite, on: id)).map(\.person) + bookmarks.readers(of: id)
-        var (names, replies) = (readers + markers.map { people[Int($0)].name }, [UInt64]())
-        func addAuthor(of post: UInt64) -> Bool {
+        var (names, replies) = (readers + markers.map { people[$0].name }, [TupleID]())
+        func addAuthor(of post: TupleID) -> Bool {
             if federation.posts[post] == nil, let name = self.author(ofPost: post) { names.append(name) }
             return true
         }
@@ -64,9 +64,9 @@ extension BlogIndex.State: RetentionSource {
         let claim = RetentionPlan.Claim(
             host: String(author.host ?? ""), isAddressed: isAddressed, isFollowed: isWanted(author),
             choosers: Set(names.filter { !$0.isRemote && isLocal($0) }).sorted())
-        let newest = boosts.reduce(max(limited.tuple, quotes[id]?.newest ?? 0)) { max($0, $1.id) }
+        let newest = boosts.reduce(max(limited.tuple, quotes[id]?.newest ?? .zero)) { max($0, $1.id) }
         var post = RetentionPlan.Post(
-            tuple: limited.tuple, bytes: Int(row.memory), active: clock.time(of: TupleID(newest)), parent: parent?.post,
+            tuple: limited.tuple, bytes: Int(row.memory), active: clock.time(of: newest), parent: parent?.post,
             claim: claim)
         if claim.isFollowed {
             if personal[author]?.pins[id] != nil { post.lifetime = .pinned }

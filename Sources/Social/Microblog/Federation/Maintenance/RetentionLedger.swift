@@ -3,20 +3,20 @@ import TupleSpace
 /// The remote posts that a `RetentionLedger` decides about.
 protocol RetentionSource {
     /// The highest ids below this one, in descending order.
-    func remotePosts(_ limit: Int, below id: UInt64) -> [UInt64]
+    func remotePosts(_ limit: Int, below id: TupleID) -> [TupleID]
     /// A post and its replies in ascending order; nil if it is gone.
-    func retention(of id: UInt64) -> (post: RetentionPlan.Post, replies: [UInt64])?
+    func retention(of id: TupleID) -> (post: RetentionPlan.Post, replies: [TupleID])?
 }
 
 /// Remembers why each remote post stays, so that a `RetentionSweep` looks only at the posts that have changed or are due. It is a part of the index,
 /// and survives a restart with it. Each function is quick, and leaves the ledger consistent.
 struct RetentionLedger {
     struct Entry: BitwiseCopyable, Equatable, Sendable {
-        var tuple: UInt64
+        @FlatID var tuple: TupleID
         /// The last activity of the post, or of any reply below it.
         fileprivate var active: WallTime
         /// 0 if the post is no reply.
-        fileprivate var parent: UInt64
+        @FlatID fileprivate var parent: TupleID
         var fingerprint: UInt64
         /// The number in `claims`. A post that nobody chose has the choosers of the nearest chosen reply below it.
         fileprivate var claim: UInt64
@@ -32,7 +32,7 @@ struct RetentionLedger {
     /// A post in the order of some number.
     struct Row: FlatRow, FlatKey {
         var order: UInt64
-        var post: UInt64
+        @FlatID var post: TupleID
 
         var key: Self { self }
 
@@ -43,7 +43,7 @@ struct RetentionLedger {
         /// Differs between ledgers. It is 0 before the first sweep, and nothing is noted until then.
         var identity: UInt64 = 0
         /// All posts below this id must be looked at.
-        var uncheckedBelow = UInt64.max
+        @FlatID var uncheckedBelow = TupleID.max
         /// The first tuple in `queue` whose place may be wrong; `max` if there is none.
         var unsettled = UInt64.max
         /// The size of the quotas, and the hash of the clock's corrections, at the last sweep.
@@ -56,18 +56,18 @@ struct RetentionLedger {
     /// The number of a chosen post's ancestors that stay with it. A reply would be hard to understand without them.
     private static let ancestors: UInt8 = 20
 
-    let entries = StoredIDTable<Entry>()
+    let entries = StoredIDTable<TupleID, Entry>()
     /// The posts that want a place in a quota, by their tuples.
     let queue = StoredTable<Row>()
     /// By their ends, all posts but those that a recorded sweep has kept beyond their time.
     let agenda = StoredTable<Row>()
     /// The posts that may differ from their entries.
-    let changed = StoredIDs()
+    let changed = StoredIDs<TupleID>()
     private let claims = StoredSharedValues<RetentionPlan.Claim>()
     /// By the hash of the kind and the holder.
-    private let sums = StoredValues<RetentionQuotas.Sum>()
+    private let sums = StoredValues<UInt64, RetentionQuotas.Sum>()
     /// The hashes of the local accounts at the last sweep.
-    private let accounts = StoredIDs()
+    private let accounts = StoredIDs<UInt64>()
     private let progress = StoredTotal(Progress())
     private let hash = StoredHash()
 
@@ -77,7 +77,7 @@ struct RetentionLedger {
 
     func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
         let numbers = [
-            post.tuple, UInt64(post.bytes), post.active.milliseconds, post.parent ?? 0, UInt64(post.lifetime.rawValue),
+            post.tuple.rawValue, UInt64(post.bytes), post.active.milliseconds, post.parent?.rawValue ?? 0, UInt64(post.lifetime.rawValue),
             claims.number(of: post.claim),
         ]
         return numbers.withUnsafeBytes(hash.of)
@@ -102,10 +102,10 @@ struct RetentionLedger {
     /// A reply has a higher id than its parent. So from the highest id down, each post is looked at once, after all its replies.
     /// - Returns: false if no post was left to look at.
     func update(upTo limit: Int, from source: some RetentionSource) -> Bool {
-        if changed.isEmpty, progress.value.uncheckedBelow > 0 {
+        if changed.isEmpty, progress.value.uncheckedBelow > .zero {
             let posts = source.remotePosts(limit, below: progress.value.uncheckedBelow)
             for post in posts { changed.set(post, isPresent: true) }
-            progress.value.uncheckedBelow = posts.last ?? 0
+            progress.value.uncheckedBelow = posts.last ?? .zero
         }
         guard !changed.isEmpty else { return false }
         for _ in 0..<limit {
@@ -116,7 +116,7 @@ struct RetentionLedger {
         return true
     }
 
-    private func update(_ id: UInt64, from source: some RetentionSource) {
+    private func update(_ id: TupleID, from source: some RetentionSource) {
         let old = entries[id]
         var new = source.retention(of: id).map { entry(for: id, $0.post, replies: $0.replies) }
         if let old, new?.entry.claim == old.claim {
@@ -131,7 +131,7 @@ struct RetentionLedger {
     }
 
     private func entry(
-        for id: UInt64, _ post: RetentionPlan.Post, replies: [UInt64]
+        for id: TupleID, _ post: RetentionPlan.Post, replies: [TupleID]
     ) -> (entry: Entry, claim: RetentionPlan.Claim) {
         var (claim, active, distance) = (post.claim, post.active, UInt8(0))
         for reply in replies where reply > id {
@@ -142,30 +142,30 @@ struct RetentionLedger {
             (claim.choosers, distance) = (choosers, below.distance + 1)
         }
         let entry = Entry(
-            tuple: post.tuple, active: active, parent: post.parent ?? 0, fingerprint: fingerprint(of: post),
+            tuple: post.tuple, active: active, parent: post.parent ?? .zero, fingerprint: fingerprint(of: post),
             claim: claims.number(of: claim), bytes: UInt32(clamping: post.bytes), distance: distance,
             lifetime: post.lifetime)
         return (entry, claim)
     }
 
     /// The post gets its first choice until a sweep finds that there is no room.
-    private func add(_ id: UInt64, _ entry: Entry, _ claim: RetentionPlan.Claim) {
+    private func add(_ id: TupleID, _ entry: Entry, _ claim: RetentionPlan.Claim) {
         var entry = entry
         entry.place = RetentionQuotas.firstChoice(of: claim)
         entries[id] = entry
         claims.add(claim)
         progress.value.bytes += Int(entry.bytes)
         agenda.set(Row(order: entry.end.milliseconds, post: id))
-        if claim.wantsQuota { queue.set(Row(order: entry.tuple, post: id)) }
+        if claim.wantsQuota { queue.set(Row(order: entry.tuple.rawValue, post: id)) }
         count(entry, isPresent: true)
         unsettle(entry)
     }
 
-    private func remove(_ id: UInt64, _ entry: Entry) {
+    private func remove(_ id: TupleID, _ entry: Entry) {
         entries[id] = nil
         progress.value.bytes -= Int(entry.bytes)
         agenda.remove(Row(order: entry.end.milliseconds, post: id))
-        queue.remove(Row(order: entry.tuple, post: id))
+        queue.remove(Row(order: entry.tuple.rawValue, post: id))
         count(entry, isPresent: false)
         unsettle(entry)
         claims.remove(entry.claim)
@@ -197,7 +197,7 @@ struct RetentionLedger {
 
     /// Notes that the places may be wrong from this post on.
     func unsettle(_ entry: Entry) {
-        if claim(of: entry).wantsQuota { progress.value.unsettled = min(progress.value.unsettled, entry.tuple) }
+        if claim(of: entry).wantsQuota { progress.value.unsettled = min(progress.value.unsettled, entry.tuple.rawValue) }
     }
 
     /// The first tuple in `queue` whose place may be wrong with quotas of this size; nil if there is none.
@@ -213,7 +213,7 @@ struct RetentionLedger {
 
     /// Gives a post another place.
     /// - Returns: its new entry.
-    func move(_ post: UInt64, _ old: Entry, to place: RetentionQuotas.Place) -> Entry {
+    func move(_ post: TupleID, _ old: Entry, to place: RetentionQuotas.Place) -> Entry {
         guard place != old.place else { return old }
         var new = old
         new.place = place

@@ -6,11 +6,11 @@ struct RetentionPlan: Equatable, Sendable {
     /// The facts that decide whether a post stays, apart from its replies.
     struct Post: Hashable, Sendable {
         /// The id of the post's tuple, which tells when it arrived.
-        var tuple: UInt64
+        var tuple: TupleID
         var bytes: Int
         /// When the post arrived, or was last boosted or quoted.
         var active: WallTime
-        var parent: UInt64?
+        var parent: TupleID?
         var claim: Claim
         var lifetime = Lifetime.usual
     }
@@ -68,7 +68,7 @@ struct RetentionPlan: Equatable, Sendable {
     }
 
     /// The posts to delete, each with the `RetentionLedger.fingerprint` of the `Post` that the decision rests on.
-    var doomed: [UInt64: UInt64] = [:]
+    var doomed: [TupleID: UInt64] = [:]
     /// Whether a kept post has outlived its time since the earlier sweep, so that this sweep must be recorded.
     var keepsMore = false
     var totals = Totals()

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// The lock under which a ledger and its posts are used.
 protocol RetentionAccess {
     associatedtype Source: RetentionSource
@@ -55,9 +57,9 @@ struct RetentionSweep<Access: RetentionAccess> {
 
     private func forEach(
         in table: KeyPath<RetentionLedger, StoredTable<Row>>, _ range: ClosedRange<UInt64>,
-        _ visit: (RetentionLedger, _ post: UInt64, Entry) -> Void
+        _ visit: (RetentionLedger, _ post: TupleID, Entry) -> Void
     ) throws {
-        var next: Row? = Row(order: range.lowerBound, post: 0)
+        var next: Row? = Row(order: range.lowerBound, post: .zero)
         while let first = next {
             next = try access.step { ledger, _ in
                 var rows: [Row] = []
@@ -98,7 +100,7 @@ struct RetentionSweep<Access: RetentionAccess> {
     private func evict(count: Int, bytes: Int, _ plan: inout RetentionPlan) throws {
         guard count > limits.count || bytes > limits.bytes else { return }
         var (count, bytes) = (count, bytes)
-        var expiring: [(post: UInt64, entry: Entry, host: String, isFollowed: Bool)] = []
+        var expiring: [(post: TupleID, entry: Entry, host: String, isFollowed: Bool)] = []
         try forEach(in: \.agenda, 0...UInt64.max) { ledger, post, entry in
             guard entry.place == .outside, plan.doomed[post] == nil else { return }
             let claim = ledger.claim(of: entry)
@@ -107,7 +109,7 @@ struct RetentionSweep<Access: RetentionAccess> {
         var newer: [String: Int] = [:]
         let ranked = expiring.sorted { $0.entry.tuple > $1.entry.tuple }.map { post, entry, host, isFollowed in
             newer[host, default: 0] += Int(entry.bytes)
-            return (rank: (isFollowed ? 0 : 1, newer[host] ?? 0, ~entry.tuple), post: post, entry: entry)
+            return (rank: (isFollowed ? 0 : 1, newer[host] ?? 0, ~entry.tuple.rawValue), post: post, entry: entry)
         }
         for (_, post, entry) in ranked.sorted(by: { $0.rank > $1.rank }) {
             // One more percent is deleted, so that the next posts fit without another plan.

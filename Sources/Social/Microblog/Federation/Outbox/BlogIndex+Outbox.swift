@@ -14,13 +14,13 @@ extension BlogIndex.State {
     func isLocalUser(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
 
     /// Whether the post is by a local account, and everybody may read it. Other instances can fetch only such posts.
-    func isPublic(_ post: UInt64) -> Bool {
+    func isPublic(_ post: TupleID) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post) else { return false }
         return isLocal(author) && isForAll(post)
     }
 
     /// Whether a local post is delivered to other instances. Posts that are not public go only to their remote readers.
-    func isSent(_ post: UInt64) -> Bool {
+    func isSent(_ post: TupleID) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post), isLocal(author) else { return false }
         guard let limited = limited[post] else { return isForAll(post) }
         guard !limited.isBackfilled, !limited.details.isMembersOnly, !isPrivate(topic: limited.topic) else {
@@ -33,10 +33,10 @@ extension BlogIndex.State {
     }
 
     /// Whether a followers-only post goes to remote followers. That is decided when it is written.
-    func reachesRemoteFollowers(_ post: UInt64) -> Bool { sharedPosts[post] != nil }
+    func reachesRemoteFollowers(_ post: TupleID) -> Bool { sharedPosts[post] != nil }
 
     /// Whether a reply goes only to the remote author of its parent, who has not approved it.
-    func isHeld(_ post: UInt64) -> Bool {
+    func isHeld(_ post: TupleID) -> Bool {
         parent(of: post).map { $0.author.isRemote && permission(ofReply: post, to: $0.post) != .given } ?? false
     }
 
@@ -47,8 +47,8 @@ extension BlogIndex.State {
 
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
     /// become private since.
-    func mayBeFederated(_ post: UInt64) -> Bool {
-        guard federation.posts[post] == nil, let header = posts[post], isLocal(people[Int(header.author)].name) else {
+    func mayBeFederated(_ post: TupleID) -> Bool {
+        guard federation.posts[post] == nil, let header = posts[post], isLocal(people[header.author].name) else {
             return false
         }
         let limited = limited[post]
@@ -73,7 +73,7 @@ extension BlogIndex.State {
         func makeEntry(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry
         {
             var entry = OutboxEntry(
-                action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id?.rawValue ?? 0)
+                action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id ?? .zero)
             if !isByServer { entry.seal = outboxSeal }
             return entry
         }
@@ -84,38 +84,38 @@ extension BlogIndex.State {
         case .deleteAccount(let name, let account):
             return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
         case .delete(let id, let author, let canUndo):
-            guard mayBeFederated(id.rawValue) else { return [] }
+            guard mayBeFederated(id) else { return [] }
             var entry = makeEntry(canUndo ? .deleting : .delete, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
-            if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
+            if let visibility = limited.visibility(of: id), visibility.isClosed {
                 // Former followers still have their copies.
-                let holders = reactors(to: id.rawValue) + (sharedPosts[id.rawValue] ?? [])
-                entry.to = Set(remoteUsers(whoHave: id.rawValue) + holders).sorted().map(\.text)
-                entry.isForFollowers = reachesRemoteFollowers(id.rawValue)
+                let holders = reactors(to: id) + (sharedPosts[id] ?? [])
+                entry.to = Set(remoteUsers(whoHave: id) + holders).sorted().map(\.text)
+                entry.isForFollowers = reachesRemoteFollowers(id)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
             return [entry.step()]
         case .restore(let id, let author): return [Self.endOfDeletion(of: id, by: author)]
         case .post(let post, let written, let quoted):
             var request = makeEntry(.requestQuote)
-            request.post = quoted?.rawValue ?? 0
+            request.post = quoted ?? .zero
             // An instance whose posts have no rule for quotes does not know the request. GoToSocial responds to it with 500.
             let asks = federation.posts[request.post] != nil && details(of: request.post)?.quoteRule != nil
             let entries = [makeEntry(.post)] + (asks ? [request] : [])
             return mayLeave(post) ? entries.map { $0.step(object: written.id) } : []
         case .vote(let post, let options):
-            return (federation.posts[post.rawValue] == nil ? [] : options).map { option in
+            return (federation.posts[post] == nil ? [] : options).map { option in
                 var entry = makeEntry(.vote)
-                entry.post = post.rawValue
+                entry.post = post
                 entry.subject = option
                 return entry.step()
             }
         case .pin(let post, let isSet):
-            let isKnown = isPublic(post.rawValue) || reachesRemoteFollowers(post.rawValue) && isSent(post.rawValue)
+            let isKnown = isPublic(post) || reachesRemoteFollowers(post) && isSent(post)
             return isKnown ? [makeEntry(isSet ? .pin : .unpin, on: post).step()] : []
         case .edit(let id, let newVersion):
             // An edit may be the first to mention a remote user.
-            return isSent(id.rawValue) || mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
+            return isSent(id) || mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
         case .acceptFollower(let name, let follow):
             guard name.isRemote, let person else { return [] }
             var entry = makeEntry(.accept)
@@ -134,7 +134,7 @@ extension BlogIndex.State {
 
     /// The steps that send a local post again, because its totals or approvals have changed.
     /// - Parameter isNew: whether the author's followers get the post for the first time.
-    func steps(toRefresh post: UInt64, asNew isNew: Bool = false) -> [Transaction.Step] {
+    func steps(toRefresh post: TupleID, asNew isNew: Bool = false) -> [Transaction.Step] {
         guard isSent(post), let author = author(ofPost: post) else { return [] }
         return [OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post).step()]
     }
@@ -187,7 +187,7 @@ extension BlogIndex.State {
     /// Nobody learns of a deletion that was undone within a minute. After that, the tuple is gone, and the deletion was sent.
     private static func endOfDeletion(of id: TupleID, by author: AccountName) -> Transaction.Step {
         // The other fields say who must learn of it.
-        let entry = OutboxEntry(.deleting, by: author.text, isByServer: true, object: id.rawValue)
+        let entry = OutboxEntry(.deleting, by: author.text, isByServer: true, object: id)
         return .takeIfAny(
             space: FederationSpaces.out, .init(entry.sameAction))
     }

@@ -7,7 +7,7 @@ extension LocalAction {
     /// It needs no index, because operators' commands suspend and delete accounts, too.
     var serverEntryAboutAccount: Transaction.Step? {
         func step(_ action: OutboxEntry.Action, _ name: AccountName, _ account: Step) -> Transaction.Step {
-            OutboxEntry(action, by: name.text, isByServer: true, object: 0).step(object: account.id)
+            OutboxEntry(action, by: name.text, isByServer: true, object: .zero).step(object: account.id)
         }
         switch self {
         case .changeProfile(let name, let account?): return step(.profile, name, account)

@@ -15,27 +15,27 @@ extension OutboxService {
             return parent.author.isRemote
                 ? state.approval(of: .reply, id, by: parent.author) : site.approval("r\(id)", about: parent.post)
         }
-        let quote = index.read { state -> (post: UInt64, approval: String?)? in
+        let quote = index.read { state -> (post: TupleID, approval: String?)? in
             guard let quoted = state.quoted(by: id), let author = state.author(ofPost: quoted),
                 [nil, .pending].contains(state.refusal(ofQuotesOf: quoted)(id))
             else { return nil }
             if author == state.author(ofPost: id) { return (quoted, nil) }
             return (
                 quoted,
-                author.isRemote ? state.approval(of: .quote, id, by: author) : site.approval(String(id), about: quoted)
+                author.isRemote ? state.approval(of: .quote, id, by: author) : site.approval(id.description, about: quoted)
             )
         }
-        guard let quote, let uri = try await uri(of: TupleID(quote.post), at: site) else { return }
+        guard let quote, let uri = try await uri(of: quote.post, at: site) else { return }
         note.quote = uri
         note.quoteApproval = quote.approval
     }
 
     /// The document by which the author of a local post approves of a quote or reply; nil if the author does not, or no longer does.
-    package func approval(_ token: String, about post: UInt64, at site: SiteAddress) async throws -> JSON? {
+    package func approval(_ token: String, about post: TupleID, at site: SiteAddress) async throws -> JSON? {
         guard let author = index.read({ $0.isPublic(post) || $0.isSent(post) ? $0.author(ofPost: post) : nil }) else {
             return nil
         }
-        if token.hasPrefix("r"), let reply = UInt64(token.dropFirst()) {
+        if token.hasPrefix("r"), let reply = TupleID(token.dropFirst()) {
             guard
                 index.read({
                     $0.parent(of: reply)?.post == post && $0.isSent(reply) && !$0.isUnwelcome(reply, below: post)
@@ -46,7 +46,7 @@ extension OutboxService {
                 by: site.person(author.text))
         }
         let uri: String
-        if let quote = UInt64(token) {
+        if let quote = TupleID(token) {
             guard index.read({ $0.quoted(by: quote) == post && $0.isSent(quote) }) else { return nil }
             uri = site.post(quote)
         } else {

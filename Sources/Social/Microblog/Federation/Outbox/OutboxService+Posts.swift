@@ -7,13 +7,13 @@ extension OutboxService {
     /// for a local post that other instances neither receive nor can fetch.
     package func uri(of post: TupleID, at site: SiteAddress) async throws -> String? {
         let (tuple, isKnown) = index.read { state in
-            let isRemote = state.federation.posts[post.rawValue] != nil
+            let isRemote = state.federation.posts[post] != nil
             return (
-                isRemote ? state.limited[post.rawValue]?.tuple : nil,
-                state.isPublic(post.rawValue) || state.isSent(post.rawValue)
+                isRemote ? state.limited[post]?.tuple : nil,
+                state.isPublic(post) || state.isSent(post)
             )
         }
-        guard let tuple else { return isKnown ? site.post(post.rawValue) : nil }
+        guard let tuple else { return isKnown ? site.post(post) : nil }
         return try await database.remotePost(in: tuple)?.post.limited?.remote?.uri
     }
 
@@ -21,8 +21,8 @@ extension OutboxService {
     /// - Returns: nil if the post is local, or not for everybody.
     package func remotePage(ofQuoted quote: Quote?) async throws -> String? {
         guard let quote else { return nil }
-        let tuple = index.read { state -> UInt64? in
-            let id = quote.post.rawValue
+        let tuple = index.read { state -> TupleID? in
+            let id = quote.post
             // The author of a post that is not for everybody reads it in place of a visitor.
             let isShown = quote.state == .unauthorized || quote.state == .pending || quote.isReadable
             guard isShown, state.federation.posts[id] != nil, state.isForAll(id) else { return nil }
@@ -36,18 +36,18 @@ extension OutboxService {
     /// - Parameter isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
     /// - Throws: `busy` if this server's index does not have the post yet. Try again later: the post must not get lost.
     package func publicPost(_ id: TupleID, isSent: Bool) async throws -> Status? {
-        if index.read({ $0.posts[id.rawValue] == nil }) {
+        if index.read({ $0.posts[id] == nil }) {
             try await database.catchUp(.local)
         }
         let author = index.read { state -> AccountName? in
-            guard let author = state.author(ofPost: id.rawValue), state.isActiveLocal(author),
-                isSent ? state.isSent(id.rawValue) : state.isPublic(id.rawValue)
+            guard let author = state.author(ofPost: id), state.isActiveLocal(author),
+                isSent ? state.isSent(id) : state.isPublic(id)
             else { return nil }
             return author
         }
         guard let author else { return nil }
         // A post that is not public is read as its author, the only reader who is sure to see it.
-        let isClosed = isSent && index.read { $0.limited.visibility(of: id.rawValue)?.isClosed ?? false }
+        let isClosed = isSent && index.read { $0.limited.visibility(of: id)?.isClosed ?? false }
         guard let status = try await timelines.statuses([id], for: isClosed ? .member(author) : nil).first,
             case .post(let post) = status.content,
             isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic)
@@ -62,12 +62,12 @@ extension OutboxService {
                 state.reachesRemoteFollowers($0) && state.isSent($0) && state.author(ofPost: $0) == name
             }
         }
-        return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins.map(TupleID.init)
+        return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins
     }
 
     /// Whether `closedPins(of:for:)` has this post.
     package func isClosedPin(_ post: TupleID, for host: String) -> Bool {
-        index.read { $0.author(ofPost: post.rawValue) }.map { closedPins(of: $0, for: host).contains(post) } ?? false
+        index.read { $0.author(ofPost: post) }.map { closedPins(of: $0, for: host).contains(post) } ?? false
     }
 
     /// Asks the tuplespace and not the index, which may learn a moment later that a topic is private.

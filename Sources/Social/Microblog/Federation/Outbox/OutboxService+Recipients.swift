@@ -51,7 +51,7 @@ extension OutboxService: Recipients {
 
     /// Whether a followers-only post goes to remote followers, and not only to the people whom it names.
     package func reachesRemoteFollowers(_ post: TupleID) -> Bool {
-        index.read { $0.reachesRemoteFollowers(post.rawValue) }
+        index.read { $0.reachesRemoteFollowers(post) }
     }
 }
 
@@ -123,8 +123,8 @@ extension BlogIndex.State {
     }
 
     /// The remote actors who reacted to a post. A few of each instance are enough.
-    func reactors(to post: UInt64) -> [AccountName] {
-        var names = (marks.all(.boost, on: post) + marks.all(.favourite, on: post)).map { people[Int($0.person)].name }
+    func reactors(to post: TupleID) -> [AccountName] {
+        var names = (marks.all(.boost, on: post) + marks.all(.favourite, on: post)).map { people[$0.person].name }
         names += (polls.votes[post] ?? [:]).keys.sorted()
         quotes[post]?.forEach(newestFirst: false) { quote in
             if let name = author(ofPost: quote) { names.append(name) }
@@ -144,7 +144,7 @@ extension BlogIndex.State {
 
     /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an earlier version mentioned
     /// them.
-    private func holders(of post: UInt64) -> [AccountName] {
+    private func holders(of post: TupleID) -> [AccountName] {
         var names = Set(reactors(to: post))
         // Each edit asks for these, so it must not parse all edits before it.
         for edit in newestEdits(of: post, upTo: 100) {
@@ -179,7 +179,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a post that is not for everybody names this remote user.
-    private func isAddressed(by post: UInt64, _ name: AccountName) -> Bool {
+    private func isAddressed(by post: TupleID, _ name: AccountName) -> Bool {
         guard let audience = limited[post]?.audience else { return false }
         return audience.contains(name)
             || audience.contains { other in
@@ -190,7 +190,7 @@ extension BlogIndex.State {
     }
 
     /// The remote users whom a post that is not for everybody names, in alphabetical order.
-    func remoteUsers(whoHave post: UInt64) -> [AccountName] {
+    func remoteUsers(whoHave post: TupleID) -> [AccountName] {
         let audience = (limited[post]?.audience ?? []).filter(\.isRemote)
         var people = Set(audience.compactMap { federation.account(named: $0)?.name })
         // Somebody may have written another name of the same person, such as `bea@www.b.example`.
@@ -202,7 +202,7 @@ extension BlogIndex.State {
     }
 
     /// Whether this remote user may read a post, as far as this site decides that.
-    func remoteUserMayRead(_ post: UInt64, _ name: AccountName) -> Bool {
+    func remoteUserMayRead(_ post: TupleID, _ name: AccountName) -> Bool {
         guard let author = author(ofPost: post) else { return false }
         // The author's instance may have sent the post to several others.
         if federation.posts[post] != nil { return true }
@@ -266,7 +266,7 @@ extension BlogIndex.State {
         guard blocks(user, name) else { return true }
         // The instance may have a copy of a post from before the block.
         let start = [person(user)?.blocked[name], person(name)?.blocked[user]].compactMap { $0 }.min()
-        let isBeforeBlock = entry.object < start ?? 0
+        let isBeforeBlock = entry.object < start ?? .zero
         // Despite a block, the other instance must learn of the block itself, and of everything that is taken back.
         switch entry.action {
         case .block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply: return true
@@ -281,7 +281,7 @@ extension BlogIndex.State {
     /// Whether one of two people blocks the other. This has no exception for moderators.
     func blocks(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
-            guard let number = numbers[name].map(Int.init) else { return false }
+            guard let number = numbers[name] else { return false }
             return people[number].blocked[other] != nil || people[number].blockedHosts.contain(other, federation)
         }
         return isBlocked(other, by: name) || isBlocked(name, by: other)

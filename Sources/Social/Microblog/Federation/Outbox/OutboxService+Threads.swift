@@ -10,12 +10,12 @@ extension OutboxService {
     /// - Returns: nil if other instances may not know the post.
     package func answers(to post: TupleID, upTo limit: Int, at site: SiteAddress) async throws -> [String]? {
         let answers = index.read { state -> [TupleID]? in
-            guard state.isPublic(post.rawValue) else { return nil }
+            guard state.isPublic(post) else { return nil }
             let isForAll = state.canRead(nil)
             var (answers, rest) = ([TupleID](), Self.examinedAnswers)
-            state.marks.forEachAnswer(to: post.rawValue, newestFirst: false) { answer in
-                if isForAll(answer), !state.isUnwelcome(answer, below: post.rawValue) {
-                    answers.append(TupleID(answer))
+            state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
+                if isForAll(answer), !state.isUnwelcome(answer, below: post) {
+                    answers.append(answer)
                 }
                 rest -= 1
                 return rest > 0 && answers.count < limit
@@ -30,7 +30,7 @@ extension OutboxService {
 
     /// The id of a remote post's parent, if the parent is not stored.
     package func missingParent(of post: TupleID) async throws -> String? {
-        let tuple = index.read { $0.federation.posts[post.rawValue] == nil ? nil : $0.limited[post.rawValue]?.tuple }
+        let tuple = index.read { $0.federation.posts[post] == nil ? nil : $0.limited[post]?.tuple }
         guard let tuple, let parent = try await database.remotePost(in: tuple)?.post.limited?.remote?.answers,
             federation.post(uri: parent) == nil
         else { return nil }

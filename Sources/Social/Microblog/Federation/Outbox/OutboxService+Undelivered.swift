@@ -24,7 +24,7 @@ extension OutboxService {
     /// Notes the recipients whom the search for mentions has not found.
     package func noteUnreachedPeople(in entry: OutboxEntry) async {
         guard index.read({ $0.isMessage(entry) }) else { return }
-        for name in unreachedPeople(in: TupleID(entry.object)) { await tellAuthor(of: entry, about: "@\(name)") }
+        for name in unreachedPeople(in: entry.object) { await tellAuthor(of: entry, about: "@\(name)") }
     }
 
     /// Notes the posts that have been waiting for an unreachable instance for an hour.

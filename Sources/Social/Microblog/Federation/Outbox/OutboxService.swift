@@ -6,7 +6,7 @@ import TupleSpace
 package enum OutgoingChange: Sendable {
     case written(OutboxEntry)
     /// The activity's lease has ended, or its tuple was taken.
-    case removed(UInt64)
+    case removed(TupleID)
     /// An unreachable instance has sent something to one of our servers.
     case heard(String)
 }
@@ -40,7 +40,7 @@ package struct OutboxService: BlogService {
         try await database.catchUp(.local)
         let (news, continuation) = AsyncStream.makeStream(
             of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadChangeLimit))
-        let newest = stored.last?.id ?? TupleID(0)
+        let newest = stored.last?.id ?? TupleID.zero
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask {
@@ -82,7 +82,7 @@ package struct OutboxService: BlogService {
             try await index.reach(batch.position)
             for event in batch.events {
                 guard event.kind.makesVisible else {
-                    guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
+                    guard Self.isHeard(news.yield(.removed(event.tuple.id))) else { return }
                     continue
                 }
                 guard event.tuple.id > newest, let entry = entry(in: event.tuple) else { continue }
@@ -126,7 +126,7 @@ package struct OutboxService: BlogService {
         // Users can write anything here. The scheduler never settles a tuple that is not an outbox entry.
         var pages = PageReader(
             OutboxEntry.template, from: FederationSpaces.out, of: server,
-            first: Page(limit: 100, after: settled.map { TupleID($0.entry) }), consistency: .local)
+            first: Page(limit: 100, after: settled.map { $0.entry }), consistency: .local)
         while let tuples = try await pages.next() {
             if tuples.contains(where: { OutboxEntry($0) != nil }) { return true }
         }
@@ -217,9 +217,9 @@ package struct OutboxService: BlogService {
     /// federated: users can write outbox entries about any post, and other instances must not learn whom it mentions.
     package func unknownPeople(in post: TupleID) -> [AccountName] {
         index.read { state in
-            guard state.isSent(post.rawValue) else { return [] }
+            guard state.isSent(post) else { return [] }
             let site = state.federation.site
-            return (state.federation.mentions[post.rawValue] ?? []).filter { name in
+            return (state.federation.mentions[post] ?? []).filter { name in
                 state.federation.account(named: name) == nil && !state.federation.isBlocked(name.text)
                     && name.host.map { site?.owns($0) != true } ?? false
             }

@@ -1,5 +1,7 @@
+import TupleSpace
+
 /// A value of a fixed size for each id, such as that of a post, in the index file.
-struct StoredIDTable<Value: BitwiseCopyable & Sendable> {
+struct StoredIDTable<ID: StoredKey, Value: BitwiseCopyable & Sendable> {
     private struct Row: FlatRow {
         var key: UInt64
         var value: Value
@@ -12,47 +14,48 @@ struct StoredIDTable<Value: BitwiseCopyable & Sendable> {
     /// For a `StoredGroup`.
     var part: any StoredPart { rows }
 
-    subscript(id: UInt64) -> Value? {
-        get { rows[id]?.value }
-        nonmutating set { if let newValue { rows.set(Row(key: id, value: newValue)) } else { rows.remove(id) } }
+    subscript(id: ID) -> Value? {
+        get { rows[id.bits]?.value }
+        nonmutating set { if let newValue { rows.set(Row(key: id.bits, value: newValue)) } else { rows.remove(id.bits) } }
     }
 
-    func removeValue(forKey id: UInt64) -> Value? { rows.remove(id)?.value }
+    func removeValue(forKey id: ID) -> Value? { rows.remove(id.bits)?.value }
 
     /// The entries with the highest ids between the bounds, which are excluded. The highest comes first.
-    func newest(_ limit: Int, above: UInt64?, below: UInt64?) -> [(id: UInt64, value: Value)] {
+    func newest(_ limit: Int, above: ID?, below: ID?) -> [(id: ID, value: Value)] {
+        let (above, below) = (above?.bits, below?.bits)
         guard above != .max, below != 0 else { return [] }
-        var found: [(id: UInt64, value: Value)] = []
+        var found: [(id: ID, value: Value)] = []
         found.reserveCapacity(min(limit, count))
         rows.forEach(from: above.map { $0 + 1 } ?? 0, to: below.map { $0 - 1 } ?? .max, descending: true) { row in
             guard found.count < limit else { return false }
-            found.append((row.key, row.value))
+            found.append((ID(bits: row.key), row.value))
             return true
         }
         return found
     }
 
     /// The lowest ids above this one.
-    func oldest(_ limit: Int, above id: UInt64) -> [UInt64] {
-        guard id < .max else { return [] }
-        var found: [UInt64] = []
-        rows.forEach(from: id + 1, to: .max) { row in
+    func oldest(_ limit: Int, above id: ID) -> [ID] {
+        guard id.bits < .max else { return [] }
+        var found: [ID] = []
+        rows.forEach(from: id.bits + 1, to: .max) { row in
             guard found.count < limit else { return false }
-            found.append(row.key)
+            found.append(ID(bits: row.key))
             return true
         }
         return found
     }
 
     /// Calls `visit` with all ids and their values, in ascending order. This reads the whole table from the file.
-    func forEach(_ visit: (UInt64, Value) -> Void) { rows.forEach { visit($0.key, $0.value) } }
+    func forEach(_ visit: (ID, Value) -> Void) { rows.forEach { visit(ID(bits: $0.key), $0.value) } }
 }
 
 extension StoredIDTable where Value == Int {
     /// Adds to a count. A count of 0 has no row.
     /// - Returns: the new count.
     @discardableResult
-    func add(_ step: Int, to id: UInt64) -> Int {
+    func add(_ step: Int, to id: ID) -> Int {
         let count = (self[id] ?? 0) + step
         self[id] = count == 0 ? nil : count
         return count
@@ -61,9 +64,9 @@ extension StoredIDTable where Value == Int {
 
 /// The same table for rows that each start makes again. It stays in memory, because `IndexStore` does not look into classes.
 final class UnsavedTable<Value: BitwiseCopyable & Sendable> {
-    private let rows = StoredIDTable<Value>()
+    private let rows = StoredIDTable<TupleID, Value>()
 
-    subscript(id: UInt64) -> Value? {
+    subscript(id: TupleID) -> Value? {
         get { rows[id] }
         set { rows[id] = newValue }
     }

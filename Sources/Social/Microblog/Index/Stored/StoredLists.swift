@@ -1,8 +1,10 @@
+import TupleSpace
+
 /// An ascending set of ids for each key, in the index file.
 final class StoredLists: StoredGroup {
     fileprivate struct Entry: FlatRow, FlatKey {
         var list: UInt64
-        var id: UInt64
+        @FlatID var id: TupleID
 
         var key: Self { self }
 
@@ -13,31 +15,31 @@ final class StoredLists: StoredGroup {
 
     fileprivate struct Summary: BitwiseCopyable, Sendable {
         var count = 0
-        var newest: UInt64 = 0
+        @FlatID var newest: TupleID = .zero
     }
 
     fileprivate let entries = StoredTable<Entry>()
     /// Empty lists have no row.
-    private let summaries = StoredIDTable<Summary>()
+    private let summaries = StoredIDTable<UInt64, Summary>()
 
     var parts: [any StoredPart] { [entries, summaries.part] }
     var isEmpty: Bool { entries.isEmpty }
 
     /// Nil if the list is empty.
-    subscript(key: UInt64) -> StoredList? { summaries[key].map { StoredList(self, key, $0) } }
+    subscript(key: some StoredKey) -> StoredList? { summaries[key.bits].map { StoredList(self, key.bits, $0) } }
 
     /// The list, even if it is empty.
-    func list(_ key: UInt64 = 0) -> StoredList { StoredList(self, key, summaries[key] ?? Summary()) }
+    func list(_ key: some StoredKey = UInt64.zero) -> StoredList { StoredList(self, key.bits, summaries[key.bits] ?? Summary()) }
 
     /// The same for a key that has no ids yet.
-    func newList(_ key: UInt64) -> StoredList { StoredList(self, key, Summary()) }
+    func newList(_ key: some StoredKey) -> StoredList { StoredList(self, key.bits, Summary()) }
 
     /// - Returns: whether the list has changed.
     @discardableResult
-    func set(_ id: UInt64, in key: UInt64 = 0, isPresent: Bool) -> Bool { change(id, in: key, isPresent) != nil }
+    func set(_ id: TupleID, in key: some StoredKey = UInt64.zero, isPresent: Bool) -> Bool { change(id, in: key.bits, isPresent) != nil }
 
     /// - Returns: the new summary; nil if nothing has changed.
-    fileprivate func change(_ id: UInt64, in key: UInt64, _ isPresent: Bool) -> Summary? {
+    fileprivate func change(_ id: TupleID, in key: UInt64, _ isPresent: Bool) -> Summary? {
         let entry = Entry(list: key, id: id)
         guard entries.cache?.isFrozen != true, isPresent ? entries.set(entry) == nil : entries.remove(entry) != nil
         else { return nil }
@@ -46,8 +48,8 @@ final class StoredLists: StoredGroup {
         if isPresent {
             summary.newest = max(summary.newest, id)
         } else if summary.newest == id {
-            summary.newest = 0
-            entries.forEach(from: Entry(list: key, id: 0), to: entry, descending: true) { previous in
+            summary.newest = .zero
+            entries.forEach(from: Entry(list: key, id: .zero), to: entry, descending: true) { previous in
                 summary.newest = previous.id
                 return false
             }
@@ -74,13 +76,13 @@ struct StoredList {
 
     var count: Int { summary.count }
     var isEmpty: Bool { summary.count == 0 }
-    var newest: UInt64? { isEmpty ? nil : summary.newest }
+    var newest: TupleID? { isEmpty ? nil : summary.newest }
 
-    func contains(_ id: UInt64) -> Bool { !isEmpty && lists?.entries[.init(list: key, id: id)] != nil }
+    func contains(_ id: TupleID) -> Bool { !isEmpty && lists?.entries[.init(list: key, id: id)] != nil }
 
     /// - Returns: whether the list has changed.
     @discardableResult
-    mutating func set(_ id: UInt64, isPresent: Bool) -> Bool {
+    mutating func set(_ id: TupleID, isPresent: Bool) -> Bool {
         guard let new = lists?.change(id, in: key, isPresent) else { return false }
         summary = new
         return true
@@ -88,12 +90,12 @@ struct StoredList {
 
     /// Calls `visit` with the ids strictly between the bounds, until it returns false.
     func forEach(
-        above lower: UInt64? = nil, below upper: UInt64? = nil, newestFirst: Bool, _ visit: (UInt64) -> Bool
+        above lower: TupleID? = nil, below upper: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool
     ) {
-        guard let newest, lower.map({ $0 < newest }) ?? true, upper != 0 else { return }
-        let last = min(newest, upper.map { $0 - 1 } ?? .max)
+        guard let newest, lower.map({ $0 < newest }) ?? true, upper != .zero else { return }
+        let last = min(newest, upper?.previous ?? .max)
         lists?.entries.forEach(
-            from: .init(list: key, id: lower.map { $0 + 1 } ?? 0), to: .init(list: key, id: last),
+            from: .init(list: key, id: lower?.next ?? .zero), to: .init(list: key, id: last),
             descending: newestFirst
         ) { visit($0.id) }
     }

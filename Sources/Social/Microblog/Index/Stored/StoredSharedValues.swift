@@ -3,9 +3,9 @@ import TupleSpace
 
 /// Values that many posts have in common, in the index file. Each is stored once, under the hash of its encoding.
 struct StoredSharedValues<Element: StorableValue> {
-    private let values = StoredValues<Element>()
+    private let values = StoredValues<UInt64, Element>()
     /// How often each value was added.
-    private let uses = StoredIDTable<Int>()
+    private let uses = StoredIDTable<UInt64, Int>()
     private let hash = StoredHash()
 
     /// Call `remove` when the value is no longer needed.

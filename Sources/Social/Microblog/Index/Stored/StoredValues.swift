@@ -8,7 +8,7 @@ protocol StorableValue {
 }
 
 /// A value of any size for each id, in the index file. Each is encoded, and cut into rows. The values that were read lately are kept decoded.
-final class StoredValues<Element: StorableValue>: StoredGroup {
+final class StoredValues<ID: StoredKey, Element: StorableValue>: StoredGroup {
     /// The last piece of a value ends with zeros.
     private struct Piece: FlatRow {
         struct Key: FlatKey {
@@ -40,9 +40,10 @@ final class StoredValues<Element: StorableValue>: StoredGroup {
     var parts: [any StoredPart] { [pieces] }
     var isEmpty: Bool { pieces.isEmpty }
 
-    subscript(id: UInt64) -> Element? {
-        get { pieces.isEmpty ? nil : newer[id] ?? load(id) }
+    subscript(id: ID) -> Element? {
+        get { pieces.isEmpty ? nil : newer[id.bits] ?? load(id.bits) }
         set {
+            let id = id.bits
             if !newer.isEmpty || !older.isEmpty { (newer[id], older[id]) = (nil, nil) }
             var number: UInt32 = 0
             if let newValue { number = write(newValue, id) }
@@ -51,14 +52,14 @@ final class StoredValues<Element: StorableValue>: StoredGroup {
     }
 
     /// Like `self[id] != nil`, but decodes nothing.
-    func contains(_ id: UInt64) -> Bool { pieces[.init(id: Halves(id), number: 0)] != nil }
+    func contains(_ id: ID) -> Bool { pieces[.init(id: Halves(id.bits), number: 0)] != nil }
 
     /// Calls `visit` with the ids from this one on and their values, in ascending order, until it returns false.
-    func forEach(from first: UInt64 = 0, _ visit: (UInt64, Element) -> Bool) {
-        pieces.forEach(from: .init(id: Halves(first), number: 0), to: .init(id: Halves(.max), number: 0)) { piece in
+    func forEach(from first: ID = ID(bits: 0), _ visit: (ID, Element) -> Bool) {
+        pieces.forEach(from: .init(id: Halves(first.bits), number: 0), to: .init(id: Halves(.max), number: 0)) { piece in
             let id = piece.key.id.value
             guard piece.key.number == 0, let value = newer[id] ?? read(id)?.value else { return true }
-            return visit(id, value)
+            return visit(ID(bits: id), value)
         }
     }
 

@@ -16,7 +16,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
     }
 
     /// The id of the decision's first tuple. The answer to an appeal writes a new tuple, to notify the person again.
-    package internal(set) var id = TupleID(0)
+    package internal(set) var id = TupleID.zero
     package var name: AccountName
     package var kind: Kind
     /// Only the staff learns this name.
@@ -35,7 +35,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
     /// The posts of the report that led to the decision.
     package var reportedPosts: [TupleID] = []
     /// The id of the first limit that this one continues.
-    var since: UInt64?
+    var since: TupleID?
     /// A change finds its tuple by the fields, so two decisions with the same moderator and text must still differ.
     private var nonce: UInt64?
     /// The fields as they were read. A change fails if the tuple no longer has them.
@@ -88,28 +88,28 @@ package struct Decision: Equatable, Sendable, Identifiable {
             let kind = entries["kind"]?.text.flatMap(Kind.init)
         else { return nil }
         self.init(kind, about: name, by: entries["by"]?.name ?? "")
-        id = entries["id"]?.id.map(TupleID.init) ?? tuple.id
+        id = entries["id"]?.tupleID ?? tuple.id
         stored = fields
         text = entries["text"]?.text ?? ""
         excerpt = entries["excerpt"]?.text ?? ""
         until = entries["until"]?.time
         ended = entries["ended"]?.time
-        since = entries["since"]?.id
-        post = entries["post"]?.id.map(TupleID.init)
+        since = entries["since"]?.tupleID
+        post = entries["post"]?.tupleID
         nonce = entries["nonce"]?.id
         appeal = entries["appeal"].flatMap(Appeal.init)
-        if case .list(let list)? = entries["posts"] { reportedPosts = list.compactMap { $0.id.map(TupleID.init) } }
+        if case .list(let list)? = entries["posts"] { reportedPosts = list.compactMap { $0.tupleID } }
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
     }
 
     var fields: [Value] {
         func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
         let map = Value.map([
-            "id": number(id.rawValue == 0 ? nil : id.rawValue), "kind": .string(kind.rawValue), "by": .name(moderator),
+            "id": id == .zero ? nil : .id(id), "kind": .string(kind.rawValue), "by": .name(moderator),
             "text": .string(text), "rules": .list(rules.map(\.value)), "until": until.map { .time($0) }, "ended": ended.map { .time($0) },
-            "since": number(since), "post": number(post?.rawValue), "excerpt": post == nil ? nil : .string(excerpt),
+            "since": since.map(Value.id), "post": post.map(Value.id), "excerpt": post == nil ? nil : .string(excerpt),
             "appeal": appeal?.value, "nonce": number(nonce),
-            "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0.rawValue) }),
+            "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0) }),
         ])
         return Self.layout.fields {
             switch $0 {

@@ -40,7 +40,7 @@ package struct DecisionService: BlogService {
 
     /// The content of a `moderation_warning`; nil for other notifications.
     package func decision(of notification: BlogNotification) -> Decision? {
-        notification.kind == .moderationWarning ? index.read { $0.moderation.decisions[notification.id] } : nil
+        notification.kind == .moderationWarning ? index.read { $0.moderation.decisions[notification.id.tuple] } : nil
     }
 
     // MARK: - Deciding
@@ -116,7 +116,7 @@ package struct DecisionService: BlogService {
         // An older server would lift a suspension without ending its decision.
         if try database.supports(.decisions) {
             let former = try await database.decisionsInForce(decision.kind, about: account.name)
-            if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id.rawValue }.min() }
+            if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id }.min() }
             transaction.add(decision.written)
             transaction.end(former, at: clock.now)
         }

@@ -5,7 +5,7 @@ extension RestoreService {
     /// suspension would come back without its end. The accounts must be suspended again before this.
     func repeatDecisions(of later: LatestState, _ writer: RestoreWriter) async throws {
         let known = Dictionary(try await database.decisions(about: nil).map { ($0.id, $0) }) { first, _ in first }
-        let decisions = later.decisions.compactMap { Decision(StoredTuple(id: TupleID(0), tuple: Tuple($0))) }
+        let decisions = later.decisions.compactMap { Decision(StoredTuple(id: .zero, tuple: Tuple($0))) }
         for decision in decisions where known[decision.id]?.fields != decision.fields {
             let account = try await database.currentAccount(decision.name)
             guard account != nil || decision.name.isRemote else { continue }

@@ -133,7 +133,7 @@ extension MastodonAPI {
         var measure = try Measure(kind, text: parameters.text("text") ?? "", parameters)
         // Without a message, `none` only resolves the report.
         let isDismissal = kind == .warning && measure.text.trimmed.isEmpty && measure.rules.isEmpty
-        let id = try parameters.id("report_id").map(TupleID.init)
+        let id = try parameters.id("report_id")
         if let id {
             let report = try await microblog.moderation.openReport(id, for: user)
             if report.name == account.name { measure.reportedPosts = report.posts }
@@ -196,7 +196,7 @@ extension MastodonAPI.Call {
         let page = try self.page(of: all, id)
         let oldest = page.last.map(id)
         return respond(
-            page.map(json), oldest: oldest?.rawValue, newest: page.first.map { id($0).rawValue },
+            page.map(json), oldest: oldest, newest: page.first.map { id($0) },
             hasOlder: oldest.map { oldest in all.contains { id($0) < oldest } } ?? false)
     }
 
