@@ -39,18 +39,6 @@ extension AccountService {
     }
 }
 
-extension Profile {
-    /// The fields that are nothing but an `https` address.
-    var verifiableLinks: Set<String> {
-        Set(
-            fields.compactMap { field in
-                var property = RemotePerson.Property(name: field.name, value: field.value)
-                property.spans = FormattedText(plain: field.value).spans
-                return property.verifiableLink
-            })
-    }
-}
-
 /// The users whose links wait for a check. Each user is in the queue at most once, which bounds it.
 final class SavedProfiles: Sendable {
     private let waiting = Mutex<Set<AccountName>>([])

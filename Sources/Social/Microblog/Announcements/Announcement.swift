@@ -48,3 +48,13 @@ package struct ShownAnnouncement: Sendable {
     package var isRead: Bool
     package var reactions: [Reaction]
 }
+
+extension PersonalRecord {
+    var announcementReaction: (announcement: TupleID, name: String)? {
+        guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].tupleID,
+            let name = self[.emoji].text,
+            name.utf8.count <= 64
+        else { return nil }
+        return (id, name)
+    }
+}

@@ -30,16 +30,6 @@ struct AnnouncementTable: Sendable {
     }
 }
 
-extension PersonalRecord {
-    var announcementReaction: (announcement: TupleID, name: String)? {
-        guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].tupleID,
-            let name = self[.emoji].text,
-            name.utf8.count <= 64
-        else { return nil }
-        return (id, name)
-    }
-}
-
 extension BlogIndex.State {
     /// Whether the name is one Unicode emoji, or the code of one of the site's.
     func isEmoji(_ name: String) -> Bool {

@@ -154,11 +154,3 @@ extension Fact {
         }
     }
 }
-
-extension PersonalRecord {
-    /// Finds records with exactly this content.
-    var template: Template { Template(exactly: fields) }
-
-    var written: Transaction.Step { .write(fields, to: kind.space) }
-
-}

@@ -1,3 +1,4 @@
+import Pictures
 import RecordCoding
 import TupleSpace
 
@@ -138,5 +139,12 @@ extension BlogDatabase {
                 return
             }
         }
+    }
+}
+
+extension BlogDatabase {
+    /// Runs the steps for an admin or an operator.
+    func commit(_ steps: [Transaction.Step], byAdmin admin: Administrator) async throws {
+        try await commit(BlogTransaction(by: admin, atLeast: .admin, steps))
     }
 }

@@ -1,3 +1,4 @@
+import Localization
 import TupleSpace
 
 /// A record that a user keeps, other than posts and relations: `(kind, name, …)`, with one to three more fields. `Kind` says what they are.
@@ -261,4 +262,12 @@ extension PersonalRecord {
     static func conversation(by owner: AccountName, number: Value, lastRead: Value, lastRemoved: Value) -> Self {
         Self(.conversation, by: owner, [.number: number, .lastRead: lastRead, .lastRemoved: lastRemoved])
     }
+}
+
+extension PersonalRecord {
+    /// Finds records with exactly this content.
+    var template: Template { Template(exactly: fields) }
+
+    var written: Transaction.Step { .write(fields, to: kind.space) }
+
 }

@@ -1,3 +1,6 @@
+import Federation
+import RecordCoding
+import Sodium
 import TupleSpace
 
 /// Deletes remote posts. Neither they nor the facts about them have leases, so no fact may be left behind.
@@ -48,5 +51,30 @@ extension BlogDatabase {
             contentsOf: OwnedLayout.templates(about: post.id).map {
                 .absent(space: $0.space, .init($0.template))
             })
+    }
+}
+
+extension BlogDatabase {
+    /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
+    func remotePost(in tuple: TupleID) async throws(Failure) -> (post: Post, fields: [Value])? {
+        try await limitedPosts(in: [tuple]).first
+    }
+
+    func limitedPosts(in tuples: [TupleID]) async throws(Failure) -> [(post: Post, fields: [Value])] {
+        let found = try await store.find(
+            tuples, matching: LimitedPost.template, in: BlogSpaces.limited,
+            as: .user(BlogSpaces.server))
+        return found.compactMap { stored in
+            guard let stored, let post = Post(stored, in: BlogSpaces.limited) else { return nil }
+            return (post, stored.tuple.fields)
+        }
+    }
+
+    /// The ids by which other instances know the remote posts among these. The index has only hashes of them.
+    func addresses(ofRemotePosts posts: [TupleID]) async throws(Failure) -> [String] {
+        let tuples = index.read { state in
+            posts.compactMap { state.federation.posts[$0] == nil ? nil : state.limited[$0]?.tuple }
+        }
+        return try await limitedPosts(in: tuples).compactMap { $0.post.limited?.remote?.uri }
     }
 }

@@ -17,22 +17,3 @@ enum FollowersOnlyChange {
         }
     }
 }
-
-extension BlogDatabase {
-    func hasAnnouncedFollowersOnly() async throws -> Bool {
-        try await server.count(FollowersOnlyChange.layout.template(), in: BlogSpaces.settings, consistency: .local)
-            .count > 0
-    }
-
-    /// Tells the members whom the change concerns, once no server has the former rule. It is safe to repeat.
-    func announceFollowersOnly() async throws {
-        guard offers(.followersOnlyNotice), try await !hasAnnouncedFollowersOnly() else { return }
-        let names = index.read { state in state.federation.followers.keys.filter { !state.requests.approves($0) } }
-        for name in names { try await tell(name, .event(.followersOnlyChange, key: 0, detail: nil)) }
-        try await commitUnlessChanged(
-            BlogTransaction([
-                .absent(space: BlogSpaces.settings, .init(FollowersOnlyChange.layout.template())),
-                .write(FollowersOnlyChange.fields(time: .time(clock.now)), to: BlogSpaces.settings),
-            ]))
-    }
-}

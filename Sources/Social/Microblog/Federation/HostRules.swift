@@ -1,12 +1,6 @@
 import Federation
 import TupleSpace
 
-/// A rule with the id of its tuple, which tells when it was made.
-package struct StoredRule: Sendable, Identifiable {
-    package var id: TupleID
-    package var rule: HostRule
-}
-
 /// The rules for other instances and for single remote actors, in a form for quick look-ups. There may be 50,000.
 struct HostRules: Sendable {
     /// Tells whether a list that was made of the rules is still up to date.

@@ -77,3 +77,14 @@ extension BlogIndex.State {
         notify(name, .init(id: NotificationID(post), kind: .status, from: author, post: post))
     }
 }
+
+extension BlogIndex.Attention {
+    /// Users may write any number of such records in their own name, so those beyond this limit are ignored.
+    private static let numberLimit = 4 * NotificationRetention.longestList
+
+    mutating func number(_ record: PersonalRecord, isPresent: Bool) {
+        for entry in NumberBatch(record)?.entries ?? [] where !isPresent || numbers.count < Self.numberLimit {
+            numbers[entry.id] = isPresent ? entry.number : nil
+        }
+    }
+}

@@ -226,8 +226,3 @@ extension BlogIndex.State {
 extension BlogNotification {
     fileprivate func isMention(in post: TupleID) -> Bool { self.post == post && kind == .mention }
 }
-
-extension Account {
-    /// Whether this user is notified of reports.
-    var isModerating: Bool { role >= .moderator && standing == .active }
-}

@@ -14,14 +14,3 @@ struct RebuildRequests {
     /// Notes that the index was just built from all tuples.
     func noteBuild() { answered.value = tuples.id?.rawValue ?? 0 }
 }
-
-extension SiteService {
-    /// Makes each server build its index anew from the tuples. The former index serves meanwhile.
-    package func rebuildIndex() async throws {
-        let layout = RebuildRequest.layout
-        try await database.submit(
-            BlogTransaction([
-                .takeIfAny(space: layout.space, .init(layout.template())), .write(layout.fields(), to: layout.space),
-            ]))
-    }
-}

@@ -121,9 +121,3 @@ struct MailQueue: BlogService {
     }
 
 }
-
-extension Transaction.Step {
-    static func remove(credential template: Template) -> Transaction.Step {
-        .takeIfAny(space: BlogSpaces.credentials, .init(template))
-    }
-}

@@ -37,17 +37,3 @@ extension Site {
         cited.compactMap { plainRules.firstIndex(of: $0.text) }.map { $0 + 1 }
     }
 }
-
-extension BlogDatabase {
-    /// Copies the site's rules with these numbers. Commands have no index, so this reads the tuple.
-    func cite(rules numbers: [Int]) async throws -> [CitedRule] {
-        guard !numbers.isEmpty else { return [] }
-        let found = try await server.read(
-            Site.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
-        let rules = found.tuple.flatMap { Site($0.tuple.fields) }?.plainRules ?? []
-        return try Set(numbers).sorted().map { number in
-            guard number >= 1, number <= rules.count else { throw CitedRule.unknown(String(number)) }
-            return CitedRule(number: number, text: rules[number - 1])
-        }
-    }
-}

@@ -67,22 +67,3 @@ extension BlogIndex.State {
         name != moderator.name && handlesReports(about: name, moderator)
     }
 }
-
-/// The numbers of items that wait for a moderator.
-package struct ModerationQueue: Sendable {
-    package var reports = 0
-    package var appeals = 0
-    package var applicants = 0
-}
-
-extension ModerationService {
-    package func queue(for user: SignedInUser) -> ModerationQueue {
-        guard user.role >= .moderator else { return ModerationQueue() }
-        return index.read { state in
-            ModerationQueue(
-                reports: state.openReports.values.count { state.handlesReports(about: $0.about, user.account) },
-                appeals: state.moderation.appeals.values.count { state.mayDecide(about: $0, user.account) },
-                applicants: state.moderation.applicants.count)
-        }
-    }
-}

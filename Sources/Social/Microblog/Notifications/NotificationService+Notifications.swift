@@ -1,3 +1,4 @@
+import Localization
 import TupleSpace
 
 extension NotificationService {
@@ -235,5 +236,15 @@ extension BlogIndex.State {
     fileprivate func accounts(who notifications: [BlogNotification]) -> [Account] {
         var names: Set<AccountName> = []
         return notifications.filter { names.insert($0.from).inserted }.map { author($0.from) }
+    }
+}
+
+extension NotificationService {
+    /// The content of a notification that an `AccountNotice` caused; nil for other kinds.
+    package func accountNotice(_ notification: BlogNotification) -> AccountNotice? {
+        guard [.severed, .undelivered, .accountNotice].contains(notification.kind),
+            case .record(let record)? = index.read({ $0.facts[notification.id.tuple] })
+        else { return nil }
+        return AccountNotice(record)
     }
 }

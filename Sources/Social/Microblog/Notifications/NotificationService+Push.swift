@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Push notifications for applications that do not run: who wants them, and which server sends them.
@@ -145,5 +146,28 @@ extension NotificationService {
     /// Whether a device may get push messages about reports. A moderator's browser may not while a required second factor is missing.
     package func hearsOfReports(_ subscription: PushSubscription) -> Bool {
         index.user(by: subscription.session)?.reader.hearsOfReports ?? false
+    }
+}
+
+extension NotificationService {
+    /// The problems of all servers, as this server knows them.
+    package func pushProblems() async throws -> [PushProblem] {
+        let page = Page(limit: 100, order: .newest)
+        let found = try await server.readAll(
+            PushProblem.template, from: BlogSpaces.settings, page: page, consistency: .local)
+        return found.tuples.compactMap { PushProblem($0.tuple.fields) }
+    }
+
+    package func remember(_ problem: PushProblem) async throws {
+        let steps: [Transaction.Step] = [
+            .takeIfAny(space: BlogSpaces.settings, .init(problem.template)),
+            .write(problem.fields, to: BlogSpaces.settings, lease: .lasting(PushProblem.lifetime)),
+        ]
+        try await database.submit(BlogTransaction(steps))
+    }
+
+    package func forget(_ problem: PushProblem) async throws {
+        let steps = [Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(problem.template))]
+        try await database.submit(BlogTransaction(steps))
     }
 }

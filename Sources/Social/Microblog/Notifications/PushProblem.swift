@@ -51,26 +51,3 @@ package struct PushProblem: Hashable, Sendable {
     var template: Template { Template(exactly: fields) }
     static let template = layout.template()
 }
-
-extension NotificationService {
-    /// The problems of all servers, as this server knows them.
-    package func pushProblems() async throws -> [PushProblem] {
-        let page = Page(limit: 100, order: .newest)
-        let found = try await server.readAll(
-            PushProblem.template, from: BlogSpaces.settings, page: page, consistency: .local)
-        return found.tuples.compactMap { PushProblem($0.tuple.fields) }
-    }
-
-    package func remember(_ problem: PushProblem) async throws {
-        let steps: [Transaction.Step] = [
-            .takeIfAny(space: BlogSpaces.settings, .init(problem.template)),
-            .write(problem.fields, to: BlogSpaces.settings, lease: .lasting(PushProblem.lifetime)),
-        ]
-        try await database.submit(BlogTransaction(steps))
-    }
-
-    package func forget(_ problem: PushProblem) async throws {
-        let steps = [Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(problem.template))]
-        try await database.submit(BlogTransaction(steps))
-    }
-}

@@ -168,19 +168,3 @@ extension MessagePart {
 extension Unicode.Scalar {
     var isASCIIWord: Bool { isASCII && isWord }
 }
-
-extension Post {
-    /// The topic of posts without one. The author did not write this word, so searches do not find it.
-    package static let noTopic = "general"
-
-    /// The topic of a post whose author chose none: its first `#word`, or else `general`.
-    package static func defaultTopic(of message: String) -> String {
-        firstWord(of: message) ?? noTopic
-    }
-
-    /// The first `#word` of a message.
-    static func firstWord(of message: String) -> String? {
-        for case .hashtag(let word) in MessagePart.parts(of: message) { return String(word) }
-        return nil
-    }
-}

@@ -1,11 +1,6 @@
 import Localization
 import TupleSpace
 
-/// The actions that users can take on the posts of others, besides replying.
-package enum Mark: Sendable {
-    case favourite, boost, bookmark
-}
-
 extension PostService {
     /// - Returns: the boost's own id, if the post is boosted now.
     @discardableResult
@@ -33,15 +28,5 @@ extension PostService {
         guard try await !database.readAll(fact.template, from: fact.space).isEmpty else { return nil }
         try await database.set(fact, false, as: user)
         return Status(id: post, account: author, content: .post(PostContent(topic: "", message: "")))
-    }
-}
-
-extension Mark {
-    func fact(by name: AccountName, on post: TupleID, of author: AccountName) -> Fact {
-        switch self {
-        case .favourite: .favourite(by: name, post: post, author: author)
-        case .boost: .boost(by: name, post: post, author: author)
-        case .bookmark: .bookmark(by: name, post: post)
-        }
     }
 }

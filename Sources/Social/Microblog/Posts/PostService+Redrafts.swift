@@ -1,23 +1,6 @@
 import RecordCoding
 import TupleSpace
 
-/// Says for an hour that a user's app has deleted a members-only post.
-enum RedraftMark {
-    enum Column: Int, CaseIterable { case user }
-    static let layout = RecordLayout<Column>(
-        "redraft", in: BlogSpaces.settings, limits: .servers(.small, .passing),
-        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup
-    )
-
-    static func fields(user: Value) -> [Value] {
-        layout.fields {
-            switch $0 {
-            case .user: user
-            }
-        }
-    }
-}
-
 /// "Delete and re-draft" in an app sends a members-only post again as one for followers: see `PostContent.visibilityForApps`. Local followers are
 /// members. But on a site that federates, such posts also go to other instances, so the copy must stay members-only.
 extension PostService {

@@ -201,3 +201,21 @@ extension PostService {
         throw lost
     }
 }
+
+extension ScheduledPost: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.scheduled
+
+    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
+        let times = index.read { $0.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
+        guard times.count < BlogLimits.scheduledPosts else {
+            throw BlogError(
+                .invalid, "You already have \(BlogLimits.scheduledPosts) scheduled posts, the most you can.")
+        }
+        let day = time.dayNumber
+        guard times.count(where: { $0.dayNumber == day }) < BlogLimits.scheduledPostsPerDay else {
+            throw BlogError(
+                .invalid,
+                "You already have \(BlogLimits.scheduledPostsPerDay) scheduled posts on that day, the most you can.")
+        }
+    }
+}

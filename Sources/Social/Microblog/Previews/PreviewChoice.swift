@@ -41,36 +41,3 @@ extension PreviewChoice {
         choice == .on || choice == .usual && addresses.contains { $0.hasPrefix("https://") }
     }
 }
-
-extension PreviewService {
-    /// Whether the servers make previews.
-    package var isOn: Bool { index.read { $0.makesPreviews } }
-
-    /// The same, for programs without an index.
-    package func readIsOn() async throws -> Bool {
-        let choice = try await server.read(
-            PreviewChoice.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
-        let addresses = try await server.readAllPages(ServedAddress.template, from: BlogSpaces.settings)
-        return PreviewChoice.makesPreviews(
-            choice.tuple.flatMap { PreviewChoice($0.tuple.fields) },
-            at: addresses.compactMap { ServedAddress($0.tuple.fields)?.address })
-    }
-
-    /// Whether an admin has decided about previews, or has no choice.
-    package var isDecided: Bool {
-        index.read { [.on, .off].contains($0.previews.choice.value) }
-    }
-
-    package func turn(on isOn: Bool, by user: SignedInUser) async throws {
-        try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps(toTurnOn: isOn, user.name)))
-    }
-
-    package func turn(on isOn: Bool, byOperator name: AccountName) async throws {
-        try await database.submit(BlogTransaction(steps(toTurnOn: isOn, name)))
-    }
-
-    private func steps(toTurnOn isOn: Bool, _ name: AccountName) -> [Transaction.Step] {
-        let choice = isOn ? PreviewChoice.on : .off
-        return choice.steps + [.auditEntry("describe the site", name, "link previews: \(choice.rawValue)")]
-    }
-}

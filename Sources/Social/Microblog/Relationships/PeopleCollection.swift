@@ -68,9 +68,3 @@ package struct ShownCollection: Sendable {
     /// The people in the order in which they were added, each with the id of the tuple that adds them.
     package var people: [(id: TupleID, account: Account)]
 }
-
-extension PeopleCollection: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.collection
-
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
-}

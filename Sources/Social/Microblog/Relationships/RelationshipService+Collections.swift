@@ -170,3 +170,9 @@ extension BlogIndex.State {
             people: people.compactMap { name, id in isSeen(name) ? (id, author(name)) : nil })
     }
 }
+
+extension PeopleCollection: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.collection
+
+    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
+}

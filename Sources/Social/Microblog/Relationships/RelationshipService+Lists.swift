@@ -96,3 +96,9 @@ extension RelationshipService {
         index.read { $0.isOnList(id, by: publisher, list: list, of: name) }
     }
 }
+
+extension UserList: ChangeableRecord {
+    static let kind = PersonalRecord.Kind.list
+
+    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
+}

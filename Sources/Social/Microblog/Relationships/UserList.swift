@@ -62,9 +62,3 @@ extension PersonalRecord {
         PersonalRecord.listMember(by: owner, list: .id(list), user: .name(name))
     }
 }
-
-extension UserList: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.list
-
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
-}

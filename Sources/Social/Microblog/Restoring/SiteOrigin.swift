@@ -45,22 +45,3 @@ struct SiteOrigin: Equatable, Sendable {
         Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .time(restored)]))
     }
 }
-
-extension RestoreService {
-    /// The id by which browsers and feed readers know this site: that of its first cluster. A restored site has a new cluster, and must keep its
-    /// id. Otherwise everybody would be signed out, and feed readers would show all posts as new.
-    /// - Parameter cluster: the id of the present cluster.
-    package func siteID(in cluster: String) async -> String {
-        var known = index.read { $0.settings.origin.value }
-        if !index.isServing {
-            known = await log.attempt(to: "read the site's origin") { try await storedOrigin(.local) } ?? nil
-        }
-        return known?.cluster ?? restored?.cluster ?? cluster
-    }
-
-    func storedOrigin(_ consistency: Consistency) async throws -> SiteOrigin? {
-        let found = try await server.read(
-            SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
-        return found.tuple.flatMap { SiteOrigin($0.tuple.fields) }
-    }
-}

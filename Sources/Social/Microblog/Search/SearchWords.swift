@@ -1,4 +1,6 @@
 import Foundation
+import Localization
+import TupleSpace
 
 /// Brings texts and searches into the form of the index of posts. SQLite itself ignores case and accents.
 enum SearchWords {
@@ -73,4 +75,16 @@ extension Unicode.Scalar {
         default: properties.isDefaultIgnorableCodePoint
         }
     }
+}
+
+/// A property of a post that people can search for.
+package enum PostTrait: String, CaseIterable, Sendable {
+    case media, video, audio, poll, link, reply, quote, sensitive
+
+    /// By the names that Mastodon and X have for them. Both write some of them after `has:`, and some after `is:` or `filter:`.
+    static let named: [String: PostTrait] = [
+        "media": .media, "image": .media, "images": .media, "poll": .poll, "polls": .poll, "link": .link,
+        "links": .link, "embed": .link, "reply": .reply, "replies": .reply, "quote": .quote, "quotes": .quote,
+        "sensitive": .sensitive, "video": .video, "videos": .video, "audio": .audio,
+    ]
 }

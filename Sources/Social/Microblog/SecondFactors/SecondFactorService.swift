@@ -1,4 +1,5 @@
 import Localization
+import RecordCoding
 import Sodium
 import TupleSpace
 
@@ -152,5 +153,26 @@ package struct SecondFactorService: BlogService {
     func checkAvailable() throws(BlogError) {
         // An older server would accept the password alone.
         try database.require(.secondFactors)
+    }
+}
+
+/// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.
+extension SecondFactorService {
+    static let restoreMarker = FactorRestoreMark.layout.template()
+
+    enum RestoreProgress {
+        case notBegun, running, done
+
+        func allowsUse(ofFactors exist: Bool) -> Bool { self == .done || self == .notBegun && !exist }
+    }
+
+    func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
+        let marker = try await credential(Self.restoreMarker, consistency).flatMap { FactorRestoreMark.layout.row($0) }
+        if marker?[.isDone] == .bool(false) { return .running }
+        guard let restoredAt, marker?[.time].time != restoredAt else { return .done }
+        // Earlier releases finished their restores without a marker.
+        let origin = try await server.read(
+            SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
+        return origin.tuple.flatMap { SiteOrigin($0.tuple.fields) }?.restored == restoredAt ? .done : .notBegun
     }
 }

@@ -66,21 +66,3 @@ package struct SecretService: BlogService {
         }
     }
 }
-
-extension BlogDatabase {
-
-    /// Removes the tuples of all layouts whose `RestoreRule` is `dropped`.
-    /// - Parameter time: newer tuples stay.
-    /// - Returns: their number.
-    @discardableResult
-    func dropOneTimeRecords(before time: WallTime = .distantFuture) async throws -> Int {
-        var count = 0
-        for shape in Records.all where shape.afterRestore == .dropped {
-            for stored in try await readAll(Template(shape.templateFields), from: shape.space)
-            where clock.time(of: stored.id) < time {
-                if try await server.take(stored.id, from: shape.space).tuple != nil { count += 1 }
-            }
-        }
-        return count
-    }
-}

@@ -27,22 +27,3 @@ enum SecretVersion {
         return (number, bytes)
     }
 }
-
-extension BlogDatabase {
-    /// The secret for everything that gives access.
-    package func currentSecret() async throws -> [UInt8] {
-        if let known = index.readIfPresent({ $0.settings.currentSecret }) { return known }
-        return try await allSecrets()[0]
-    }
-
-    /// The same, as far as this server knows it.
-    package var knownCurrentSecret: [UInt8]? { index.read { $0.settings.currentSecret } }
-
-    /// All versions of the secret, the newest first. There is at least one.
-    func allSecrets() async throws -> [[UInt8]] {
-        let first = try await clusterSecret()
-        let versions = try await readAll(SecretVersion.layout.template(), from: BlogSpaces.settings)
-        return versions.compactMap { SecretVersion.read($0.tuple.fields) }.sorted { $0.number > $1.number }
-            .map(\.bytes) + [first]
-    }
-}

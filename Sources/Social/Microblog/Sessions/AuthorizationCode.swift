@@ -1,4 +1,7 @@
+import Base64Coding
+import Localization
 import RecordCoding
+import Sodium
 import TupleSpace
 
 /// A code that an application exchanges for a token (RFC 6749, section 4.1).
@@ -38,5 +41,24 @@ struct AuthorizationCode {
             case .challenge: .string(grant.challenge)
             }
         }
+    }
+}
+
+/// An application's request to act for a user.
+package struct ApplicationGrant: Equatable, Sendable {
+    /// The digest of the application's id.
+    package var client: String
+    package var application: String
+    package var redirect: String
+    package var scopes: Scopes
+    /// The PKCE challenge (RFC 7636, S256); empty if there is none.
+    package var challenge: String
+
+    package init(client: String, application: String, redirect: String, scopes: Scopes, challenge: String) {
+        self.client = client
+        self.application = application
+        self.redirect = redirect
+        self.scopes = scopes
+        self.challenge = challenge
     }
 }

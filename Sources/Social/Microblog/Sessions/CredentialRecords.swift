@@ -1,3 +1,4 @@
+import Localization
 import RecordCoding
 import TupleSpace
 
@@ -70,5 +71,11 @@ enum PendingSignInRecord {
             case .salt: salt
             }
         }
+    }
+}
+
+extension Transaction.Step {
+    static func remove(credential template: Template) -> Transaction.Step {
+        .takeIfAny(space: BlogSpaces.credentials, .init(template))
     }
 }

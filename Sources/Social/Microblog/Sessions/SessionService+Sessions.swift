@@ -25,25 +25,6 @@ package struct Revocation: Equatable, Sendable, CustomStringConvertible {
     }
 }
 
-/// An application's request to act for a user.
-package struct ApplicationGrant: Equatable, Sendable {
-    /// The digest of the application's id.
-    package var client: String
-    package var application: String
-    package var redirect: String
-    package var scopes: Scopes
-    /// The PKCE challenge (RFC 7636, S256); empty if there is none.
-    package var challenge: String
-
-    package init(client: String, application: String, redirect: String, scopes: Scopes, challenge: String) {
-        self.client = client
-        self.application = application
-        self.redirect = redirect
-        self.scopes = scopes
-        self.challenge = challenge
-    }
-}
-
 extension SessionService {
     /// Signs in with name and password: a browser, or an application in which the user has just signed up.
     /// - Returns: the session with its secret.

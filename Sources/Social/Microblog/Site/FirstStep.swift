@@ -9,24 +9,3 @@ package enum FirstStep: String, CaseIterable, Sendable {
         "first step", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("step")), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }
-
-extension SiteService {
-    package func skippedSteps() async throws -> [FirstStep] {
-        let template = FirstStep.layout.template(last: .string)
-        return try await server.readAll(
-            template, from: BlogSpaces.settings, page: Page(limit: 100), consistency: .local
-        ).tuples
-            .compactMap { FirstStep.layout.row($0)?[.choice].text.flatMap(FirstStep.init) }
-    }
-
-    package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
-        let fields = FirstStep.layout.fields(choice: .string(step.rawValue))
-        try await database.commit(
-            BlogTransaction(
-                for: user, atLeast: .admin,
-                [
-                    .takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)),
-                    .write(fields, to: BlogSpaces.settings),
-                ]))
-    }
-}

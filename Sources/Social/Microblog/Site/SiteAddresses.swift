@@ -1,34 +1,6 @@
 import RecordCoding
 import TupleSpace
 
-/// A public address that a server has, or had before the site moved to another domain name. Kept as `("public-address", map)` in the settings.
-struct ServedAddress: Equatable, Sendable {
-    var server: String
-    /// The address, such as `https://starling.example`.
-    var address: String
-
-    init(server: String, address: String) {
-        self.server = server
-        self.address = address
-    }
-
-    init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields), let entries = row[.map].entries,
-            let server = entries["server"]?.text, let address = entries["address"]?.text
-        else { return nil }
-        self.init(server: server, address: address)
-    }
-
-    static let layout = RecordLayout<MapColumn>(
-        "public-address", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server")),
-        onAccountDeletion: .unaffected, afterRestore: .fromBackup)
-    static let template = layout.template(last: .map)
-
-    var fields: [Value] {
-        Self.layout.fields(map: .map(["server": .string(server), "address": .string(address)]))
-    }
-}
-
 /// The site's former addresses. Links with them lead to today's.
 extension SiteService {
     /// All public addresses that the servers have or had. Without accounts there are none, because anybody could write such records.

@@ -1,3 +1,4 @@
+import Pictures
 import RecordCoding
 import TupleSpace
 
@@ -59,5 +60,62 @@ extension SiteService {
     func read(_ setting: Template) async throws -> [Value]? {
         try await server.read(setting, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable).tuple?
             .tuple.fields
+    }
+}
+
+extension SiteService {
+    /// Makes each server build its index anew from the tuples. The former index serves meanwhile.
+    package func rebuildIndex() async throws {
+        let layout = RebuildRequest.layout
+        try await database.submit(
+            BlogTransaction([
+                .takeIfAny(space: layout.space, .init(layout.template())), .write(layout.fields(), to: layout.space),
+            ]))
+    }
+}
+
+extension SiteService {
+    package func skippedSteps() async throws -> [FirstStep] {
+        let template = FirstStep.layout.template(last: .string)
+        return try await server.readAll(
+            template, from: BlogSpaces.settings, page: Page(limit: 100), consistency: .local
+        ).tuples
+            .compactMap { FirstStep.layout.row($0)?[.choice].text.flatMap(FirstStep.init) }
+    }
+
+    package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
+        let fields = FirstStep.layout.fields(choice: .string(step.rawValue))
+        try await database.commit(
+            BlogTransaction(
+                for: user, atLeast: .admin,
+                [
+                    .takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)),
+                    .write(fields, to: BlogSpaces.settings),
+                ]))
+    }
+}
+
+extension SiteService {
+    private static let accent = SiteLook.accentLayout.template()
+
+    package var look: SiteLook { index.read { SiteLook(theme: $0.settings.theme.value, pictures: $0.media.site) } }
+
+    /// - Parameter colour: nil for Starling's own colours.
+    package func setAccent(_ colour: Colour?, by admin: Administrator) async throws {
+        var steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(Self.accent))]
+        if let colour {
+            steps.append(.write(SiteLook.accentFields(colour: .int(Int64(colour.number))), to: BlogSpaces.settings))
+        }
+        try await database.commit(steps + [.auditEntry("site look", admin.name, "", "accent")], byAdmin: admin)
+    }
+
+    /// Reads the accent colour from the cluster, for programs without an index.
+    package func readAccent() async throws -> Colour? {
+        try await read(Self.accent).flatMap { SiteLook.accentLayout.row($0) }?[.colour].int.map { Colour($0) }
+    }
+
+    package func remove(_ kind: SitePicture.Kind, by admin: Administrator) async throws {
+        try await database.commit(
+            [kind.removal, .auditEntry("site look", admin.name, "", kind.rawValue)], byAdmin: admin)
     }
 }

@@ -202,16 +202,3 @@ extension Status {
         return changed { $0.filters = filters.matches(text, [id, self.id]) }
     }
 }
-
-extension PostFilter: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.filter
-
-    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
-        try check()
-        let others = index.read { $0.personal[name]?.filters ?? [:] }.values.filter { $0.id != id }
-        guard others.reduce(words.count, { $0 + $1.words.count }) <= BlogLimits.filterWords else {
-            throw BlogError(
-                .tooMany, "All your filters together can have \(BlogLimits.filterWords) words and phrases.")
-        }
-    }
-}

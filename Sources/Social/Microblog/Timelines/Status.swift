@@ -159,27 +159,3 @@ package struct PostContent: Equatable, Sendable {
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.
     package var ownText: String { details.ownText(of: message, quoting: quote?.post) }
 }
-
-/// An image with its addresses.
-package struct ShownPicture: Equatable, Sendable {
-    package struct Small: Equatable, Sendable {
-        package var address: String
-        package var width: Int
-        package var height: Int
-    }
-
-    package var image: AttachedPicture
-    package var address: String
-    /// The version for lists; nil if the image is small itself.
-    package var small: Small?
-    /// A blurred preview, to show while the image loads: https://blurha.sh.
-    package var blurhash: String?
-    package var focus: PictureFocus?
-    /// Whether the image is animated. Its small version is not.
-    package var isAnimated = false
-    package var kind = MediaKind.image
-    /// The length of a video or sound.
-    package var milliseconds: Int?
-    /// The address of a remote file on its own instance.
-    package var origin: String?
-}

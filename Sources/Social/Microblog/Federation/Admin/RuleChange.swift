@@ -48,29 +48,3 @@ package struct RuleChange: Hashable, Sendable {
         return RemoteText.cut(String(plain.prefix(commentLength)), toBytes: commentBytes)
     }
 }
-
-extension HostRule {
-    private var strictness: Int {
-        switch kind {
-        case .allow: 0
-        case .accept: 1
-        case .limit: 2
-        case .block: 3
-        }
-    }
-
-    /// The stricter of two rules, which also refuses the pictures and reports that either refuses.
-    func combined(with other: HostRule) -> HostRule {
-        var rule = strictness >= other.strictness ? self : other
-        rule.refusesPictures = refusesPictures || other.refusesPictures
-        rule.refusesReports = refusesReports || other.refusesReports
-        return rule
-    }
-
-    /// Whether this rule refuses everything that the other one refuses.
-    func covers(_ other: HostRule) -> Bool {
-        kind == .block
-            || strictness >= other.strictness && (refusesPictures || !other.refusesPictures)
-                && (refusesReports || !other.refusesReports)
-    }
-}

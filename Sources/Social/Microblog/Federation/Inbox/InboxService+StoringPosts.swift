@@ -250,28 +250,3 @@ extension InboxService {
         FactKind.reply.step(by: author, [.post: answer, .parent: post, .parentAuthor: .value(.name(other))])
     }
 }
-
-extension BlogDatabase {
-    /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
-    func remotePost(in tuple: TupleID) async throws(Failure) -> (post: Post, fields: [Value])? {
-        try await limitedPosts(in: [tuple]).first
-    }
-
-    func limitedPosts(in tuples: [TupleID]) async throws(Failure) -> [(post: Post, fields: [Value])] {
-        let found = try await store.find(
-            tuples, matching: LimitedPost.template, in: BlogSpaces.limited,
-            as: .user(BlogSpaces.server))
-        return found.compactMap { stored in
-            guard let stored, let post = Post(stored, in: BlogSpaces.limited) else { return nil }
-            return (post, stored.tuple.fields)
-        }
-    }
-
-    /// The ids by which other instances know the remote posts among these. The index has only hashes of them.
-    func addresses(ofRemotePosts posts: [TupleID]) async throws(Failure) -> [String] {
-        let tuples = index.read { state in
-            posts.compactMap { state.federation.posts[$0] == nil ? nil : state.limited[$0]?.tuple }
-        }
-        return try await limitedPosts(in: tuples).compactMap { $0.post.limited?.remote?.uri }
-    }
-}

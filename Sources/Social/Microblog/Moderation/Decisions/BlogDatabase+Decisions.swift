@@ -91,17 +91,30 @@ extension BlogDatabase {
     }
 }
 
-extension Decision {
-    /// The rules and the end, for places that show only text.
-    package var terms: [Phrase] {
-        let cited = rules.map { Phrase("Rule: \($0.text.sentence)") }
-        guard let until else { return cited }
-        return cited + [Phrase("It ends on \(Self.text(ofTime: until)).")]
+extension BlogDatabase {
+    /// Copies the site's rules with these numbers. Commands have no index, so this reads the tuple.
+    func cite(rules numbers: [Int]) async throws -> [CitedRule] {
+        guard !numbers.isEmpty else { return [] }
+        let found = try await server.read(
+            Site.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
+        let rules = found.tuple.flatMap { Site($0.tuple.fields) }?.plainRules ?? []
+        return try Set(numbers).sorted().map { number in
+            guard number >= 1, number <= rules.count else { throw CitedRule.unknown(String(number)) }
+            return CitedRule(number: number, text: rules[number - 1])
+        }
+    }
+}
+
+extension BlogTransaction {
+    /// Saves a changed decision, without a new notification.
+    mutating func save(_ decision: Decision) {
+        replace(Template(exactly: decision.stored), in: BlogSpaces.reports, with: decision.fields)
     }
 
-    /// For example `2027-01-03 18:45 UTC`.
-    package static func text(ofTime time: WallTime) -> String {
-        let text = Date(timeIntervalSince1970: Double(time.seconds)).description
-        return "\(text.prefix(16)) UTC"
+    mutating func end(_ decisions: [Decision], at time: WallTime) {
+        for var decision in decisions {
+            decision.ended = time
+            save(decision)
+        }
     }
 }

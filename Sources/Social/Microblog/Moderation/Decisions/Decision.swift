@@ -1,3 +1,4 @@
+import Foundation
 import Localization
 import RecordCoding
 import TupleSpace
@@ -145,16 +146,17 @@ extension Appeal {
     }
 }
 
-extension BlogTransaction {
-    /// Saves a changed decision, without a new notification.
-    mutating func save(_ decision: Decision) {
-        replace(Template(exactly: decision.stored), in: BlogSpaces.reports, with: decision.fields)
+extension Decision {
+    /// The rules and the end, for places that show only text.
+    package var terms: [Phrase] {
+        let cited = rules.map { Phrase("Rule: \($0.text.sentence)") }
+        guard let until else { return cited }
+        return cited + [Phrase("It ends on \(Self.text(ofTime: until)).")]
     }
 
-    mutating func end(_ decisions: [Decision], at time: WallTime) {
-        for var decision in decisions {
-            decision.ended = time
-            save(decision)
-        }
+    /// For example `2027-01-03 18:45 UTC`.
+    package static func text(ofTime time: WallTime) -> String {
+        let text = Date(timeIntervalSince1970: Double(time.seconds)).description
+        return "\(text.prefix(16)) UTC"
     }
 }

@@ -1,0 +1,40 @@
+import RecordCoding
+import TupleSpace
+
+/// Says that a deleted post's earlier versions, likes and pictures may still be stored. They can be too many for the deletion's transaction, which
+/// writes this record instead. It stays while the deletion can be undone.
+struct PostRemains: Sendable {
+    enum Column: Int, CaseIterable { case post, author, pictures }
+    static let layout = RecordLayout<Column>(
+        "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
+        onAccountDeletion: .custom(.postRemains),
+        afterRestore: .fromBackup)
+
+    let post: TupleID
+    let author: AccountName
+    let pictures: [TupleID]
+
+    private var fields: [Value] {
+        let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0) }
+        return Self.layout.fields {
+            switch $0 {
+            case .post: .id(post)
+            case .author: .name(author)
+            case .pictures: .list(ids)
+            }
+        }
+    }
+
+    var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
+    var template: Template { Self.layout.template([.post: .id(post)]) }
+    var removal: Transaction.Step { .takeIfAny(space: BlogSpaces.settings, .init(template)) }
+}
+
+extension PostRemains {
+    init?(_ stored: StoredTuple) {
+        guard let row = Self.layout.row(stored), let post = row[.post].tupleID, let author = row[.author].name,
+            case .list(let pictures) = row[.pictures]
+        else { return nil }
+        self.init(post: post, author: author, pictures: pictures.compactMap(\.tupleID))
+    }
+}

@@ -1,0 +1,84 @@
+import Federation
+import Localization
+import RecordCoding
+import TupleSpace
+
+extension InboxService {
+    /// Holds the actor of an activity if the rules ask for that.
+    /// - Throws: `busy` if the actor's instance has more places in the queue than are left. It then retries later.
+    func holdIfNew(_ activity: VerifiedActivity, _ transaction: inout BlogTransaction) throws(Failure) {
+        switch activity.kind {
+        case .post, .edit, .follow, .like, .boost, .request: break
+        default: return
+        }
+        let (person, name) = (activity.person, AccountName(activity.person.name))
+        guard index.read({ $0.mustHold(person) }) else { return }
+        guard index.read({ $0.federation.suspensions.hasRoom(toHoldFrom: person.host) }) else {
+            throw Failure(
+                .busy,
+                "an instance has used its share of the \(BlogLimits.heldAccounts) held accounts: review them on /admin/spam/held"
+            )
+        }
+        for review in [AccountReview.held, .released] {
+            transaction.add(.absent(space: FederationSpaces.rules, .init(exactly: review.fields(of: name))))
+        }
+        transaction.add(.write(AccountReview.held.fields(of: name), to: FederationSpaces.rules))
+    }
+}
+
+extension BlogIndex.State {
+    fileprivate func mustHold(_ person: RemotePerson) -> Bool {
+        guard let rules = settings.spam?.rules, rules.hold != .off else { return false }
+        let name = AccountName(person.name)
+        guard federation.suspensions.reviews[name] == nil, !federation.isLinked(name),
+            !federation.rules.allows(person.host),
+            federation.people[name].map({ clock.time(of: $0.tuple) >= rules.holdsSince }) ?? true
+        else { return false }
+        return rules.hold == .all
+            || person.created.map { WallTime(milliseconds: $0) > clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
+    }
+}
+
+extension BlogClock {
+    func time(daysAgo days: Int) -> WallTime {
+        let now = now
+        return now - .days(min(now.dayNumber, UInt64(clamping: days)))
+    }
+}
+
+extension SpamService {
+    /// The number of accounts that wait for a moderator.
+    package var heldCount: Int { index.read { $0.federation.suspensions.waiting.count } }
+
+    package func isHeld(_ name: AccountName) -> Bool { index.read { $0.federation.suspensions.waiting.contains(name) } }
+
+    package func release(_ name: AccountName, by administrator: Administrator) async throws {
+        let steps = AccountReview.steps(toRelease: name) + [.auditEntry("release", administrator.name, name)]
+        do {
+            try await database.commit(BlogTransaction(by: administrator, atLeast: .moderator, steps))
+        } catch let failure as Failure where failure.code == .statementFailed {
+            throw BlogError(.conflict, "This account is not held.")
+        }
+    }
+}
+
+extension FederationMaintenance {
+    /// Releases the held accounts that a local user has chosen to follow.
+    func releaseFollowed() async throws {
+        for name in index.read({ state in state.federation.suspensions.waiting.filter { state.isWanted($0) } }) {
+            try await database.commitUnlessChanged(BlogTransaction(AccountReview.steps(toRelease: name)))
+        }
+    }
+
+    /// Deletes the reviews of forgotten actors.
+    func pruneReviews() async throws {
+        for (name, review) in index.read(\.federation.suspensions.reviews)
+        where index.read({ $0.federation.people[name] == nil }) {
+            try await database.commitUnlessChanged(
+                BlogTransaction([
+                    .absent(space: FederationSpaces.people, .init(RemotePerson.template(name: name.text))),
+                    .take(space: FederationSpaces.rules, .init(exactly: review.fields(of: name))),
+                ]))
+        }
+    }
+}
